@@ -20,18 +20,26 @@ module dev.highlander.core {
             dev.highlander.postgres,
             dev.highlander.redis,
             dev.highlander.store;
+    exports dev.highlander.internal.job to
+            dev.highlander.spring;
     exports dev.highlander.internal.job.record to
             dev.highlander.page;
     exports dev.highlander.internal.job.request to
             dev.highlander.page;
+    exports dev.highlander.internal.job.schedule to
+            dev.highlander.spring;
     exports dev.highlander.internal.lifeline to
             dev.highlander.postgres;
+    exports dev.highlander.internal.log to
+            dev.highlander.spring;
     exports dev.highlander.internal.request to
             dev.highlander.page;
     exports dev.highlander.internal.shared to
             dev.highlander.jdbc,
             dev.highlander.postgres,
             dev.highlander.store;
+    exports dev.highlander.internal.shared to
+            dev.highlander.spring;
     exports dev.highlander.internal.singleton to
             dev.highlander.page;
     exports dev.highlander.internal.status to

@@ -2,9 +2,11 @@ package dev.highlander;
 
 import dev.highlander.internal.access.NodeAccess;
 import dev.highlander.internal.job.JobsStart;
+import dev.highlander.internal.job.OpenJob;
 import dev.highlander.internal.job.request.History;
 import dev.highlander.internal.job.request.RunNow;
 import dev.highlander.internal.location.LocationMessage;
+import dev.highlander.internal.log.LastingLog;
 import dev.highlander.internal.placement.Mobility;
 import dev.highlander.internal.placement.Placement;
 import dev.highlander.internal.request.DirectorySnapshot;
@@ -78,7 +80,7 @@ public final class Highlander implements AutoCloseable {
     /** The shortest lease for which {@link WhenStuck#HALT} is accepted: halting a JVM can itself take seconds. */
     public static final Duration SHORTEST_LEASE_TO_HALT = Duration.ofSeconds(5);
 
-    private static final System.Logger LOG = System.getLogger("dev.highlander");
+    private static final System.Logger LOG = LastingLog.named("dev.highlander");
     private static final Duration LONGEST = Duration.ofDays(1);
     /** The longest time that a request to other nodes may take. */
     private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -586,7 +588,7 @@ public final class Highlander implements AutoCloseable {
                         id,
                         JobsStart.of(
                                 Stream.concat(Stream.of(first), Stream.of(more)).toList()))
-                .shutdown(Shutdown.grace(Duration.ofSeconds(30)));
+                .shutdown(OpenJob.DEFAULT_GRACE);
     }
 
     /**

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.ScriptedLocks.ScriptedHold;
+import dev.highlander.job.Schedule;
 import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Loss;
 import dev.highlander.lock.StuckChildException;
@@ -229,7 +230,7 @@ class AwaitTest {
         assertThat(waiter.exit()).isEqualTo(Exit.completed());
     }
 
-    /** The README's program, with a hook that keeps the JVM until {@code main} has ended. */
+    /** A task and a job, with a hook that keeps the JVM until {@code main} has ended. */
     static final class Application {
         private Application() {}
 
@@ -237,7 +238,16 @@ class AwaitTest {
             Semaphore mainHasEnded = new Semaphore(0);
             Runtime.getRuntime().addShutdownHook(new Thread(mainHasEnded::acquireUninterruptibly));
             try (Highlander highlander = Highlander.connect(args[0])) {
+                CountDownLatch stops = new CountDownLatch(1);
+                Semaphore runs = new Semaphore(0);
+                highlander.schedule("report", Schedule.oncePerTerm(), run -> {
+                    runs.release();
+                    stops.await();
+                    throw new IllegalStateException("account 4711");
+                });
+                runs.acquire();
                 Singleton relay = highlander.run("relay", term -> {
+                    term.onStop(why -> stops.countDown());
                     System.out.println("running");
                     new CountDownLatch(1).await();
                 });
@@ -253,11 +263,12 @@ class AwaitTest {
 
     @Test
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no SIGTERM")
-    void a_main_thread_returns_normally_at_sigterm(@TempDir Path directory) throws Exception {
+    void a_main_thread_returns_normally_at_sigterm_and_an_error_in_the_grace_is_printed(
+            @TempDir Path directory, @TempDir Path logs) throws Exception {
         List<String> command = new ArrayList<>(ShutdownOfTheJvmTest.java(Application.class));
         command.add(directory.toUri().toString());
         Process jvm = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(logs.resolve("err").toFile())
                 .start();
         try (BufferedReader output = jvm.inputReader(StandardCharsets.UTF_8)) {
             assertThat(output.readLine()).isEqualTo("running");
@@ -266,6 +277,7 @@ class AwaitTest {
 
             assertThat(output.lines()).containsExactly("STOPPED", "closed");
             assertThat(jvm.waitFor()).isEqualTo(143);
+            assertThat(logs.resolve("err")).content().contains("highlander: ", "account 4711");
         } finally {
             jvm.destroyForcibly();
         }

@@ -9,6 +9,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.internal.singleton.OpenSingleton;
+import dev.highlander.internal.thread.ConnectionHook;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.Run;
@@ -17,14 +18,20 @@ import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Loss;
+import dev.highlander.lock.Subscription;
+import dev.highlander.supervisor.Shutdown;
+import dev.highlander.supervisor.StopReason;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.testkit.ManualTime;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs that take their time, on real threads and in virtual time. */
 class HungJobTest {
@@ -35,6 +42,8 @@ class HungJobTest {
     private final Highlander highlander = Highlander.with(locks).withoutShutdownHook();
     private final Semaphore answer = new Semaphore(0);
     private final AtomicInteger begun = new AtomicInteger();
+
+    private final List<String> steps = new CopyOnWriteArrayList<>();
 
     @AfterEach
     void stopAll() {
@@ -141,5 +150,84 @@ class HungJobTest {
         awaitHistory("prices", LOST);
         time.runUntil(shop::isRunning);
         assertThat(begun).hasValue(1);
+    }
+
+    /** Returns as if it had done its work. */
+    private void noteTheStop(Run run) {
+        Term term = run.term();
+        term.onStop((ConnectionHook<StopReason>) why -> steps.add(term.isKilled() ? "cancel" : "look"));
+        term.onStop(why -> steps.add("hook"));
+        begun.incrementAndGet();
+        try {
+            answer.acquire();
+        } catch (InterruptedException e) {
+            steps.add("interrupt");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"limit", "grace", "loss"})
+    void each_stop_of_a_run_calls_its_hooks_then_cancels_its_statements_then_interrupts(String cause) {
+        Singleton shop = startAndReachFirstTick(
+                JobSpec.of("prices", EACH_MINUTE, this::noteTheStop).timeLimit(ofSeconds(50)));
+
+        switch (cause) {
+            case "limit" -> time.advance(ofSeconds(50));
+            case "loss" -> locks.lose(Key.of("shop"), Loss.DISCONNECTED);
+            default -> {
+                shop.stepDown(ofMinutes(10));
+                time.advance(ofSeconds(29));
+                assertThat(steps).isEmpty();
+                time.advance(ofSeconds(1));
+            }
+        }
+
+        time.runUntil(() -> steps.size() == 3);
+        assertThat(steps).containsExactly("hook", "cancel", "interrupt");
+        awaitHistory("prices", cause.equals("limit") ? TIMED_OUT : LOST);
+    }
+
+    @Test
+    void a_hook_that_outlasts_its_run_stays_with_the_term_until_it_is_closed() {
+        List<Subscription> hooks = new CopyOnWriteArrayList<>();
+        Singleton shop = startAndReachFirstTick(JobSpec.of("prices", EACH_MINUTE, run -> {
+            hooks.add(run.term().onStop(why -> steps.add("closed")));
+            hooks.add(run.term().onStop(why -> steps.add("kept")));
+            begun.incrementAndGet();
+        }));
+        awaitHistory("prices", SUCCEEDED);
+        hooks.get(0).close();
+
+        shop.stepDown(ofMinutes(10));
+
+        time.runUntil(() -> shop.state() == State.STANDBY);
+        assertThat(steps).containsExactly("kept");
+    }
+
+    @Test
+    void a_grace_without_a_limit_begins_with_the_hooks_and_their_run_is_no_success() {
+        JobSpec job = JobSpec.of("prices", Schedule.oncePerTerm(), run -> {
+            run.term().onStop(why -> answer.release());
+            hang(run);
+        });
+        Singleton shop = highlander.start(highlander.jobs("shop", job).shutdown(Shutdown.forEver()));
+        time.runUntil(() -> begun.get() == 1);
+
+        shop.stepDown(ofMinutes(10));
+
+        awaitHistory("prices", LOST);
+    }
+
+    @Test
+    void a_hook_that_blocks_does_not_prevent_the_interrupt() {
+        startAndReachFirstTick(JobSpec.of("prices", EACH_MINUTE, run -> {
+                    run.term().onStop(why -> answer.acquireUninterruptibly());
+                    noteTheStop(run);
+                })
+                .timeLimit(ofSeconds(10)));
+
+        time.advance(ofSeconds(15));
+
+        time.runUntil(() -> steps.containsAll(List.of("hook", "cancel", "interrupt")));
     }
 }

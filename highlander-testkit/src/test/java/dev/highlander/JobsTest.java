@@ -22,6 +22,7 @@ import dev.highlander.job.RunRecord;
 import dev.highlander.job.Schedule;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.Exit;
+import dev.highlander.supervisor.Shutdown;
 import dev.highlander.supervisor.StopReason;
 import dev.highlander.testkit.ManualTime;
 import java.time.Duration;
@@ -254,9 +255,9 @@ class JobsTest {
     }
 
     @Test
-    void a_changed_schedule_has_missed_nothing() {
+    void a_changed_schedule_has_missed_nothing_if_no_tick_was_owed() {
         stop(node("a", hourly));
-        until(ofMinutes(190));
+        until(ofMinutes(50));
 
         Highlander b = node(
                 "b",
@@ -351,5 +352,21 @@ class JobsTest {
         Highlander a = node("a", hourly);
 
         assertThatThrownBy(() -> a.start(a.jobs("both", hourly, hourly))).hasMessageContaining("called report");
+    }
+
+    @Test
+    void a_grace_without_a_limit_allows_the_same_lateness_as_the_default() {
+        stop(node("a", hourly));
+        Highlander b = Highlander.with(shared.open("b")).withoutShutdownHook();
+        nodes.add(b);
+        Duration takeover = b.locks().guarantee().bounds().takeover().values().stream()
+                .max(Duration::compareTo)
+                .orElse(Duration.ZERO);
+        until(ofHours(1).plus(takeover).plusSeconds(20));
+
+        b.start(b.jobs("report", hourly).shutdown(Shutdown.forEver()));
+        time.advance(ofSeconds(5));
+
+        assertThat(runs).containsExactly("b 60");
     }
 }

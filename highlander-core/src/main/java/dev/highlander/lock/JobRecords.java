@@ -47,6 +47,14 @@ public interface JobRecords {
     /** Reads those of the records that exist, by their ids. The result includes every write that had completed before. */
     Map<String, String> read(Collection<String> ids);
 
+    /**
+     * Whether the service has loaded this record from a dump, and nobody has written it since. Later writes may be lost then, so the
+     * record does not prove that a tick never began. False by default.
+     */
+    default boolean isRestored(String id) {
+        return false;
+    }
+
     /** Reads all records of the namespace, by their ids. */
     Map<String, String> readAll();
 

@@ -1,5 +1,6 @@
 package dev.highlander.supervisor;
 
+import dev.highlander.internal.log.LastingLog;
 import dev.highlander.internal.supervisor.ChildThreads;
 import dev.highlander.internal.supervisor.JvmExit;
 import dev.highlander.internal.supervisor.LeftByStart;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * thread only if no new thread is available.
  */
 public final class ChildRun {
-    private static final System.Logger LOG = System.getLogger("dev.highlander.supervisor");
+    private static final System.Logger LOG = LastingLog.named("dev.highlander.supervisor");
 
     /** How long a child may take to end by itself before a warning is logged. Also how long its kill may take. */
     private static final long PATIENCE_NANOS = 1_000_000_000L;

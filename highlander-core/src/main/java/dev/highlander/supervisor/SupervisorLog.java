@@ -1,5 +1,6 @@
 package dev.highlander.supervisor;
 
+import dev.highlander.internal.log.LastingLog;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * starts with the first line.
  */
 final class SupervisorLog {
-    private static final System.Logger LOG = System.getLogger("dev.highlander.supervisor");
+    private static final System.Logger LOG = LastingLog.named("dev.highlander.supervisor");
 
     private final String name;
     private final Time time;

@@ -1,20 +1,11 @@
 package dev.highlander.cli.input;
 
+import dev.highlander.internal.shared.DurationSyntax;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
-import java.time.temporal.ChronoUnit;
-import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Durations as people write them: {@code 500ms}, {@code 1d}, {@code 1h30m}, or {@code PT10S} of ISO 8601. */
 public final class Durations {
-    /** Has one group for each of {@link #UNITS}. */
-    private static final Pattern FORM =
-            Pattern.compile("(?:(\\d+)d)?(?:(\\d+)h)?(?:(\\d+)m)?(?:(\\d+)s)?(?:(\\d+)ms)?");
-
-    private static final List<ChronoUnit> UNITS =
-            List.of(ChronoUnit.DAYS, ChronoUnit.HOURS, ChronoUnit.MINUTES, ChronoUnit.SECONDS, ChronoUnit.MILLIS);
     private static final String REMEDY = " Write whole numbers with units, such as 500ms, 10s, 1h30m or 1d.";
 
     private Durations() {}
@@ -41,8 +32,7 @@ public final class Durations {
             throw refusal(text, "has no unit." + REMEDY);
         }
         try {
-            Matcher parts = FORM.matcher(text);
-            Duration duration = !text.isEmpty() && parts.matches() ? sum(parts) : Duration.parse(text);
+            Duration duration = DurationSyntax.parse(text);
             long unused = duration.toNanos(); // Throws on overflow: the library counts in nanoseconds.
             return duration;
         } catch (DateTimeParseException e) {
@@ -50,15 +40,6 @@ public final class Durations {
         } catch (NumberFormatException | ArithmeticException e) {
             throw refusal(text, "is too long. Write less than 292 years.");
         }
-    }
-
-    private static Duration sum(Matcher parts) {
-        Duration sum = Duration.ZERO;
-        for (int i = 0; i < UNITS.size(); i++) {
-            String digits = parts.group(i + 1);
-            sum = digits == null ? sum : sum.plus(Long.parseLong(digits), UNITS.get(i));
-        }
-        return sum;
     }
 
     /** Returns an exception that quotes {@code text} as it was typed, and then says {@code why}. */

@@ -1,10 +1,19 @@
 package dev.highlander.internal.job;
 
-/** A task throws this if it has ended its own run early. The run counts as lost, and the message says why. */
+import dev.highlander.job.RunRecord.Outcome;
+
+/** A task throws this if it has ended its own run early. The run counts as lost by default, and the message says why. */
 public final class CutShortException extends Exception {
     private static final long serialVersionUID = 1;
 
+    final Outcome outcome;
+
     public CutShortException(String why) {
+        this(Outcome.LOST, why);
+    }
+
+    public CutShortException(Outcome outcome, String why) {
         super(why, null, false, false);
+        this.outcome = outcome;
     }
 }

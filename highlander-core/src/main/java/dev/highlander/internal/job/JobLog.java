@@ -1,5 +1,6 @@
 package dev.highlander.internal.job;
 
+import dev.highlander.internal.log.LastingLog;
 import dev.highlander.internal.log.TypedLog;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.JobStatus;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The log lines of jobs. A run that begins on time and succeeds is logged at the level DEBUG only. */
 public final class JobLog {
-    private static final System.Logger LOG = System.getLogger("dev.highlander.job");
+    private static final System.Logger LOG = LastingLog.named("dev.highlander.job");
 
     private JobLog() {}
 
@@ -31,6 +32,15 @@ public final class JobLog {
 
     private static void log(Level level, String job, String text, @Nullable Throwable cause) {
         TypedLog.log(LOG, level, new TypedLog.OfJob(job, text), cause);
+    }
+
+    static void warnOfShortLimit(String job, JobSpec spec) {
+        spec.timeLimit()
+                .filter(limit -> limit.toSeconds() == 0)
+                .ifPresent(limit -> warn(
+                        job,
+                        "has a time limit of only " + DurationText.of(limit)
+                                + ". If you meant seconds or minutes, add the unit, as in 30s or 30m."));
     }
 
     static void begins(String job, RunRecord run, Instant termBegan) {

@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -33,10 +34,13 @@ final class JobRecordWriter {
     /** The stored text, as this term has last seen it. */
     private String expected = "";
 
+    /** The highest version that this term has seen stored. A store that shows a lower one has lost writes. */
+    private long version;
+
     private @Nullable Runnable whenEchoed;
 
     /** {@code text} is empty without a store. */
-    private record Reading(Optional<String> text, OptionalLong former) {}
+    private record Reading(Optional<String> text, OptionalLong former, boolean restored) {}
 
     /** {@code other} is the stored text after a conflict. */
     private record Writing(Optional<String> other, boolean mayBegin) {}
@@ -55,12 +59,12 @@ final class JobRecordWriter {
         }
         storage.insist(false, this::readNow, isOver, reading -> {
             first = reading;
-            expected = reading.text.orElse("");
+            expect(reading.text.orElse(""));
             if (reading.text.isEmpty()) {
                 storage.ask(List.of(job));
             }
-            then.accept(told().orElseGet(
-                            () -> new Found(true, handedOver().or(() -> job.latestOf(expected)), reading.former)));
+            then.accept(told().orElseGet(() ->
+                    new Found(true, handedOver().or(() -> job.latestOf(expected)), reading.former, reading.restored)));
         });
     }
 
@@ -82,7 +86,17 @@ final class JobRecordWriter {
                 job.spec().formerId().flatMap(id -> store.enterFormerTicks(term.key(), id, term.token()));
         return new Reading(
                 storage.isStoredNow() ? Optional.of(textIn(store)) : Optional.empty(),
-                former.isPresent() ? OptionalLong.of(former.get().toEpochMilli()) : OptionalLong.empty());
+                former.isPresent() ? OptionalLong.of(former.get().toEpochMilli()) : OptionalLong.empty(),
+                store.isRestored(job.id())); // asked after the read, so that a restart in between counts
+    }
+
+    private void expect(String text) {
+        expected = text;
+        version = Math.max(version, versionOf(text));
+    }
+
+    private long versionOf(String text) {
+        return SharedRecord.of(job.id(), text).stamp().version();
     }
 
     private String textIn(JobRecords store) {
@@ -94,15 +108,15 @@ final class JobRecordWriter {
         Reading reading = first;
         return reading == null || reading.text.isPresent()
                 ? Optional.empty()
-                : Optional.of(
-                        new Found(false, job.told().flatMap(told -> JobRecord.parse(told.content())), reading.former));
+                : Optional.of(new Found(
+                        false, job.told().flatMap(told -> JobRecord.parse(told.content())), reading.former, false));
     }
 
     private boolean isStored() {
         return first != null && first.text.isPresent();
     }
 
-    void write(JobAction.Write write, Consumer<Boolean> written, Consumer<Optional<JobRecord>> conflict) {
+    void write(JobAction.Write write, Consumer<Boolean> written, BiConsumer<Optional<JobRecord>, Boolean> conflict) {
         Function<JobRecords, Boolean> mayBegin = store -> beginFormerTick(store, write.begins());
         if (isStored()) {
             store(write, mayBegin, written, conflict);
@@ -136,9 +150,9 @@ final class JobRecordWriter {
             JobAction.Write write,
             Function<JobRecords, Boolean> mayBegin,
             Consumer<Boolean> written,
-            Consumer<Optional<JobRecord>> conflict) {
+            BiConsumer<Optional<JobRecord>, Boolean> conflict) {
         String before = expected;
-        Stamp stamp = Stamp.above(SharedRecord.of(job.id(), before).stamp().version(), term.token(), storage.id());
+        Stamp stamp = Stamp.above(version, term.token(), storage.id());
         String text = new SharedRecord(job.id(), stamp, write.record().content() + job.mark()).text();
         Function<JobRecords, Writing> attempt = store -> {
             boolean isWritten = store.replace(job.id(), before, text) || store.replace(job.id(), text, text);
@@ -149,11 +163,12 @@ final class JobRecordWriter {
         };
         storage.insist(write.begins().isPresent(), attempt, isOver, writing -> {
             if (writing.other.isEmpty()) {
-                expected = text;
+                expect(text);
                 written.accept(writing.mayBegin);
             } else if (term.isHeld()) { // only the holder may write over the record of somebody else
-                expected = writing.other.get();
-                conflict.accept(job.latestOf(expected));
+                boolean isOlder = versionOf(writing.other.get()) <= version;
+                expect(writing.other.get());
+                conflict.accept(job.latestOf(expected), isOlder);
             } else if (!isOver.getAsBoolean()) {
                 storage.later(() -> store(write, mayBegin, written, conflict));
             }

@@ -12,12 +12,14 @@ import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.Exit;
+import dev.highlander.supervisor.StopReason;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the {@link JobMachine} of one job and one term. All methods run on the agenda of the jobs. */
 final class JobRunner {
@@ -25,6 +27,9 @@ final class JobRunner {
     private static final long LONGEST_WAIT_MILLIS = 10_000;
 
     private static final long UNCERTAIN_WAIT_MILLIS = 100;
+
+    /** How long the hooks of a run may block at its time limit. */
+    private static final long HOOK_NANOS = 5_000_000_000L;
 
     private final OpenJob job;
     private final Term term;
@@ -39,6 +44,8 @@ final class JobRunner {
     private boolean finished;
     /** The number of runs whose background work goes on, as far as the machine knows. */
     private final AtomicInteger inBackground = new AtomicInteger();
+
+    private volatile @Nullable RunThread latest;
 
     /** {@code group} has the jobs that take turns with this one, and this one. */
     JobRunner(OpenJob job, Term term, Time time, JobsChild child, List<JobRunner> group) {
@@ -111,7 +118,7 @@ final class JobRunner {
             record.write(
                     write,
                     mayBegin -> on(() -> machine.written(mayBegin, now())),
-                    stored -> on(() -> machine.conflict(stored, now())));
+                    (stored, isOlder) -> on(() -> machine.conflict(stored, isOlder, now())));
         } else if (action instanceof JobAction.Start start) {
             start(start.run());
         } else if (action instanceof JobAction.Account account) {
@@ -142,7 +149,8 @@ final class JobRunner {
     }
 
     private void start(RunRecord entry) {
-        RunThread run = new RunThread(job, entry, term, this::left);
+        RunThread run = new RunThread(job, entry, new RunTerm(term, job.label(), time), this::left);
+        latest = run;
         if (!child.enter(run)) {
             machine.ended(Outcome.LOST, "its term ended first", now());
             return;
@@ -151,7 +159,7 @@ final class JobRunner {
         job.spec()
                 .timeLimit()
                 .ifPresent(length -> limit = after(length.toMillis(), () -> {
-                    run.interrupt("it reached its time limit");
+                    run.cutShort(StopReason.NO_PROGRESS, "it reached its time limit", HOOK_NANOS);
                     machine.timedOut();
                 }));
         run.start(time);
@@ -165,6 +173,7 @@ final class JobRunner {
             inBackground.incrementAndGet();
             child.enterBackground(work); // before the run leaves, so that the key is kept throughout
         }
+        latest = null;
         child.leave(
                 run,
                 () -> on(() -> {
@@ -199,6 +208,15 @@ final class JobRunner {
 
     void stop() {
         on(() -> {});
+    }
+
+    void doubtStore() {
+        on(machine::doubtStore);
+    }
+
+    /** May be called on any thread. */
+    Optional<Term> termOf(Thread thread) {
+        return Optional.ofNullable(latest).filter(run -> run.owns(thread)).map(RunThread::term);
     }
 
     long wantsSince() {

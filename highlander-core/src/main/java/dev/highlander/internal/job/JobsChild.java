@@ -3,6 +3,7 @@ package dev.highlander.internal.job;
 import dev.highlander.Term;
 import dev.highlander.internal.job.schedule.Turn;
 import dev.highlander.internal.supervisor.JvmExit;
+import dev.highlander.internal.supervisor.StopHooks;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.StopReason;
@@ -18,13 +19,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The jobs of one key, during one term.
  *
- * <p>An orderly stop lets the runs finish, and waits briefly for their records. A lost key or a kill interrupts the runs. The child
+ * <p>An orderly stop lets the runs finish, and waits briefly for their records. A lost key or a kill cuts the runs short. The child
  * then ends with its last run, and waits neither for the store nor for the agenda of the jobs.
  *
  * <p>The background work of commands is stopped after the last run, or at once if the key is lost. The child never ends before it.
@@ -33,6 +35,13 @@ final class JobsChild implements Child {
     /** How long an orderly stop waits for records after the last run. */
     private static final long RECORD_PATIENCE_NANOS = 5_000_000_000L;
 
+    /** How long the hooks of a run may block at the end of the grace. A second later, the child counts as stuck. */
+    private static final long HOOK_NANOS = 250_000_000L;
+
+    /** After a loss, the interrupt waits only until every hook has started. */
+    private static final long HURRIED_HOOK_NANOS = 2 * StopHooks.PATIENCE_NANOS;
+
+    private final Term term;
     private final Time time;
     private final Agenda agenda;
     private final List<JobRunner> runners = new ArrayList<>();
@@ -45,20 +54,21 @@ final class JobsChild implements Child {
     /** The background work of runs, and whether an orderly stop has reached it. */
     private final IdentityHashMap<Child, Boolean> background = new IdentityHashMap<>();
 
-    private boolean stopping;
+    private @Nullable StopReason stopping;
     /** Set once no run may start any more. */
     private @Nullable Exit exit;
 
     // Used on the agenda.
     private Agenda.Timer patience = () -> {};
 
-    private JobsChild(Time time, Agenda agenda) {
+    private JobsChild(Term term, Time time, Agenda agenda) {
+        this.term = term;
         this.time = time;
         this.agenda = agenda;
     }
 
     static Child start(List<OpenJob> jobs, Term term, Time time) {
-        JobsChild child = new JobsChild(time, jobs.get(0).storage().agenda());
+        JobsChild child = new JobsChild(term, time, jobs.get(0).storage().agenda());
         for (OpenJob job : jobs) {
             List<JobRunner> group = job.spec()
                     .group()
@@ -104,7 +114,7 @@ final class JobsChild implements Child {
     }
 
     private synchronized List<Child> takeBackgroundToStop() {
-        if (!stopping || exit != null || !runs.isEmpty()) {
+        if (stopping == null || exit != null || !runs.isEmpty()) {
             return List.of();
         }
         return background().stream()
@@ -117,7 +127,7 @@ final class JobsChild implements Child {
     }
 
     synchronized boolean isStopping() {
-        return stopping;
+        return stopping != null;
     }
 
     /** Whether no run may start any more. */
@@ -132,6 +142,9 @@ final class JobsChild implements Child {
 
     /** Returns false if the run must not start. */
     synchronized boolean enter(RunThread run) {
+        if (stopping != null) {
+            run.graceBegins(stopping);
+        }
         return exit == null && runs.add(run);
     }
 
@@ -169,13 +182,15 @@ final class JobsChild implements Child {
         boolean hurry;
         List<RunThread> present;
         synchronized (this) {
-            hurry = stopping; // a second call means that the deadline has come closer
-            stopping = true;
+            hurry = stopping != null; // a second call means that the deadline has come closer
+            stopping = why;
             present = List.copyOf(runs);
         }
         if (hurry || (why != StopReason.SHUTDOWN && why != StopReason.YIELDED)) {
-            end(Exit.stopped(), why == StopReason.NO_PROGRESS ? "it reported no progress" : "its key is lost");
+            String detail = why == StopReason.NO_PROGRESS ? "it reported no progress" : "its key is lost";
+            end(Exit.stopped(), why, detail, HURRIED_HOOK_NANOS);
         } else {
+            present.forEach(run -> run.graceBegins(why));
             present.forEach(JobsChild::leaveIfExiting);
             agenda.execute(() -> runners.forEach(JobRunner::stop));
         }
@@ -183,19 +198,24 @@ final class JobsChild implements Child {
 
     @Override
     public void kill(StopReason why) {
-        end(Exit.stopped(), "it did not end within its grace");
+        long patienceNanos = Math.min(HOOK_NANOS, TimeUnit.NANOSECONDS.convert(term.remaining()) / 10);
+        end(Exit.stopped(), why, "it did not end within its grace", patienceNanos);
         background().forEach(work -> work.kill(why));
     }
 
-    /** Interrupts all runs for the given reason, and ends with the last of them. */
-    void end(Exit how, String why) {
+    /** Cuts all runs short for the given reason, and ends with the last of them. */
+    void end(Exit how, String detail) {
+        end(how, StopReason.SHUTDOWN, detail, HURRIED_HOOK_NANOS);
+    }
+
+    private void end(Exit how, StopReason why, String detail, long patienceNanos) {
         List<RunThread> present;
         synchronized (this) {
             exit = exit == null ? how : exit;
             present = List.copyOf(runs);
         }
         for (RunThread run : present) {
-            run.interrupt(why);
+            run.cutShort(why, detail, patienceNanos);
             leaveIfExiting(run);
         }
         background().forEach(work -> work.stop(StopReason.LOST, Long.MAX_VALUE));

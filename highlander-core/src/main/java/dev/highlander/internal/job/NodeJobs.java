@@ -61,6 +61,7 @@ public final class NodeJobs {
             throw e;
         }
         watch = present;
+        jobs.forEach(job -> JobLog.warnOfShortLimit(job.label(), job.spec()));
         jobs.forEach(
                 job -> byId.computeIfAbsent(job.id(), any -> new ArrayList<>()).add(job));
         listOpen();
@@ -138,6 +139,13 @@ public final class NodeJobs {
         private void become(Condition condition) {
             boolean connects = condition.isReached() && !reached;
             reached = condition.isReached();
+            if (connects
+                    || condition
+                            .problem()
+                            .filter(why -> why.code().equals("RECORDS_MAY_BE_OLD"))
+                            .isPresent()) {
+                open().forEach(OpenJob::doubtStore);
+            }
             if (connects) {
                 open().forEach(OpenJob::refresh);
                 opened(open());

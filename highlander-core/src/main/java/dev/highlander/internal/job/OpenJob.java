@@ -8,6 +8,7 @@ import dev.highlander.internal.job.record.LastOutput;
 import dev.highlander.internal.job.record.Ticks;
 import dev.highlander.internal.job.schedule.ByHand;
 import dev.highlander.internal.job.schedule.JobTerm;
+import dev.highlander.internal.job.schedule.JobTerm.Pause;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.JobStatus;
@@ -33,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * thread. The others run on the agenda of the jobs.
  */
 public final class OpenJob {
+    public static final Shutdown DEFAULT_GRACE = Shutdown.grace(Duration.ofSeconds(30));
+
     /** Even without a grace and a takeover, a busy machine must not lose ticks. */
     private static final long LEAST_LATE_MILLIS = 5_000;
     /** A move ends long before this time, even on a slow lock service. */
@@ -56,6 +59,8 @@ public final class OpenJob {
     private @Nullable JobRecord remembered;
     private volatile @Nullable JobRunner runner;
     private volatile @Nullable Failure failure;
+
+    private volatile Pause pause = Pause.NONE;
 
     private record Failure(RunRecord run, Throwable thrown) {}
 
@@ -137,10 +142,27 @@ public final class OpenJob {
     }
 
     public boolean isPaused() {
-        return settings.standstill
-                .get()
-                .filter(what -> what.kind() == Standstill.Kind.KEY)
-                .isPresent();
+        return presentPause().isPresent();
+    }
+
+    private Optional<Standstill> presentPause() {
+        return settings.standstill.get().filter(what -> what.kind() == Standstill.Kind.KEY);
+    }
+
+    /** Notes when a pause begins and ends, so that the next term skips its ticks. */
+    public synchronized void standstillsChanged() {
+        pause = presentPause()
+                .map(what -> new Pause(what.since().toEpochMilli(), JobRecord.NEVER))
+                .orElse(new Pause(pause.since(), Math.min(pause.until(), now())));
+    }
+
+    /** The term as the present run sees it, if {@code thread} belongs to that run. */
+    public Optional<Term> termOf(Thread thread) {
+        return Optional.ofNullable(runner).flatMap(here -> here.termOf(thread));
+    }
+
+    void doubtStore() {
+        Optional.ofNullable(runner).ifPresent(JobRunner::doubtStore);
     }
 
     /** The text that follows the content of each stored record. */
@@ -156,14 +178,18 @@ public final class OpenJob {
         return storage.locks().time().instant().toEpochMilli();
     }
 
-    /** The grace plus the longest takeover. A grace without a limit adds nothing, or no tick would ever be too late. */
+    /** The grace plus the longest takeover. A grace without a limit counts as the default, or no tick would ever be too late. */
     private long lateMillis() {
         long takeover = storage.locks().guarantee().bounds().takeover().values().stream()
                 .mapToLong(Duration::toMillis)
                 .max()
                 .orElse(0);
-        long graceNanos = settings.graceNanos == Shutdown.forEver().nanos() ? 0 : settings.graceNanos;
+        long graceNanos = hasUnlimitedGrace() ? DEFAULT_GRACE.nanos() : settings.graceNanos;
         return Math.max(LEAST_LATE_MILLIS, TimeUnit.NANOSECONDS.toMillis(graceNanos) + settings.takeovers * takeover);
+    }
+
+    boolean hasUnlimitedGrace() {
+        return settings.graceNanos == Shutdown.forEver().nanos();
     }
 
     JobTerm during(Term term) {
@@ -185,19 +211,25 @@ public final class OpenJob {
                         : locks.messages()
                                 .flatMap(Messages::answerTime)
                                 .orElse(Duration.ofSeconds(1))
-                                .toMillis());
+                                .toMillis(),
+                shown.due(),
+                pause);
     }
 
     public JobStatus status() {
         JobRecord record = shown;
         long slack = Math.min(lateMillis(), NodeJobs.LONGEST_SLACK_MILLIS) + 2 * NodeJobs.WATCH_MILLIS;
         return (isPaused() ? record.by(record.term(), JobRecord.Ending.PAUSED, record.schedule()) : record)
-                .status(
-                        now(),
-                        slack,
-                        storage.isStored(),
-                        storage.problem().or(() -> isDamaged ? Optional.of(JobLog.damaged(label())) : Optional.empty()),
-                        counts);
+                .status(now(), slack, storage.isStored(), storage.problem().or(() -> problemOf(record)), counts);
+    }
+
+    private Optional<String> problemOf(JobRecord record) {
+        return isDamaged
+                ? Optional.of(JobLog.damaged(label()))
+                : record.history().stream()
+                        .findFirst()
+                        .flatMap(newest ->
+                                JobRecord.aheadOfClock(newest.lastTick().toEpochMilli(), now()));
     }
 
     /** Asks for a run outside the schedule. The result never completes if the last job of this node closes first. */

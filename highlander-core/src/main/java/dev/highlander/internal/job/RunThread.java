@@ -10,6 +10,7 @@ import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.lock.Subscription;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.CommandFailedException;
+import dev.highlander.supervisor.StopReason;
 import dev.highlander.time.Time;
 import java.time.Instant;
 import java.util.Optional;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class RunThread implements Run, CommandRun {
     private final OpenJob job;
     final RunRecord entry;
-    private final Term term;
+    private final RunTerm term;
     private final Listener listener;
     private final Set<Thread> adopted = ConcurrentHashMap.newKeySet();
     volatile @Nullable Child background;
@@ -37,7 +38,7 @@ final class RunThread implements Run, CommandRun {
         void ended(RunThread run, Outcome outcome, String detail);
     }
 
-    RunThread(OpenJob job, RunRecord entry, Term term, Listener listener) {
+    RunThread(OpenJob job, RunRecord entry, RunTerm term, Listener listener) {
         this.job = job;
         this.entry = entry;
         this.term = term;
@@ -78,18 +79,23 @@ final class RunThread implements Run, CommandRun {
             cut = interrupted;
         }
         Thread.interrupted(); // the interrupt was meant for the task
+        boolean hasCalledHooks = endTerm();
+        Outcome ofCut = Outcome.LOST;
         if (cut == null && failure instanceof NotHeldException && !term.isHeld()) {
             cut = "its key is lost";
-        } else if (cut == null && failure instanceof CutShortException) {
-            cut = failure.getMessage();
+        } else if (cut == null && failure instanceof CutShortException early) {
+            cut = early.getMessage();
+            ofCut = early.outcome;
+        } else if (cut == null && failure == null && hasCalledHooks) {
+            cut = "its stop hook was called";
         }
         try {
-            if (failure != null) {
+            if (failure != null && ofCut != Outcome.SKIPPED) {
                 report(failure, cut != null);
             }
         } finally {
             if (cut != null) {
-                listener.ended(this, Outcome.LOST, cut);
+                listener.ended(this, ofCut, cut);
             } else if (failure instanceof CommandFailedException command) {
                 listener.ended(this, Outcome.FAILED, "exit status " + command.status());
             } else if (failure != null) {
@@ -97,6 +103,15 @@ final class RunThread implements Run, CommandRun {
             } else {
                 listener.ended(this, Outcome.SUCCEEDED, "");
             }
+        }
+    }
+
+    private boolean endTerm() {
+        try {
+            return term.end();
+        } catch (Throwable t) { // the term is stopping, and has no thread for a hook
+            JobLog.failed(job.label(), entry, t);
+            return true;
         }
     }
 
@@ -117,13 +132,27 @@ final class RunThread implements Run, CommandRun {
         }
     }
 
-    /** Interrupts the task, unless it has returned. {@code why} becomes the detail of the run. */
-    synchronized void interrupt(String why) {
-        if (!returned) {
-            interrupted = interrupted == null ? why : interrupted;
-            if (thread != null) {
-                thread.interrupt();
+    /** Stops the task, unless it has returned. {@code detail} goes into the record. See {@link RunTerm#stop}. */
+    void cutShort(StopReason why, String detail, long patienceNanos) {
+        synchronized (this) {
+            if (returned) {
+                return;
             }
+            interrupted = interrupted == null ? detail : interrupted;
+        }
+        term.stop(why, patienceNanos, this::interrupt);
+    }
+
+    private synchronized void interrupt() {
+        if (!returned && thread != null) {
+            thread.interrupt();
+        }
+    }
+
+    /** A grace without a limit has no end at which the hooks could be called, and the task may be waiting for them. */
+    void graceBegins(StopReason why) {
+        if (job.hasUnlimitedGrace()) {
+            term.callHooks(why, 0, () -> {});
         }
     }
 

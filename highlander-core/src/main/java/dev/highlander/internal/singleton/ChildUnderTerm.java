@@ -1,6 +1,8 @@
 package dev.highlander.internal.singleton;
 
+import dev.highlander.internal.log.LastingLog;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
+import dev.highlander.internal.supervisor.StopHooks;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildRun;
 import dev.highlander.supervisor.ChildSpec;
@@ -23,7 +25,7 @@ import java.util.function.Consumer;
  * the child.
  */
 final class ChildUnderTerm implements Start, ChildRun.Listener {
-    private static final System.Logger LOG = System.getLogger("dev.highlander");
+    private static final System.Logger LOG = LastingLog.named("dev.highlander");
     private static final long LONGEST_HOOK_NANOS = 5_000_000_000L;
 
     private final ChildSpec spec;

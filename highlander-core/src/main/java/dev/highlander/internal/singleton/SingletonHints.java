@@ -170,6 +170,9 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     public void standstillsChanged() {
         if (opened) { // otherwise open() calls this later
             decisions.execute(() -> {
+                for (OpenJob job : runner.jobs()) {
+                    job.standstillsChanged();
+                }
                 runner.handle(new Event.Standstill(mayNotRun()));
                 placements.lookSoon(); // or other nodes might name this one as the next holder
             });

@@ -216,7 +216,10 @@ public final class SingletonRunner implements Child {
         for (SingletonRunner each : WITH_CHILD) {
             ChildUnderTerm present = each.child;
             if (present != null && present.owns(thread)) {
-                return Optional.of(present.term());
+                return each.jobs().stream()
+                        .flatMap(job -> job.termOf(thread).stream())
+                        .findFirst()
+                        .or(() -> Optional.of(present.term()));
             }
         }
         return Optional.empty();

@@ -1,5 +1,6 @@
 package dev.highlander.internal.supervisor;
 
+import dev.highlander.internal.log.LastingLog;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildRun;
 import dev.highlander.supervisor.Exit;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param <S> the object that the start returned
  */
 public final class ServiceChild<S> implements Child {
-    private static final System.Logger LOG = System.getLogger("dev.highlander.supervisor");
+    private static final System.Logger LOG = LastingLog.named("dev.highlander.supervisor");
 
     private final String id;
     private final Service<S> service;

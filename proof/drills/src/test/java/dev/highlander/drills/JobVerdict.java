@@ -11,7 +11,6 @@ import dev.highlander.drills.judge.Marker;
 import dev.highlander.drills.judge.NodeLog;
 import dev.highlander.drills.judge.Verdict;
 import dev.highlander.job.RunRecord;
-import dev.highlander.job.RunRecord.Outcome;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -117,23 +116,13 @@ final class JobVerdict {
             case FAILED -> ending.equals("THREW");
             case TIMED_OUT -> job.habit() == Habit.HANGS;
             case LOST -> runs.stream().noneMatch(run -> run.token == entry.token() && run.tick > tick);
-            case SKIPPED, MISSED, UNKNOWN -> isCounted(entry) && (isOfRetry(entry) || noneBegan(entry));
+            case SKIPPED, MISSED, UNKNOWN -> isCounted(entry) && noneBegan(entry);
         };
     }
 
     private boolean isCounted(RunRecord entry) {
         return entry.ticks()
                 == 1 + (entry.lastTick().toEpochMilli() - entry.tick().toEpochMilli()) / job.period();
-    }
-
-    /** A retry whose record was written too late is missed, although the first try began. */
-    private boolean isOfRetry(RunRecord entry) {
-        return entry.outcome() == Outcome.MISSED
-                && entry.ticks() == 1
-                && entries.stream()
-                        .anyMatch(other -> other.tick().equals(entry.tick())
-                                && other.attempt() > 0
-                                && other.outcome() != Outcome.SUCCEEDED);
     }
 
     private boolean noneBegan(RunRecord entry) {

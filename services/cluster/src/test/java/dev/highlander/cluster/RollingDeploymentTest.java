@@ -91,6 +91,8 @@ class RollingDeploymentTest {
             assertThat(delayTicks).containsOnlyOnce(due);
             assertThat(coming.jobs())
                     .allSatisfy(job -> assertThat(job.history())
+                            .filteredOn(entry ->
+                                    !entry.lastTick().isBefore(calendarTicks.get(0))) // the first wait has no record
                             .noneMatch(entry -> entry.outcome() == Outcome.UNKNOWN || entry.outcome() == Outcome.LOST));
             holder = newcomer;
             running = coming;

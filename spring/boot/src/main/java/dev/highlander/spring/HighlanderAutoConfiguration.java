@@ -5,6 +5,7 @@ import dev.highlander.Location;
 import dev.highlander.SingletonListener;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
+import dev.highlander.spring.internal.DurationBinding;
 import dev.highlander.spring.internal.actuator.LastTransitions;
 import dev.highlander.spring.internal.actuator.LocksWatch;
 import dev.highlander.spring.internal.connections.PoolWaitCheck;
@@ -24,16 +25,19 @@ import dev.highlander.supervisor.ChildSpec;
 import java.time.Duration;
 import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 
 /** Opens the locks, defines a {@link Highlander} on them, and runs the application's singletons. */
@@ -82,6 +86,13 @@ public class HighlanderAutoConfiguration {
     @Bean
     static RetryGuard highlanderAttempts(ConfigurableListableBeanFactory beans) {
         return new RetryGuard(beans);
+    }
+
+    /** Static, because Spring asks for this bean whenever it binds properties, even those of a post-processor. */
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static ConfigurationPropertiesBindHandlerAdvisor highlanderDurations() {
+        return DurationBinding::new;
     }
 
     /** Eager even with lazy initialization, because no bean depends on it. */

@@ -1,6 +1,7 @@
 package dev.highlander.spring;
 
 import dev.highlander.Highlander;
+import dev.highlander.spring.internal.DurationBinding;
 import dev.highlander.spring.internal.http.ReactiveSingletonRequestsInstaller;
 import dev.highlander.spring.internal.http.SingletonRequestsInstaller;
 import java.time.Duration;
@@ -10,6 +11,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -35,7 +38,7 @@ public class HighlanderHttpAutoConfiguration {
 
     private static Duration patience(Environment environment) {
         return Binder.get(environment)
-                .bind("highlander.call-patience", Duration.class)
+                .bind("highlander.call-patience", Bindable.of(Duration.class), new DurationBinding(BindHandler.DEFAULT))
                 .orElse(Duration.ofSeconds(30));
     }
 

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param lastSuccess the latest run that succeeded. It outlasts the history
  * @param owed the earliest tick that was accounted for after that success
  * @param history the newest entry first
- * @param waited the time until which {@code due} or the retry has waited for a run, when its term stopped; otherwise zero
+ * @param waited the time until which {@code due} or the retry has waited for a run, when its term stopped. If it is in the
+ *     future, it is the last tick that the job leaves out because this record is ahead of the clock. Otherwise zero
  */
 public record JobRecord(
         Key key,
@@ -48,6 +49,9 @@ public record JobRecord(
 
     /** The detail of ticks that were skipped while the job waited for its turn. It is part of the format. */
     public static final String BEHIND_ITS_GROUP = "a run of another job of its group had not ended";
+
+    /** Clocks may differ by this time before a record counts as ahead. */
+    private static final long TOLERATED_SKEW_MILLIS = 60_000;
 
     /** Leaves room for the stamp. */
     private static final int LONGEST_CONTENT = Messages.MAX_LENGTH - 120;
@@ -202,11 +206,21 @@ public record JobRecord(
         entries.remove(entries.get(last).isOpen() && last > 0 ? last - 1 : last);
     }
 
-    /** Whether a tick is {@code slack} past its time, or was skipped for a run that still goes on. */
+    /** Names the problem if {@code time}, which is one of a record, can't have come yet. */
+    public static Optional<String> aheadOfClock(long time, long now) {
+        return time - now <= TOLERATED_SKEW_MILLIS
+                ? Optional.empty()
+                : Optional.of("The job's record is ahead of the clock, up to " + Instant.ofEpochMilli(time)
+                        + ". Check the clocks of all nodes.");
+    }
+
+    /** Whether a tick is {@code slack} past its time, was skipped for a run that still goes on, or waits for the clock. */
     public boolean isOverdue(long now, long slack) {
         RunRecord open = open().orElse(null);
         if (open == null) {
-            return ending != Ending.PAUSED && now - slack > waitsSince(now);
+            return ending != Ending.PAUSED
+                    && (now - slack > waitsSince(now)
+                            || aheadOfClock(waited, now).isPresent());
         }
         if (open.outcome() == Outcome.TIMED_OUT || history.get(0).outcome() == Outcome.SKIPPED) {
             return true;
@@ -234,7 +248,7 @@ public record JobRecord(
                 instant(isWaiting ? Math.min(owed, due) : owed),
                 isOverdue(now, slack),
                 stored,
-                problem,
+                problem.or(() -> aheadOfClock(waited, now)),
                 history,
                 counts);
     }

@@ -20,8 +20,14 @@ public record Ticks(Schedule schedule) {
         }
     }
 
+    /** Ticks are rounded down to milliseconds, so a tick within the millisecond {@code time} is not after it. */
     public long after(long time) {
-        Instant next = schedule.next(Instant.ofEpochMilli(time)).orElse(null);
+        Instant start = Instant.ofEpochMilli(time);
+        Instant end = start.plusNanos(999_999);
+        Instant next = schedule.next(start).orElse(null);
+        if (next != null && next.isAfter(start) && !next.isAfter(end)) {
+            next = schedule.next(end).orElse(null);
+        }
         if (next == null || next.getEpochSecond() > END_OF_TIME / 1000) {
             return NEVER;
         }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>Of several ticks that are due, only the latest runs. The others are accounted for.
- *   <li>A tick that is later than the limit does not run. A delay and the tick of a term have no time that they could miss.
+ *   <li>A calendar's tick that is later than the limit does not run. Other ticks and retries stay due until the next tick.
  *   <li>A tick is not late while it waits for a run of its job or its group. That also holds across an orderly stop.
  * </ul>
  *
@@ -80,11 +80,11 @@ class Backlog {
                 String why = run == null ? JobRecord.BEHIND_ITS_GROUP : "an earlier run had not ended";
                 next = term.pass(record, until, Outcome.SKIPPED, why, actions);
             } else {
-                long until = isTooLate(latest, now) ? latest : latest - 1;
+                long until = isTooLate(timeOf(latest), now) ? latest : latest - 1;
                 next = term.pass(record, until, Outcome.MISSED, "no node could begin it in time", actions);
             }
         }
-        if (isTooLate(next.retryAt(), now)) {
+        if (isTooLate(timeOfOwed(next.retryAt()), now)) {
             actions.add(new JobAction.Warn("is not retried, because no node could do that in time."));
             next = next.withRetryAt(NEVER);
         }
@@ -111,7 +111,12 @@ class Backlog {
 
     /** Returns the time from which the lateness of {@code tick} counts. */
     long timeOf(long tick) {
-        return isTimeless ? NEVER : tick;
+        return isTimeless ? NEVER : term.spec().schedule().kind() == Kind.RATE ? timeOfOwed(tick) : tick;
+    }
+
+    /** A retry or the tick of a rate never grows late, unless another scheduler may have done its work meanwhile. */
+    long timeOfOwed(long time) {
+        return term.spec().runsLateTicks() ? NEVER : time;
     }
 
     boolean isTooLate(long time, long now) {

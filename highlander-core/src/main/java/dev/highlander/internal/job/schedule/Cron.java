@@ -1,16 +1,11 @@
 package dev.highlander.internal.job.schedule;
 
-import dev.highlander.internal.job.record.Ticks;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.Month;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
-import java.time.zone.ZoneOffsetTransition;
-import java.time.zone.ZoneRules;
 import java.util.BitSet;
 import java.util.Locale;
 import java.util.Optional;
@@ -19,12 +14,6 @@ import java.util.Optional;
 public final class Cron {
     private static final int LONGEST_EXPRESSION = 1000;
     private static final String FIELDS = "minute, hour, day of month, month and day of week";
-
-    /** A longer change of the clock is a correction: no fixed time is made up for, and none is held back. */
-    private static final Duration CORRECTION = Duration.ofHours(3);
-
-    /** The rarest date, 29 February on one day of the week, comes within 40 years. */
-    private static final Duration HORIZON = Duration.ofDays(41 * 366);
 
     private final String expression;
     private final BitSet minutes;
@@ -111,39 +100,9 @@ public final class Cron {
         };
     }
 
-    /** Returns the first tick after {@code after}. Empty if the zone skips every time that matches, or after the year 9999. */
+    /** See {@link LocalTimes#next}. */
     public Optional<Instant> next(Instant after, ZoneId zone) {
-        if (after.getEpochSecond() >= Ticks.END_OF_TIME / 1000) {
-            return Optional.empty();
-        }
-        ZoneRules rules = zone.getRules();
-        Instant from = after.truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
-        Instant horizon = from.plus(HORIZON);
-        while (from.isBefore(horizon)) {
-            Instant tick = firstAtTheOffsetOf(from, rules);
-            ZoneOffsetTransition change = rules.nextTransition(from);
-            if (change == null || tick.isBefore(change.getInstant())) {
-                return Optional.of(tick);
-            }
-            from = change.getInstant();
-        }
-        return Optional.empty();
-    }
-
-    /** Returns the first tick at or after {@code from}, as if the clocks never changed again. */
-    private Instant firstAtTheOffsetOf(Instant from, ZoneRules rules) {
-        ZoneOffset offset = rules.getOffset(from);
-        LocalDateTime earliest = LocalDateTime.ofInstant(from, offset);
-        ZoneOffsetTransition change = rules.previousTransition(from.plusSeconds(1));
-        // Fixed times go on where the old clock stopped. That includes those of a gap, and excludes those that repeat.
-        if (isFixedTime
-                && change != null
-                && change.getDuration().abs().compareTo(CORRECTION) < 0
-                && (from.equals(change.getInstant()) || earliest.isBefore(change.getDateTimeBefore()))) {
-            earliest = change.getDateTimeBefore();
-        }
-        Instant tick = firstMatch(earliest).toInstant(offset);
-        return tick.isBefore(from) ? from : tick;
+        return new LocalTimes(isFixedTime, earliest -> Optional.of(firstMatch(earliest))).next(after, zone);
     }
 
     private LocalDateTime firstMatch(LocalDateTime earliest) {

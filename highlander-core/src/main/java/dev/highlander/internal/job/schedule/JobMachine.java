@@ -163,16 +163,20 @@ public class JobMachine {
         return now - run.began().orElseThrow().toEpochMilli() > Math.max(term.lease(), SLOW_WRITE_MILLIS);
     }
 
-    /** Answers a write that found another record than the one it expected. */
-    public void conflict(Optional<JobRecord> stored, long now) {
+    /** Answers a write that found another record than the one it expected. It {@code isOlder} if the store has lost writes. */
+    public void conflict(Optional<JobRecord> stored, boolean isOlder, long now) {
         writing = false;
         takeBackBeginning();
         if (stored.filter(this::isOfLaterTerm).isPresent()) {
             actions.add(new JobAction.Superseded(stored.get().term()));
             isSuperseded = true;
             abandon(true);
+        } else if (isOlder) { // this term has had the key throughout, so it knows what has begun
+            actions.add(new JobAction.Warn("has an old record in the store, or none. This node writes it again."));
+            dirty = true;
         } else if (!hasWritten) { // a write of an earlier term has arrived late
-            adopt(new Found(true, stored, Objects.requireNonNull(found).former()), now);
+            Found first = Objects.requireNonNull(found);
+            adopt(new Found(true, stored, first.former(), first.restored()), now);
         } else {
             actions.add(new JobAction.Warn("had its record changed by somebody else. This node writes it again."));
             dirty = true;
@@ -181,6 +185,11 @@ public class JobMachine {
                 change(present().withRetryAt(other.retryAt() == present().retryAt() ? other.retryAt() : NEVER));
             });
         }
+    }
+
+    /** Reports that the store may have lost writes. The record is written again, because the next term needs it as proof. */
+    public void doubtStore() {
+        dirty |= record != null && Objects.requireNonNull(found).stored();
     }
 
     private void leaveToOthers(long until) {
@@ -370,7 +379,7 @@ public class JobMachine {
                 change(before.withRetryAt(NEVER));
             } else {
                 RunRecord retry = term.begun(last.tick().toEpochMilli(), last.attempt() + 1, false, now, "");
-                begin(before.withRetryAt(NEVER), retry, before.retryAt());
+                begin(before.withRetryAt(NEVER), retry, backlog.timeOfOwed(before.retryAt()));
             }
         }
     }

@@ -19,6 +19,8 @@ import java.util.OptionalLong;
  * @param late the grace plus the longest takeover
  * @param lease a time within which a lost key is noticed; zero if a key can't be lost
  * @param answer how long other nodes may take to tell what they know
+ * @param expected the next tick, as this node knew it before the term
+ * @param pause the latest pause of the key that this node has seen
  */
 public record JobTerm(
         Key key,
@@ -29,7 +31,14 @@ public record JobTerm(
         long since,
         long late,
         long lease,
-        long answer) {
+        long answer,
+        long expected,
+        Pause pause) {
+    /** The time for which a key was paused. {@code until} is {@link JobRecord#NEVER} while the pause lasts. */
+    public record Pause(long since, long until) {
+        public static final Pause NONE = new Pause(0, 0);
+    }
+
     Ticks ticks() {
         return new Ticks(spec.schedule());
     }
@@ -39,7 +48,7 @@ public record JobTerm(
         return JobRecord.fitted(spec.schedule().toString());
     }
 
-    /** How late a run may begin. */
+    /** How late a tick of a calendar, or a run by hand, may begin. */
     long latest() {
         return Math.max(late, spec.catchUp().toMillis());
     }
@@ -55,15 +64,23 @@ public record JobTerm(
         }
         Ticks.Span span = ticks().from(record.due(), until);
         boolean isDelay = spec.schedule().kind() == Kind.DELAY;
-        RunRecord entry =
-                Entries.notRun(isDelay ? Ticks.Span.of(span.first()) : span, outcome, false, node, token, why);
+        return account(record, isDelay ? Ticks.Span.of(span.first()) : span, outcome, why, actions)
+                .withDue(ticks().after(span.last()))
+                .withRetryAt(JobRecord.NEVER);
+    }
+
+    /** Enters ticks that do not run into the history and the log. */
+    JobRecord account(JobRecord record, Ticks.Span span, Outcome outcome, String why, List<JobAction> actions) {
+        RunRecord entry = Entries.notRun(span, outcome, false, node, token, why);
         actions.add(new JobAction.Account(entry));
-        return record.with(entry).withDue(ticks().after(span.last())).withRetryAt(JobRecord.NEVER);
+        return record.with(entry);
     }
 
     /** Returns when to try {@code run} again, or {@link JobRecord#NEVER}. */
     long retryAt(RunRecord run, long now) {
-        boolean again = run.outcome() != Outcome.SUCCEEDED && run.attempt() <= spec.retries();
+        boolean again = run.outcome() != Outcome.SUCCEEDED
+                && run.outcome() != Outcome.SKIPPED
+                && run.attempt() <= spec.retries();
         return again ? now + spec.retryPause().toMillis() : JobRecord.NEVER;
     }
 }

@@ -6,6 +6,7 @@ import dev.highlander.internal.job.record.Entries;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.JobRecord.Ending;
 import dev.highlander.internal.job.record.Ticks;
+import dev.highlander.internal.job.schedule.JobTerm.Pause;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.job.Schedule;
@@ -27,6 +28,8 @@ public class Takeover {
     /** A wrong time zone must not repeat ticks. Only a record that is further ahead than that is ignored. */
     private static final long FURTHEST_AHEAD = 26 * HOUR;
 
+    private static final String NO_RECORD = "no record of the term before";
+
     private final JobTerm term;
     private final Ticks ticks;
     private final Schedule schedule;
@@ -36,8 +39,9 @@ public class Takeover {
      *
      * @param stored whether the record comes from a store, and not from other nodes
      * @param former the time up to which ticks have begun, by the table that is shared with nodes of 0.2.0
+     * @param restored whether the store has loaded the record from a dump, so that later writes may be lost
      */
-    public record Found(boolean stored, Optional<JobRecord> record, OptionalLong former) {}
+    public record Found(boolean stored, Optional<JobRecord> record, OptionalLong former, boolean restored) {}
 
     Takeover(JobTerm term) {
         this.term = term;
@@ -50,6 +54,9 @@ public class Takeover {
         JobRecord record = found.record().orElse(null);
         if (record == null) {
             return false;
+        }
+        if (found.restored()) {
+            return record.term() == term.token();
         }
         if (found.stored()) {
             return term.previous().orElse(0) <= record.term();
@@ -77,19 +84,25 @@ public class Takeover {
                     new JobAction.Warn("counts as a new job, because no node has a record of it from the term before."
                             + " If it is not new, a tick may be lost, or a rate or a delay begins anew."));
         }
-        if (schedule.isAnewEachTerm() || !before.schedule().equals(term.schedule())) {
-            record = record.withDue(firstTick(record, former, now)).withRetryAt(NEVER);
+        if (schedule.isAnewEachTerm() || before.schedule().isEmpty()) {
+            record = record.withDue(firstTick(record, Math.min(former, term.expected() - 1), now))
+                    .withRetryAt(NEVER);
+        } else if (!before.schedule().equals(term.schedule())) {
+            record = rescheduled(record, complete, now, actions);
         }
         record = byThisClock(record, now, actions);
         if (former != NEVER) {
-            record = term.pass(record, former, Outcome.UNKNOWN, "a node of 0.2.0 had the key", actions);
+            String why = found.record().isEmpty() ? NO_RECORD : "a node of 0.2.0 had the key";
+            record = term.pass(record, former, Outcome.UNKNOWN, why, actions);
         }
         long earlier = term.since() - 1;
         if (!complete && former == NEVER) {
-            record = term.pass(record, earlier, Outcome.UNKNOWN, "no record of the term before", actions);
-        } else if (before.ending() == Ending.PAUSED && schedule.kind() != Kind.DELAY) {
-            record = term.pass(record, earlier, Outcome.SKIPPED, "the key was paused", actions);
-        } else if (!term.spec().runsLateTicks()) {
+            String why = found.restored() ? "its record comes from a dump" : NO_RECORD;
+            record = term.pass(record, earlier, Outcome.UNKNOWN, why, actions);
+        } else if (schedule.kind() != Kind.DELAY) {
+            record = withoutPausedTicks(record, actions);
+        }
+        if (!term.spec().runsLateTicks()) {
             record = term.pass(record, earlier, Outcome.MISSED, "the job runs no late ticks", actions);
         }
         return record.by(term.token(), Ending.OPEN, term.schedule());
@@ -105,13 +118,47 @@ public class Takeover {
         return record.withOpenAs(lost).withRetryAt(open.byHand() ? record.retryAt() : term.retryAt(lost, now));
     }
 
-    /** A new job, or one with a changed schedule, has missed nothing. It repeats nothing either. */
-    private long firstTick(JobRecord record, long former, long now) {
+    /** Only a holder that stops for a pause records it. If the key had none, this node must have seen the pause itself. */
+    private Pause pauseAfter(JobRecord record) {
+        Pause known = record.ending() == Ending.PAUSED ? new Pause(0, NEVER) : term.pause();
+        return new Pause(known.since(), Math.min(known.until(), term.since() - 1));
+    }
+
+    /** A tick that was due before the pause stays due, unless a later one is skipped. */
+    JobRecord withoutPausedTicks(JobRecord record, List<JobAction> actions) {
+        Pause pause = pauseAfter(record);
+        if (record.due() > pause.until()
+                || ticks.from(record.due(), pause.until()).last() < pause.since()) {
+            return record;
+        }
+        JobRecord next =
+                term.pass(record, pause.since() - 1, Outcome.MISSED, "no node could begin it in time", actions);
+        return term.pass(next, pause.until(), Outcome.SKIPPED, "the key was paused", actions);
+    }
+
+    /**
+     * A record has only the name of its old schedule, and the first tick that is owed. The new schedule counts from that tick, so
+     * every tick that both have stays due. If no tick is owed, it counts from the beginning of this term.
+     */
+    JobRecord rescheduled(JobRecord record, boolean complete, long now, List<JobAction> actions) {
+        long owed = record.due();
+        long first = firstTick(record, owed - 1, now);
+        if (owed > term.since() || first <= (schedule.kind() == Kind.CALENDAR ? owed : now)) {
+            return record.withDue(first);
+        }
+        Pause pause = pauseAfter(record);
+        boolean wasPaused = pause.since() <= owed && owed <= pause.until();
+        Outcome outcome = !complete ? Outcome.UNKNOWN : wasPaused ? Outcome.SKIPPED : Outcome.MISSED;
+        return term.account(record, Ticks.Span.of(owed), outcome, "its schedule has changed", actions)
+                .withDue(first);
+    }
+
+    /** The first tick of a new or changed schedule. A calendar counts from {@code start} if that is before this term. */
+    private long firstTick(JobRecord record, long start, long now) {
         Optional<RunRecord> last = record.lastRunOfATick();
         if (schedule.kind() == Kind.CALENDAR) {
-            long start = record.schedule().isEmpty() && former != NEVER ? former : term.since();
-            return ticks.after(
-                    Math.max(start, last.map(run -> run.tick().toEpochMilli()).orElse(0L)));
+            long begun = last.map(run -> run.tick().toEpochMilli()).orElse(0L);
+            return ticks.after(Math.max(Math.min(start, term.since()), begun));
         }
         if (schedule.isAnewEachTerm() || last.isEmpty()) {
             return now + schedule.initialDelay().toMillis();
@@ -132,12 +179,12 @@ public class Takeover {
         if (due == NEVER || due <= expected) {
             return record;
         }
-        String what =
-                "has its next tick at " + Instant.ofEpochMilli(due) + ", which is later than its schedule allows.";
+        String what = "has a record that is ahead of this node's clock, with the next tick at "
+                + Instant.ofEpochMilli(due) + ".";
         if (isCalendar && due <= ticks.after(now + FURTHEST_AHEAD)) {
             actions.add(new JobAction.Warn(
                     what + " It waits, so that no tick begins twice. Check the clocks of all nodes."));
-            return record;
+            return record.withWaited(ticks.from(ticks.after(now), due - 1).last());
         }
         actions.add(new JobAction.Warn(what + " It goes on by this node's clock. Check the clocks of all nodes."));
         return record.withDue(ticks.after(now)).withRetryAt(NEVER);

@@ -12,7 +12,7 @@
  *   <li>The machine orders a write which says that the run has begun, and starts the run only after that write.
  * </ol>
  *
- * <p>{@code Cron} parses cron expressions and computes their ticks. {@code JobTerm} computes the time of a retry.
+ * <p>{@code Cron} parses cron expressions, and {@code LocalTimes} handles clock changes. {@code JobTerm} computes the time of a retry.
  *
  * <p>Only Highlander's own modules may use this package.
  */

@@ -52,6 +52,7 @@ final class JobJudge {
         final NavigableMap<Long, Outcome> accounts = new TreeMap<>();
 
         long lastBegin;
+        JobRecord stored;
     }
 
     JobJudge(JobSim sim) {
@@ -99,8 +100,14 @@ final class JobJudge {
             long unnoticed =
                     !sim.mode.hasFaults() ? 0 : sim.mode == Mode.SKEWED_CLOCKS ? 3 * JobSim.SKEW : JobSim.LEASE;
             long limit = Math.max(JobSim.LATE, job.spec.catchUp().toMillis()) + unnoticed;
-            check(job.is(Kind.DELAY) || sim.now - waited <= limit, job, "begins too late", tick);
+            boolean wasPaused = sim.pause.since() <= tick && tick <= sim.pause.until();
+            check(job.is(Kind.DELAY) || !wasPaused, job, "runs a tick of a pause", tick);
+            check(job.is(Kind.DELAY) || staysOwed(job) || sim.now - waited <= limit, job, "begins too late", tick);
         }
+    }
+
+    private static boolean staysOwed(Job job) {
+        return job.is(Kind.RATE) && job.spec.runsLateTicks();
     }
 
     void ends(Job job, RunRecord run, Outcome outcome, SimulatedTerm term) {
@@ -123,6 +130,9 @@ final class JobJudge {
             return;
         }
         check(sim.mode != Mode.BY_HAND, job, "loses a tick to a run by hand", first);
+        if (entry.outcome() == MISSED && staysOwed(job) && sim.mode != Mode.WRONG_CLOCKS) {
+            check(job.after(last) <= clock, job, "drops an overdue rate", last);
+        }
         if (!sim.mode.hasFaults()) {
             boolean isReplaced = entry.outcome() == MISSED && job.after(last) <= clock;
             check(entry.outcome() == SKIPPED || isReplaced, job, "loses a tick in an orderly stop", last);
@@ -174,9 +184,28 @@ final class JobJudge {
                 check(isTrue, job, "has a wrong outcome", ended.tick);
             }
         }
-        if (sim.mode != Mode.WRONG_CLOCKS) {
+        if (sim.mode == Mode.STORE || sim.mode == Mode.DUMPS) {
+            checkRetry(job, of(job).stored, record);
+            of(job).stored = record;
+        }
+        if (sim.mode != Mode.WRONG_CLOCKS && sim.mode != Mode.DUMPS) {
             account(job, record);
         }
+    }
+
+    /** Within a term, only its beginning or the next tick ends a retry. */
+    private void checkRetry(Job job, JobRecord before, JobRecord after) {
+        boolean isPending = before != null
+                && before.retryAt() != JobRecord.NEVER
+                && before.term() == after.term()
+                && before.due() == after.due()
+                && after.lastRunOfATick().isPresent()
+                && before.lastRunOfATick().equals(after.lastRunOfATick());
+        check(
+                !isPending || !job.spec.runsLateTicks() || after.retryAt() != JobRecord.NEVER,
+                job,
+                "drops a retry",
+                sim.now);
     }
 
     private void account(Job job, JobRecord record) {

@@ -7,6 +7,7 @@ import static dev.highlander.internal.job.schedule.OneJob.millis;
 import static dev.highlander.internal.job.schedule.OneJob.rate;
 import static dev.highlander.job.RunRecord.Outcome.FAILED;
 import static dev.highlander.job.RunRecord.Outcome.LOST;
+import static dev.highlander.job.RunRecord.Outcome.SKIPPED;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -213,5 +214,21 @@ class JobMachineTest {
         assertThat(job.logged).hasSizeLessThan(25);
         assertThat(job.writes).isLessThan(25);
         assertThat(job.turn(Turn.FREE).history()).containsExactly("1 SUCCEEDED", "2..599 SKIPPED", "600 RUNNING");
+    }
+
+    @Test
+    void a_run_that_its_task_has_skipped_is_not_retried_and_no_success() {
+        OneJob job = new OneJob(HOURLY.retries(1)).until(3600).end(SKIPPED).until(7000);
+        assertThat(job.history()).containsExactly("3600 SKIPPED");
+        assertThat(job.record().lastSuccess()).isEmpty();
+    }
+
+    @Test
+    void a_calendar_may_have_microseconds() {
+        Schedule fine = Schedule.calendar(
+                "fine",
+                after -> EACH_MINUTE.schedule().next(after.minusNanos(5000)).map(tick -> tick.plusNanos(5000)));
+        assertThat(new OneJob(every(fine)).until(60).succeed().until(120).started)
+                .containsExactly("60", "120");
     }
 }

@@ -36,6 +36,12 @@ enum JobMutants implements JobSim.Parts {
     FOLLOWS_ITS_OWN_CLOCK(Mode.SKEWED_CLOCKS, ""),
     TRUSTS_A_WRONG_CLOCK(Mode.WRONG_CLOCKS, "does not run"),
     RUNS_ANY_LATE_TICK(Mode.STORE, "too late"),
+    LIMITS_A_RATE(Mode.STORE, "drops an overdue rate"),
+    LIMITS_A_RETRY(Mode.STORE, "drops a retry"),
+    FORGETS_THE_OLD_SCHEDULE(Mode.STORE, "no account"),
+    KNOWS_ONLY_THE_PAUSE_OF_A_HOLDER(Mode.STORE, "of a pause"),
+    TRUSTS_A_DUMP(Mode.DUMPS, ""),
+    TAKES_AN_OLD_RECORD_FOR_A_NEW_ONE(Mode.DUMPS, ""),
     FORGETS_THE_WAIT_AT_A_STOP(Mode.ORDERLY, "loses a tick"),
     SKIPS_FOR_A_RUN_THAT_HAS_WAITED(Mode.BY_HAND, "loses a tick"),
     DROPS_TICKS_IN_SILENCE(Mode.STORE, "no account");
@@ -117,11 +123,11 @@ enum JobMutants implements JobSim.Parts {
         }
 
         @Override
-        public void conflict(Optional<JobRecord> stored, long now) {
+        public void conflict(Optional<JobRecord> stored, boolean isOlder, long now) {
             if (mistake == TAKES_A_CONFLICT_FOR_A_WRITE) {
                 written(true, now);
             } else {
-                super.conflict(stored, now);
+                super.conflict(stored, isOlder && mistake != TAKES_AN_OLD_RECORD_FOR_A_NEW_ONE, now);
             }
         }
 
@@ -182,6 +188,7 @@ enum JobMutants implements JobSim.Parts {
                         case TRUSTS_A_TERM_THAT_HAS_NOT_STOPPED ->
                             term.previous().orElse(-1) == record.term();
                         case TRUSTS_THE_STOP_OF_ANY_TERM -> record.ending() != Ending.OPEN;
+                        case TRUSTS_A_DUMP -> super.isComplete(new Found(true, found.record(), found.former(), false));
                         case TRUSTS_NOTHING -> false;
                         default -> super.isComplete(found);
                     };
@@ -192,9 +199,25 @@ enum JobMutants implements JobSim.Parts {
             if (mistake == IGNORES_THE_TICKS_OF_OLD_NODES
                     && found.former().isPresent()
                     && found.record().isPresent()) {
-                return super.adopt(new Found(true, found.record(), OptionalLong.of(0)), now, actions);
+                return super.adopt(new Found(true, found.record(), OptionalLong.of(0), false), now, actions);
             }
             return super.adopt(found, now, actions);
+        }
+
+        @Override
+        JobRecord rescheduled(JobRecord record, boolean complete, long now, List<JobAction> actions) {
+            return super.rescheduled(
+                    mistake == FORGETS_THE_OLD_SCHEDULE ? record.withDue(JobRecord.NEVER) : record,
+                    complete,
+                    now,
+                    actions);
+        }
+
+        @Override
+        JobRecord withoutPausedTicks(JobRecord record, List<JobAction> actions) {
+            return mistake == KNOWS_ONLY_THE_PAUSE_OF_A_HOLDER && record.ending() != Ending.PAUSED
+                    ? record
+                    : super.withoutPausedTicks(record, actions);
         }
 
         @Override
@@ -224,6 +247,11 @@ enum JobMutants implements JobSim.Parts {
         @Override
         boolean isTooLate(long time, long now) {
             return mistake != RUNS_ANY_LATE_TICK && super.isTooLate(time, now);
+        }
+
+        @Override
+        long timeOfOwed(long time) {
+            return mistake == LIMITS_A_RATE || mistake == LIMITS_A_RETRY ? time : super.timeOfOwed(time);
         }
 
         @Override

@@ -51,6 +51,8 @@ final class JobSim {
         WRONG_CLOCKS,
         /** As {@link #STORE}, and a node that wakes from a freeze trusts its lost key for a moment. */
         ZOMBIES,
+        /** As {@link #STORE}, and the store restarts from old dumps. The holder may keep its key through that. */
+        DUMPS,
         /** Only orderly stops. */
         ORDERLY,
         ORDERLY_WITHOUT_STORE,
@@ -87,6 +89,8 @@ final class JobSim {
         final JobSpec spec;
         final long longestRun;
         Text stored = Text.NONE;
+        Text dump = Text.NONE;
+        boolean isRestored;
         long formerToken;
         long formerTick = START;
 
@@ -181,6 +185,8 @@ final class JobSim {
     final List<Job> jobs = new ArrayList<>();
     final JobJudge judge;
     long now = START;
+    /** The latest pause that began while no node had the key. */
+    JobTerm.Pause pause = JobTerm.Pause.NONE;
 
     private final long seed;
     private final SplittableRandom random;
@@ -189,6 +195,7 @@ final class JobSim {
     private final List<Node> nodes = new ArrayList<>();
     private long numbers;
     private int processes;
+    private int restarts;
     private long token;
     private SimulatedTerm holder;
     private long storeDownUntil;
@@ -283,7 +290,9 @@ final class JobSim {
     }
 
     /** Sends a statement, which may take effect long after it has failed. {@code statement} returns what follows on the node. */
-    void useStore(Node node, Supplier<Runnable> statement, Runnable failed) {
+    void useStore(Node node, Supplier<Runnable> sent, Runnable failed) {
+        int server = restarts;
+        Supplier<Runnable> statement = () -> server == restarts ? sent.get() : failed;
         if (isStormy() && (now < storeDownUntil || chance(3))) {
             if (now >= storeDownUntil || chance(2)) {
                 after(between(1, 20 * SECOND), () -> {
@@ -331,6 +340,12 @@ final class JobSim {
         if (term == null || now < term.node.frozenUntil || now >= CALM) {
             return;
         }
+        if (mode == Mode.DUMPS && chance(60)) {
+            dumpOrRestart(term);
+            if (chance(50)) {
+                return;
+            }
+        }
         switch ((int) between(0, mode.hasFaults() ? 10 : 2)) {
             case 0 -> term.runNow(jobs.get((int) between(0, 2)));
             case 1, 2 -> term.stop(false);
@@ -351,6 +366,19 @@ final class JobSim {
                 }
             }
         }
+    }
+
+    private void dumpOrRestart(SimulatedTerm term) {
+        if (chance(30) || jobs.stream().anyMatch(job -> job.dump.record() == null)) {
+            jobs.forEach(job -> job.dump = job.stored);
+            return;
+        }
+        restarts++;
+        for (Job job : jobs) {
+            job.stored = job.dump;
+            job.isRestored = true;
+        }
+        term.node.after(between(1, 2 * SECOND), term::doubtStore);
     }
 
     private void setClock(Node node, long offset) {
@@ -402,7 +430,9 @@ final class JobSim {
         if (holder == term) {
             holder = null;
             judge.forgetRunsOf(term);
-            grantAfter(chance(15) ? downtime() : between(3 * SECOND, LATE - GRACE));
+            long gap = chance(15) ? downtime() : between(3 * SECOND, LATE - GRACE);
+            pause = mode == Mode.STORE && token % 4 == 0 ? new JobTerm.Pause(now + gap / 2, now + gap - 1) : pause;
+            grantAfter(gap);
         }
     }
 

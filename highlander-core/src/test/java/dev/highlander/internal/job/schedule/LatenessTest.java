@@ -70,8 +70,27 @@ class LatenessTest {
     }
 
     @Test
-    void a_retry_that_is_too_late_does_not_turn_its_tick_into_a_missed_one() {
-        OneJob job = new OneJob(HOURLY.retries(1)).until(3600).end(FAILED);
+    void a_retry_runs_however_late_until_the_next_tick_is_due() {
+        assertThat(new OneJob(HOURLY.retries(1)).until(3600).end(FAILED).stop().termAt(7199).started)
+                .containsExactly("3600", "3600 try 2");
+        assertThat(new OneJob(HOURLY.retries(1)).until(3600).end(FAILED).stop().termAt(7200).started)
+                .containsExactly("3600", "7200");
+    }
+
+    @Test
+    void an_overdue_rate_runs_once_unless_it_was_paused_or_runs_no_late_ticks() {
+        assertThat(new OneJob(rate(1000)).succeed().termAt(3900).history())
+                .containsExactly("1 SUCCEEDED", "1001..2001 MISSED", "3001 RUNNING");
+        assertThat(new OneJob(rate(1000)).succeed().pause().termAt(3900).started)
+                .containsExactly("1");
+        assertThat(new OneJob(rate(1000).withoutLateTicks()).succeed().termAt(3900).started)
+                .containsExactly("1");
+    }
+
+    @Test
+    void without_late_ticks_a_retry_can_be_too_late() {
+        OneJob job =
+                new OneJob(HOURLY.withoutLateTicks().retries(1)).until(3600).end(FAILED);
         job.isStoreSlow = true;
         assertThat(job.until(4000).answer().history()).containsExactly("3600 FAILED");
         assertThat(job.warnings).singleElement().asString().startsWith("is not retried");
@@ -93,8 +112,12 @@ class LatenessTest {
 
     @Test
     void the_limit_counts_from_the_stop() {
-        OneJob job = new OneJob(rate(3600)).until(3900).stop().succeed().termAt(3926);
-        assertThat(job.history()).containsExactly("1 SUCCEEDED", "3601 MISSED");
+        OneJob job = new OneJob(HOURLY.overlap(Overlap.WAIT))
+                .until(7500)
+                .stop()
+                .succeed()
+                .termAt(7526);
+        assertThat(job.history()).containsExactly("3600 SUCCEEDED", "7200 MISSED");
     }
 
     @Test

@@ -34,6 +34,9 @@ final class OneJob {
     Optional<JobRecord> stored = Optional.empty();
     OptionalLong former = OptionalLong.empty();
     boolean hasStore = true;
+    boolean isRestored;
+    long expected = NEVER;
+    JobTerm.Pause pause = JobTerm.Pause.NONE;
     boolean isStoreSlow;
     boolean isHeld = true;
     Turn turn = Turn.FREE;
@@ -75,7 +78,8 @@ final class OneJob {
         now = millis(second);
         token = newToken;
         unanswered = null;
-        machine = new JobMachine(new JobTerm(Key.of("key"), spec, "node", token, previous, now, 25_000, 8_000, 1_000));
+        machine = new JobMachine(
+                new JobTerm(Key.of("key"), spec, "node", token, previous, now, 25_000, 8_000, 1_000, expected, pause));
         return step();
     }
 
@@ -131,7 +135,7 @@ final class OneJob {
 
     OneJob hear(JobRecord told) {
         stored = Optional.of(told);
-        return on(() -> machine.found(new Found(false, stored, former), now));
+        return on(() -> machine.found(new Found(false, stored, former, false), now));
     }
 
     /** Carries out the write that waits, and all later ones at once. */
@@ -147,10 +151,14 @@ final class OneJob {
     }
 
     OneJob conflictWith(JobRecord other) {
+        return conflictWith(other, false);
+    }
+
+    OneJob conflictWith(JobRecord other, boolean isOlder) {
         isStoreSlow = false;
         stored = Optional.of(other);
         unanswered = null;
-        return on(() -> machine.conflict(stored, now));
+        return on(() -> machine.conflict(stored, isOlder, now));
     }
 
     OneJob turn(Turn next) {
@@ -181,7 +189,7 @@ final class OneJob {
             }
         }
         if (reads) {
-            return on(() -> machine.found(new Found(hasStore, stored, former), now));
+            return on(() -> machine.found(new Found(hasStore, stored, former, isRestored), now));
         }
         return unanswered == null || isStoreSlow ? this : answer();
     }

@@ -12,6 +12,7 @@ import dev.highlander.internal.job.schedule.Takeover.Found;
 import dev.highlander.internal.shared.Stamp;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
+import dev.highlander.job.Schedule.Kind;
 import dev.highlander.lock.Key;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -41,7 +42,17 @@ final class SimulatedTerm {
         this.since = node.clock();
         for (Job job : sim.jobs) {
             JobTerm term = new JobTerm(
-                    Key.of("key"), job.spec, node.name, token, previous, since, JobSim.LATE, JobSim.LEASE, SECOND);
+                    Key.of("key"),
+                    job.spec,
+                    node.name,
+                    token,
+                    previous,
+                    since,
+                    JobSim.LATE,
+                    JobSim.LEASE,
+                    SECOND,
+                    NEVER,
+                    sim.pause);
             runners.add(new Runner(job, sim.parts.machine(term)));
         }
     }
@@ -57,6 +68,10 @@ final class SimulatedTerm {
     void doubt(long millis) {
         doubtedUntil = sim.now + millis;
         node.after(millis, this::wake);
+    }
+
+    void doubtStore() {
+        runners.forEach(each -> each.on(each.machine::doubtStore));
     }
 
     void heard(Job job) {
@@ -130,6 +145,7 @@ final class SimulatedTerm {
         private final JobMachine machine;
         private Stamp expected = Stamp.NONE;
         private OptionalLong former = OptionalLong.empty();
+        private long version;
         private boolean hasAsked;
         private boolean isWriting;
         private boolean isAsked;
@@ -230,12 +246,26 @@ final class SimulatedTerm {
 
         private Runnable readNow() {
             Text text = job.stored;
+            boolean isRestored = job.isRestored;
             OptionalLong begun = job.spec.formerId().isPresent() ? OptionalLong.of(job.enterFormer(token)) : former;
             return () -> {
-                expected = text.stamp();
+                expect(text);
                 former = begun;
-                on(() -> machine.found(new Found(true, latestOf(text), former), node.clock()));
+                on(() -> machine.found(
+                        new Found(true, latestOf(text).map(this::ofEarlierRelease), former, isRestored), node.clock()));
             };
+        }
+
+        /** Each third term comes with a release whose calendars have other names, and the same ticks. */
+        private JobRecord ofEarlierRelease(JobRecord record) {
+            boolean isChanged =
+                    (sim.mode == Mode.STORE || sim.mode == Mode.ORDERLY) && token % 3 == 0 && job.is(Kind.CALENDAR);
+            return isChanged ? record.by(record.term(), record.ending(), "earlier") : record;
+        }
+
+        private void expect(Text text) {
+            version = Math.max(version, text.stamp().version());
+            expected = text.stamp();
         }
 
         private Optional<JobRecord> latestOf(Text text) {
@@ -248,7 +278,7 @@ final class SimulatedTerm {
         }
 
         void foundTold() {
-            on(() -> machine.found(new Found(false, told(), former), node.clock()));
+            on(() -> machine.found(new Found(false, told(), former, false), node.clock()));
         }
 
         private void again(Runnable work) {
@@ -267,7 +297,7 @@ final class SimulatedTerm {
                 node.after(sim.between(0, 5), () -> written(true));
                 return;
             }
-            store(write, expected, new Text(write.record(), Stamp.above(expected.version(), token, "id")));
+            store(write, expected, new Text(write.record(), Stamp.above(version, token, "id")));
         }
 
         private void store(JobAction.Write write, Stamp before, Text text) {
@@ -278,6 +308,7 @@ final class SimulatedTerm {
         private Runnable storeNow(JobAction.Write write, Stamp before, Text text, Runnable again) {
             if (sim.parts.isStill(job.stored.stamp(), before)) {
                 job.stored = text;
+                job.isRestored = false;
                 sim.judge.stored(job, write.record());
             }
             Text stored = job.stored;
@@ -288,12 +319,13 @@ final class SimulatedTerm {
                             .orElse(true);
             return () -> {
                 if (stored.stamp().equals(text.stamp())) {
-                    expected = text.stamp();
+                    expect(text);
                     written(mayBegin);
                 } else if (isHeld()) {
-                    expected = stored.stamp();
+                    boolean isOlder = stored.stamp().version() <= version;
+                    expect(stored);
                     isWriting = false;
-                    on(() -> machine.conflict(latestOf(stored), node.clock()));
+                    on(() -> machine.conflict(latestOf(stored), isOlder, node.clock()));
                 } else {
                     again.run();
                 }

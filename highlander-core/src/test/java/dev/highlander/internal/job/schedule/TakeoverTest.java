@@ -14,7 +14,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.JobRecord.Ending;
 import dev.highlander.job.JobSpec;
+import dev.highlander.job.JobStatus;
 import dev.highlander.job.Schedule;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -126,10 +129,72 @@ class TakeoverTest {
     }
 
     @Test
-    void a_new_job_and_a_changed_schedule_have_missed_nothing() {
+    void a_changed_schedule_has_missed_nothing_if_no_tick_was_owed() {
         OneJob job = new OneJob(HOURLY);
         job.spec = EACH_MINUTE;
-        assertThat(job.termAt(7210).until(7260).history()).containsExactly("7260 RUNNING");
+        assertThat(job.termAt(1210).until(1260).history()).containsExactly("1260 RUNNING");
+    }
+
+    @Test
+    void a_tick_of_both_schedules_stays_due_and_one_of_the_old_schedule_is_reported() {
+        OneJob job = new OneJob(every(Schedule.cron("0,30 * * * *")));
+        job.spec = HOURLY;
+        assertThat(job.termAt(3610).history()).containsExactly("1800 MISSED", "3600 RUNNING");
+        assertThat(job.logged).containsExactly("1800 MISSED");
+    }
+
+    @Test
+    void a_retry_outlasts_a_change_of_schedule() {
+        OneJob job = new OneJob(HOURLY.retries(1)).until(3600).end(LOST);
+        job.spec = EACH_MINUTE.retries(1);
+        assertThat(job.termAt(3700).started).containsExactly("3600", "3600 try 2");
+    }
+
+    @Test
+    void a_tick_in_the_first_wait_of_a_new_job_is_reported() {
+        OneJob job = new OneJob(HOURLY);
+        job.stored = Optional.empty();
+        job.expected = millis(3600);
+        assertThat(job.termAt(3605).history()).containsExactly("3600 UNKNOWN").isEqualTo(job.logged);
+    }
+
+    @Test
+    void a_pause_without_a_holder_skips_only_its_own_ticks() {
+        assertThat(afterPause(100, 125, 126)).containsExactly("60 MISSED", "120 SKIPPED");
+        assertThat(afterPause(50, 115, 126)).containsExactly("60 SKIPPED", "120 RUNNING");
+        assertThat(afterPause(61, 65, 66)).containsExactly("60 RUNNING");
+    }
+
+    private static List<String> afterPause(long since, long until, long term) {
+        OneJob job = new OneJob(EACH_MINUTE);
+        job.pause = new JobTerm.Pause(millis(since), millis(until));
+        return job.termAt(term).history();
+    }
+
+    @Test
+    void a_record_from_a_dump_is_no_proof() {
+        OneJob job = new OneJob(EACH_MINUTE);
+        job.isRestored = true;
+        assertThat(job.termAt(61).history()).containsExactly("60 UNKNOWN");
+    }
+
+    @Test
+    void a_holder_writes_over_a_record_from_a_dump_and_keeps_its_retry() {
+        OneJob job = new OneJob(EACH_MINUTE.retries(1));
+        JobRecord dump = job.record();
+        job.termAt(2).until(60).end(LOST).isStoreSlow = true;
+        job.machine.doubtStore();
+        assertThat(job.step().unanswered).isNotNull();
+        assertThat(job.conflictWith(dump, true).until(70).history()).containsExactly("60 LOST", "60 try 2 RUNNING");
+    }
+
+    @Test
+    void a_job_that_waits_for_the_clock_is_overdue_for_every_reader() {
+        OneJob job = new OneJob(EACH_MINUTE).until(60).succeed().termAt(-3600);
+        JobStatus waiting = job.record().status(millis(-3600), 25_000, true, Optional.empty(), Map.of());
+        assertThat(waiting.overdue()).isTrue();
+        assertThat(waiting.problem()).isPresent();
+        assertThat(job.record().isOverdue(millis(100), 25_000)).isFalse();
     }
 
     @Test

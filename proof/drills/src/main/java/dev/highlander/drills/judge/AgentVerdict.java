@@ -165,7 +165,9 @@ public record AgentVerdict(
             case SUCCEEDED, FAILED -> runs.stream().anyMatch(run -> run.hasRecord(entry) && run.hasFinished());
             case LOST -> true;
             case SKIPPED, MISSED -> runs.stream().noneMatch(run -> covers(entry, run.tick.orElseThrow()));
-            case RUNNING, TIMED_OUT, UNKNOWN -> false;
+            case UNKNOWN -> // only in the first wait of a new job
+                runs.stream().allMatch(run -> run.tick.orElseThrow().isAfter(entry.lastTick()));
+            case RUNNING, TIMED_OUT -> false;
         };
     }
 

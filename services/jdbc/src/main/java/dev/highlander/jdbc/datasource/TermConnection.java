@@ -3,9 +3,11 @@ package dev.highlander.jdbc.datasource;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import dev.highlander.Term;
+import dev.highlander.internal.thread.ConnectionHook;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.jdbc.datasource.DetachedCall.Work;
 import dev.highlander.lock.Subscription;
+import dev.highlander.supervisor.StopReason;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -126,7 +128,7 @@ final class TermConnection {
         synchronized (tied) { // so that no other thread aborts the connection before all watches are registered
             Future<?> looks = WATCH.scheduleWithFixedDelay(tied::look, LOOK_MILLIS, LOOK_MILLIS, MILLISECONDS);
             tied.watches.add(() -> looks.cancel(false));
-            tied.watches.add(term.onStop(why -> tied.look()));
+            tied.watches.add(term.onStop((ConnectionHook<StopReason>) why -> tied.look()));
         }
         tied.look();
         return tied;
@@ -255,9 +257,12 @@ final class TermConnection {
 
         Ended(Term term, @Nullable SQLException cause) {
             super(
-                    "This connection is aborted, because the term of the key " + term.key()
-                            + " is over and another node may run its child. A statement or commit that was under way may"
-                            + " still take effect.",
+                    "This connection is aborted, because "
+                            + (term.isHeld()
+                                    ? "the work under the key " + term.key() + " was stopped."
+                                    : "the term of the key " + term.key()
+                                            + " is over and another node may run its child.")
+                            + " A statement or commit that was under way may still take effect.",
                     "08003",
                     cause);
         }
@@ -340,7 +345,7 @@ final class TermConnection {
             if (isCut() && !connection.isClosed()) {
                 LOG.log(
                         Level.WARNING,
-                        "The term of the key " + term.key()
+                        (term.isHeld() ? "The time for the work under the key " : "The term of the key ") + term.key()
                                 + " is over: aborting a database connection that its child still uses.");
                 connection.abort(Runnable::run);
             }

@@ -1,8 +1,10 @@
 package dev.highlander.jdbc.datasource;
 
 import dev.highlander.Term;
+import dev.highlander.internal.thread.ConnectionHook;
 import dev.highlander.jdbc.datasource.DetachedCall.Work;
 import dev.highlander.lock.Subscription;
+import dev.highlander.supervisor.StopReason;
 import java.io.PrintWriter;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
@@ -141,7 +143,7 @@ public final class TermDataSource implements DataSource {
     private Connection takeHere(Work<Connection> request, Term term) throws SQLException {
         List<TermConnection> outer = INNER.get();
         List<TermConnection> inner = new ArrayList<>();
-        Subscription hook = term.onStop(why -> {
+        Subscription hook = term.onStop((ConnectionHook<StopReason>) why -> {
             if (!term.isHeld()) {
                 TermConnection.LOG.log(
                         Level.WARNING,

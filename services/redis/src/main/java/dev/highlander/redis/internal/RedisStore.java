@@ -50,6 +50,11 @@ final class RedisStore implements Store {
         return only(primary.ask(shelf, "read", List.of(name)));
     }
 
+    @Override
+    public boolean isRestored(String shelf, String name) {
+        return primary.ask(shelf, "restored", List.of(name)).is("restored");
+    }
+
     private static Optional<Item> only(Reply reply) {
         return reply.items().stream().findFirst();
     }

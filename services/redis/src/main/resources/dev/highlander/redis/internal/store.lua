@@ -76,7 +76,7 @@ if proved ~= generation then
 end
 
 -- A value is a checksum, a space, and a JSON array: birth, a random id, and the parts of the content. Returns the name, the version and
--- that array.
+-- that array. Outside the hash of locks, the random id ends with the id of the server that took the write.
 local function decode(name, value)
   if not value then
     return nil
@@ -127,6 +127,12 @@ if request == 'inspect' then
   return {'inspected', field(memory, 'maxmemory_policy') or '', field(memory, 'maxmemory') or '0', tostring(redis.call('TIME')[1] - lost)}
 elseif request == 'read' then
   return {'read', {(read(ARGV[6]))}}
+elseif request == 'restored' then
+  -- A record that another server has written comes from a dump, unless this server keeps a log, has started empty, or was a replica.
+  local record, disk = read(ARGV[6]), info('persistence')
+  local isRestored = record and string.sub(record[3][2] or '', -#runId) ~= runId and field(disk, 'aof_enabled') ~= '1'
+    and field(disk, 'rdb_last_load_keys_loaded') ~= '0' and (field(stats, 'total_net_repl_input_bytes') or '0') == '0'
+  return {isRestored and 'restored' or 'read', {}}
 elseif request == 'list' then
   return {'read', list()}
 elseif request == 'view' then
@@ -161,7 +167,7 @@ local value
 if request == 'delete' then
   redis.call('HDEL', shelf, name)
 else
-  local json = cjson.encode({old and old[3][1] or random, random, unpack(ARGV, 8)})
+  local json = cjson.encode({old and old[3][1] or random, shelf == locks and random or random .. runId, unpack(ARGV, 8)})
   value = redis.sha1hex(name .. json) .. ' ' .. json
   redis.call('HSET', shelf, name, value)
 end

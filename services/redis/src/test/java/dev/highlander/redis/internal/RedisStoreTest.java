@@ -83,6 +83,10 @@ class RedisStoreTest {
         assertThat(later.list(LOCKS)).isEmpty();
         assertThat(later.list("notes")).map(Item::content).containsExactly(content("old"));
         assertThat(later.replace("notes", saved, content("x"))).isEmpty();
+        assertThat(later.isRestored("notes", "b")).isTrue();
+        assertThat(later.replace("notes", later.list("notes").get(0), content("x")))
+                .isPresent();
+        assertThat(later.isRestored("notes", "b")).isFalse();
         assertThat(later.warning()).map(Problem::code).contains("RECORDS_MAY_BE_OLD");
     }
 

@@ -52,6 +52,11 @@ public interface Store extends AutoCloseable {
         void changed(List<Item> items, List<String> deleted);
     }
 
+    /** Whether the store has loaded this version of a record from a dump, which may lack later ones. False by default. */
+    default boolean isRestored(String shelf, String name) {
+        return false;
+    }
+
     /** The place for the output of an agent's jobs, which needs rights of its own. Empty by default. Returns at once. */
     default Optional<OutputStore> outputs(Namespace namespace) {
         return Optional.empty();

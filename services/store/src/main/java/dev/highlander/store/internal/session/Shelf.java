@@ -73,6 +73,11 @@ public final class Shelf implements JobRecords, OutputStore.Source {
         return texts;
     }
 
+    @Override
+    public boolean isRestored(String id) {
+        return store.get().isRestored(name, prefix + id);
+    }
+
     /** A record whose text was removed by an edit is damaged, not absent. */
     private static String textOf(Item item) {
         return item.content().facts().getOrDefault(TEXT, "?");

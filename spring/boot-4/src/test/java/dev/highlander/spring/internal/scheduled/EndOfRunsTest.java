@@ -3,6 +3,7 @@ package dev.highlander.spring.internal.scheduled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.Term;
 import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.lock.Loss;
 import dev.highlander.spring.ClusterSingleton;
@@ -107,6 +108,25 @@ class EndOfRunsTest extends ScheduledFixture {
         });
 
         application(Successor.class).run(context -> assertThat(ran.next()).isEqualTo("second ran"));
+    }
+
+    /** Connections are tied to the current term, and cancel their statements when it is killed. */
+    @Test
+    void the_time_limit_kills_the_current_term_of_the_run() {
+        application(Limited.class).run(context -> assertThat(ran.next()).isEqualTo("killed true, held true"));
+    }
+
+    record Limited(Ran ran) {
+        @Scheduled(fixedDelay = 200)
+        @ClusterSingleton(value = "jobs", timeLimit = "200ms")
+        void hang() {
+            Term term = Term.current().orElseThrow();
+            try {
+                new CountDownLatch(1).await();
+            } catch (InterruptedException e) {
+                ran.tell("killed " + term.isKilled() + ", held " + term.isHeld());
+            }
+        }
     }
 
     private void finishes(ApplicationContextRunner application) {

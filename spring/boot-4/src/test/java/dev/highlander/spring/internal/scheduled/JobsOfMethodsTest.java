@@ -9,6 +9,7 @@ import dev.highlander.job.JobStatus;
 import dev.highlander.job.Run;
 import dev.highlander.job.Schedule;
 import dev.highlander.spring.ClusterSingleton;
+import dev.highlander.spring.HighlanderProperties;
 import dev.highlander.spring.Log;
 import dev.highlander.spring.Ran;
 import java.lang.annotation.Retention;
@@ -17,11 +18,16 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.FactoryBean;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.scheduling.config.CronTask;
@@ -59,13 +65,74 @@ class JobsOfMethodsTest extends ScheduledFixture {
                 .contains(Instant.parse("2026-02-13T00:00:00Z"));
     }
 
-    @Test
-    void spring_skips_a_time_that_a_clock_change_leaves_out_and_repeats_one_that_occurs_twice() {
-        Schedule nightly =
-                SpringSchedules.of(new CronTask(() -> {}, "0 30 2 * * *"), ZoneId.of("Europe/Berlin"), false);
+    @ParameterizedTest
+    @CsvSource({
+        "0 30 2 * * *, 30 2 * * *",
+        "0 0/20 2 * * ?, */20 2 * * *",
+        "0 30 * * * *, 30 * * * *",
+        "@hourly, @hourly",
+        "@daily, @daily"
+    })
+    void clock_changes_follow_the_rule_of_cron(String ofSpring, String ofCron) {
+        ZoneId berlin = ZoneId.of("Europe/Berlin");
+        Schedule schedule = SpringSchedules.of(new CronTask(() -> {}, ofSpring), berlin, false);
 
-        assertThat(nightly.next(Instant.parse("2026-03-28T01:30:00Z"))).contains(Instant.parse("2026-03-30T00:30:00Z"));
-        assertThat(nightly.next(Instant.parse("2026-10-25T00:30:00Z"))).contains(Instant.parse("2026-10-25T01:30:00Z"));
+        for (String night : List.of("2026-03-28T21:00:00Z", "2026-10-24T21:00:00Z")) {
+            for (int minutes = 0; minutes < 360; minutes += 10) {
+                Instant after = Instant.parse(night).plusSeconds(60L * minutes);
+                assertThat(schedule.next(after))
+                        .as("after %s", after)
+                        .isEqualTo(Schedule.cron(ofCron, berlin).next(after));
+            }
+        }
+    }
+
+    @Test
+    void a_date_that_never_comes_has_no_tick() {
+        assertThat(SpringSchedules.of(new CronTask(() -> {}, "0 0 5 31 2 ?"), ZoneId.of("Europe/Berlin"), false)
+                        .next(Instant.EPOCH))
+                .isEmpty();
+    }
+
+    @Test
+    void durations_are_written_as_on_the_command_line() {
+        application(Attributes.class)
+                .withPropertyValues("limit=1h30m", "highlander.stand-aside=${limit}")
+                .run(context -> assertThat(
+                                context.getBean(HighlanderProperties.class).standAside())
+                        .hasMinutes(90));
+    }
+
+    @Test
+    void a_time_limit_below_a_second_is_a_warning() {
+        try (Log log = Log.of("dev.highlander.job")) {
+            application(Attributes.class)
+                    .withPropertyValues("limit=30")
+                    .run(context -> assertThat(log.awaits("time limit")).contains("30 ms"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Object.class, Attributes.class})
+    void the_job_of_a_factory_bean_runs_or_is_named_in_a_warning(Class<?> declared) {
+        try (Log log = Log.of("dev.highlander.spring")) {
+            application()
+                    .withBean("made", Factory.class, () -> new Factory(declared))
+                    .run(context -> {
+                        context.getBean("made");
+                        assertThat(jobs(context)).hasSize(declared == Object.class ? 0 : 1);
+                        assertThat(log.all())
+                                .filteredOn(line -> line.contains("getObjectType"))
+                                .hasSize(declared == Object.class ? 1 : 0);
+                    });
+        }
+    }
+
+    record Factory(Class<?> getObjectType) implements FactoryBean<Object> {
+        @Override
+        public Object getObject() {
+            return new Attributes();
+        }
     }
 
     @Test

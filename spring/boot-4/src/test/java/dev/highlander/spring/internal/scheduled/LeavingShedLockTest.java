@@ -1,11 +1,12 @@
 package dev.highlander.spring.internal.scheduled;
 
-import static dev.highlander.spring.internal.scheduled.ShedLockBridgeTest.succeeded;
 import static dev.highlander.spring.internal.scheduled.ShedLockBridgeTest.until;
+import static dev.highlander.spring.internal.scheduled.ShedLockBridgeTest.withRun;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.job.Run;
+import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.HighlanderAutoConfiguration;
 import dev.highlander.spring.HighlanderSchedulingAutoConfiguration;
@@ -56,7 +57,8 @@ class LeavingShedLockTest {
         until(() -> work.dailyRuns.get() > 0 && !work.locked.isEmpty());
 
         replaceOldest(Both.class);
-        until(() -> succeeded(instances.get(1)).size() == 3);
+        until(() ->
+                withRun(instances.get(1), Outcome.SUCCEEDED, Outcome.SKIPPED).size() == 3);
         // For two ticks, only ShedLock's instance runs the jobs. The next holder finds these ticks missing from its
         // record.
         instances.remove(1).close();

@@ -8,6 +8,7 @@ import dev.highlander.Term;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.Run;
+import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.Fakes;
 import dev.highlander.spring.internal.SetupException;
@@ -67,25 +68,29 @@ class ShedLockBridgeTest {
 
     @Test
     void each_kind_of_schedule_and_of_parameter_runs_under_both_locks() {
-        application(MethodProxy.class).run(context -> until(() -> ran.containsAll(METHODS)));
+        application(MethodProxy.class)
+                .run(context -> until(() -> withRun(context, Outcome.SUCCEEDED).containsAll(METHODS)));
+
+        assertThat(ran).containsAll(METHODS);
     }
 
     @Test
-    void a_tick_that_an_old_instance_has_locked_does_not_run_and_is_recorded_as_a_success() {
+    void a_tick_that_an_old_instance_has_locked_does_not_run_and_is_recorded_as_skipped() {
         for (String name : METHODS) {
             assertThat(shedLock.lock(new LockConfiguration(Instant.now(), name, Duration.ofHours(1), Duration.ZERO)))
                     .isPresent();
         }
 
         application(MethodProxy.class)
-                .run(context -> until(() -> succeeded(context).containsAll(METHODS)));
+                .run(context -> until(() -> withRun(context, Outcome.SKIPPED).containsAll(METHODS)));
 
         assertThat(ran).isEmpty();
     }
 
-    static List<String> succeeded(ApplicationContext context) {
+    static List<String> withRun(ApplicationContext context, Outcome... outcomes) {
         return context.getBean(Highlander.class).jobs().stream()
-                .filter(job -> job.lastSuccess().isPresent())
+                .filter(job -> job.history().stream()
+                        .anyMatch(run -> run.attempt() > 0 && List.of(outcomes).contains(run.outcome())))
                 .map(JobStatus::name)
                 .toList();
     }

@@ -1,5 +1,6 @@
 package dev.highlander.spring.internal.scheduled;
 
+import dev.highlander.Term;
 import dev.highlander.job.Run;
 import dev.highlander.lock.Subscription;
 import java.lang.System.Logger.Level;
@@ -14,6 +15,9 @@ final class ScheduledCall implements Runnable {
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
 
     private final Run run;
+    /** The singleton's term. A time limit does not kill it, so the scheduler's handler gets the error of such a run. */
+    private final Term term;
+
     private final Runnable method;
     private final Thread owner = Thread.currentThread();
     private volatile @Nullable Throwable failure;
@@ -22,7 +26,8 @@ final class ScheduledCall implements Runnable {
     private @Nullable Thread caller;
     private boolean over;
 
-    ScheduledCall(Run run, Runnable method) {
+    ScheduledCall(Run run, Term term, Runnable method) {
+        this.term = term;
         this.run = run;
         this.method = method;
     }
@@ -42,7 +47,7 @@ final class ScheduledCall implements Runnable {
             method.run();
         } catch (RuntimeException | Error e) {
             failure = e;
-            if (run.term().isHeld() && !run.term().isKilled()) {
+            if (term.isHeld() && !term.isKilled()) {
                 throw e;
             }
             LOG.log(Level.DEBUG, () -> run.job() + " of " + run.term().key() + " ended when it was interrupted.", e);

@@ -5,8 +5,10 @@ import dev.highlander.Receipt;
 import dev.highlander.Request;
 import dev.highlander.Singleton;
 import dev.highlander.Term;
+import dev.highlander.internal.job.CutShortException;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Run;
+import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.lock.Key;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.UndeclaredThrowableException;
@@ -44,6 +46,7 @@ final class ScheduledJob {
     private final ScheduledMethod method;
     private final Scheduled annotation;
     private final ScheduledTask listed;
+    private final ShedLockSkips shedLock;
 
     /** Carries a run through Spring's wrapper of the task, which records the outcome. */
     @SuppressWarnings("ThreadLocalUsage") // a run of one job may call the task of another
@@ -72,6 +75,7 @@ final class ScheduledJob {
         this.name = name;
         this.method = method;
         this.annotation = annotation;
+        this.shedLock = new ShedLockSkips(method);
         this.listed = ListedTask.of(annotation, method.invocable(), processor::resolve, new Entry(), new NextTick())
                 .orElseThrow(() -> new IllegalStateException("The schedule of " + method + " is off."));
     }
@@ -119,13 +123,14 @@ final class ScheduledJob {
         if (isCancelledIn(run.term()) && !run.isByHand()) {
             throw handled(new CancellationException());
         }
-        ScheduledCall call = new ScheduledCall(run, () -> {
+        ScheduledCall call = new ScheduledCall(run, term().orElse(run.term()), () -> {
             entering.set(run);
             listed.getTask().getRunnable().run();
         });
         CompletableFuture<Optional<Throwable>> end =
                 run.isByHand() ? nextByHand.getAndSet(new CompletableFuture<>()) : new CompletableFuture<>();
         try {
+            shedLock.beforeCall();
             scheduler.run(call);
             end.complete(call.failure());
         } catch (InterruptedException | RuntimeException | Error e) {
@@ -136,6 +141,9 @@ final class ScheduledJob {
         if (failure != null) {
             Throwable cause = failure instanceof UndeclaredThrowableException ? failure.getCause() : null;
             ReflectionUtils.rethrowException(handled(cause == null ? failure : cause));
+        }
+        if (shedLock.hasSkippedCall()) {
+            throw new CutShortException(Outcome.SKIPPED, "ShedLock did not grant its lock");
         }
     }
 

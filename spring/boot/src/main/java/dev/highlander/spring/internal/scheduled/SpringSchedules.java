@@ -1,10 +1,11 @@
 package dev.highlander.spring.internal.scheduled;
 
+import dev.highlander.internal.job.schedule.LocalTimes;
 import dev.highlander.job.Schedule;
 import java.time.Duration;
 import java.time.ZoneId;
-import java.time.ZonedDateTime;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.springframework.scheduling.config.CronTask;
 import org.springframework.scheduling.config.DelayedTask;
 import org.springframework.scheduling.config.FixedRateTask;
@@ -12,7 +13,7 @@ import org.springframework.scheduling.config.IntervalTask;
 import org.springframework.scheduling.config.Task;
 import org.springframework.scheduling.support.CronExpression;
 
-/** Translates Spring's schedules, and keeps their meaning. */
+/** Translates Spring's schedules. They keep their meaning, except that clock changes follow {@link Schedule#cron}. */
 final class SpringSchedules {
     private static final Duration SHORTEST = Duration.ofMillis(1);
     private static final Duration LONGEST = Duration.ofDays(36_500);
@@ -23,16 +24,25 @@ final class SpringSchedules {
     static Schedule of(Task task, ZoneId zone, boolean anewEachTerm) {
         if (task instanceof CronTask cron) {
             CronExpression expression = CronExpression.parse(cron.getExpression());
-            return Schedule.calendar(
-                    cron.getExpression() + " " + zone.getId(),
-                    after -> Optional.ofNullable(expression.next(after.atZone(zone)))
-                            .map(ZonedDateTime::toInstant));
+            LocalTimes times = new LocalTimes(
+                    isFixedTime(cron.getExpression()),
+                    earliest -> Optional.ofNullable(expression.next(earliest.minusSeconds(1))));
+            return Schedule.calendar(cron.getExpression() + " " + zone.getId(), after -> times.next(after, zone));
         }
         if (task instanceof IntervalTask interval) {
             Schedule schedule = repeated(interval).initialDelay(capped(interval.getInitialDelayDuration()));
             return anewEachTerm ? schedule.anewEachTerm() : schedule;
         }
         return Schedule.oncePerTerm().initialDelay(capped(((DelayedTask) task).getInitialDelayDuration()));
+    }
+
+    /** In Spring's form, {@code 0/5} is another way to write a star with a step. */
+    private static boolean isFixedTime(String expression) {
+        return !expression.strip().equalsIgnoreCase("@hourly")
+                && Stream.of(expression.strip().split("\\s+"))
+                        .skip(1)
+                        .limit(2)
+                        .noneMatch(field -> field.startsWith("*") || field.startsWith("0/"));
     }
 
     private static Schedule repeated(IntervalTask task) {

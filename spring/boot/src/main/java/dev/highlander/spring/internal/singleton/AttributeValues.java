@@ -2,6 +2,7 @@ package dev.highlander.spring.internal.singleton;
 
 import dev.highlander.lock.Key;
 import dev.highlander.spring.ClusterSingleton;
+import dev.highlander.spring.internal.DurationBinding;
 import dev.highlander.spring.internal.SetupException;
 import java.time.Duration;
 import java.util.Collection;
@@ -14,7 +15,6 @@ import org.springframework.beans.factory.BeanExpressionException;
 import org.springframework.beans.factory.config.BeanExpressionContext;
 import org.springframework.beans.factory.config.BeanExpressionResolver;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.util.StringUtils;
 
@@ -54,13 +54,7 @@ final class AttributeValues {
 
     /** Empty if the attribute is blank. */
     Optional<Duration> duration(String attribute) {
-        return text(attribute).map(text -> {
-            try {
-                return DurationStyle.detectAndParse(text);
-            } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException(e.getMessage() + ". Write it like 30s, 5m or 2h.", e);
-            }
-        });
+        return text(attribute).map(DurationBinding::parse);
     }
 
     /** Empty if the attribute is blank. */

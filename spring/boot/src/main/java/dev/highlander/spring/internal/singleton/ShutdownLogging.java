@@ -1,5 +1,6 @@
 package dev.highlander.spring.internal.singleton;
 
+import dev.highlander.internal.log.LastingLog;
 import java.util.List;
 import java.util.logging.Filter;
 import java.util.logging.Level;
@@ -38,6 +39,7 @@ final class ShutdownLogging implements Filter {
 
     /** Installs the forwarding as a filter, because loggers keep their filters when the shutdown removes their handlers. */
     static void carry() {
+        LastingLog.leaveToFramework();
         if (ROOT.getHandlers().length == 0) {
             return; // another log manager is installed, and handles the shutdown itself
         }

@@ -122,6 +122,10 @@ record SingletonAnnotations(
         return MethodIntrospector.selectMethods(type, annotation);
     }
 
+    int count() {
+        return (onBean == null ? 0 : 1) + onMethods.size() + scheduled.size();
+    }
+
     boolean areThere() {
         return onBean != null || !onMethods.isEmpty();
     }

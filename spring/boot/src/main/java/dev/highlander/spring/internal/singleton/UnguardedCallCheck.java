@@ -1,12 +1,15 @@
 package dev.highlander.spring.internal.singleton;
 
 import java.lang.System.Logger.Level;
+import java.lang.reflect.Proxy;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
+import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.MergedBeanDefinitionPostProcessor;
@@ -15,7 +18,7 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 /**
  * Refuses {@link UnguardedCalls} when a bean is created, before Spring calls any of its methods. A loop in an init method would
  * otherwise block the application's start for ever, without a message. Also reports a singleton that can't be found, because
- * it is created too late or is not a bean.
+ * it is created too late, is hidden by its factory, or is not a bean.
  */
 public final class UnguardedCallCheck
         implements MergedBeanDefinitionPostProcessor, BeanFactoryAware, SmartInitializingSingleton {
@@ -24,6 +27,7 @@ public final class UnguardedCallCheck
     /** The classes of annotated objects that are not beans. */
     private final Set<Class<?>> strays = ConcurrentHashMap.newKeySet();
 
+    private final Set<String> hidden = ConcurrentHashMap.newKeySet();
     private volatile boolean started;
     private @Nullable ConfigurableListableBeanFactory beans;
 
@@ -58,6 +62,30 @@ public final class UnguardedCallCheck
             }
         }
         return bean;
+    }
+
+    /** Spring schedules the product of a {@link FactoryBean} by its class, but the search for singletons sees only its declared type. */
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        if (beans != null && !(bean instanceof FactoryBean) && beans.containsBean(name) && beans.isFactoryBean(name)) {
+            SingletonAnnotations real = SingletonAnnotations.of(beans, name, AopProxyUtils.ultimateTargetClass(bean));
+            if (real.areThere() && isHidden(beans, real) && hidden.add(name)) {
+                LOG.log(
+                        Level.WARNING,
+                        "{0} has a @ClusterSingleton that does not run, because its FactoryBean does not declare the class"
+                                + " {1}. Return that class from getObjectType().",
+                        real.origin(),
+                        real.type().getName());
+            }
+        }
+        return bean;
+    }
+
+    private static boolean isHidden(ConfigurableListableBeanFactory beans, SingletonAnnotations real) {
+        Class<?> declared = AutoProxyUtils.determineTargetClass(beans, real.name());
+        return declared == null
+                || (!Proxy.isProxyClass(declared)
+                        && SingletonAnnotations.of(beans, real.name(), declared).count() < real.count());
     }
 
     @Override

@@ -1,5 +1,6 @@
-package dev.highlander.internal.singleton;
+package dev.highlander.internal.supervisor;
 
+import dev.highlander.internal.log.LastingLog;
 import dev.highlander.supervisor.StopReason;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
@@ -7,6 +8,7 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
@@ -14,10 +16,10 @@ import java.util.function.Consumer;
  * Runs the hooks of one stop, in order and on one thread. A hook may block, as the close of a TLS socket does while another
  * thread writes to it. So each hook that still waits for its turn after {@link #PATIENCE_NANOS} gets a thread of its own.
  */
-final class StopHooks {
-    static final long PATIENCE_NANOS = 20_000_000L;
+public final class StopHooks {
+    public static final long PATIENCE_NANOS = 20_000_000L;
 
-    private static final System.Logger LOG = System.getLogger("dev.highlander");
+    private static final System.Logger LOG = LastingLog.named("dev.highlander");
 
     private final String child;
     private final Time time;
@@ -25,9 +27,10 @@ final class StopHooks {
     private final Queue<Consumer<StopReason>> waiting;
     private final AtomicInteger unfinished;
     private final Runnable afterAll;
+    private final AtomicBoolean finished = new AtomicBoolean();
 
     /** {@code afterAll} runs when every hook has returned, which may be never. */
-    StopHooks(String child, Time time, List<Consumer<StopReason>> hooks, StopReason why, Runnable afterAll) {
+    public StopHooks(String child, Time time, List<Consumer<StopReason>> hooks, StopReason why, Runnable afterAll) {
         this.child = child;
         this.time = time;
         this.why = why;
@@ -36,23 +39,32 @@ final class StopHooks {
         this.afterAll = afterAll;
     }
 
-    void start() {
+    /** Like {@link #start()}, but waits at most {@code nanos} for the hooks. */
+    public void start(long nanos) {
+        start();
+        if (nanos == 0 || !after(nanos, this::finish)) {
+            finish();
+        }
+    }
+
+    public void start() {
         if (waiting.size() > 1) {
-            watch();
+            after(PATIENCE_NANOS, () -> drain(hook -> fork(() -> run(hook))));
         }
         fork(() -> drain(this::run));
     }
 
     /** Uses a separate agenda, because the singleton's agendas may close before the timer fires. */
-    private void watch() {
+    private boolean after(long nanos, Runnable work) {
         try {
             Agenda timer = time.agenda(child + "-on-stop-timer");
-            timer.at(Time.plus(time.nanos(), PATIENCE_NANOS), () -> {
+            timer.at(Time.plus(time.nanos(), nanos), () -> {
                 timer.close();
-                drain(hook -> fork(() -> run(hook)));
+                work.run();
             });
+            return true;
         } catch (Throwable t) {
-            // No thread is available, so the hooks can only run in order.
+            return false; // no thread is available
         }
     }
 
@@ -77,6 +89,12 @@ final class StopHooks {
             LOG.log(Level.WARNING, "A stop hook of child " + child + " failed. The stop goes on without it.", t);
         }
         if (unfinished.decrementAndGet() == 0) {
+            finish();
+        }
+    }
+
+    private void finish() {
+        if (!finished.getAndSet(true)) {
             afterAll.run();
         }
     }

@@ -1,0 +1,181 @@
+package dev.highlander.internal.job;
+
+import dev.highlander.Term;
+import dev.highlander.internal.supervisor.StopHooks;
+import dev.highlander.internal.thread.ConnectionHook;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Subscription;
+import dev.highlander.supervisor.StopReason;
+import dev.highlander.time.Time;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The term as one run sees it, and the stop of that run. A stop calls the run's hooks, then cancels its statements, and then interrupts
+ * it. Hooks that are left when the run ends pass to the term itself.
+ */
+final class RunTerm implements Term {
+    private final Term term;
+    private final String job;
+    private final Time time;
+    private volatile boolean killed;
+    private volatile boolean ended;
+
+    // Guarded by this.
+    private final Set<Hook> hooks = new LinkedHashSet<>();
+    private @Nullable StopReason stopping;
+    private boolean hasCalledHooks;
+
+    private final class Hook implements Subscription {
+        final Consumer<StopReason> code;
+        Subscription ofTerm = () -> {};
+
+        Hook(Consumer<StopReason> code) {
+            this.code = code;
+        }
+
+        @Override
+        public void close() {
+            synchronized (RunTerm.this) {
+                hooks.remove(this);
+                ofTerm.close();
+            }
+        }
+    }
+
+    RunTerm(Term term, String job, Time time) {
+        this.term = term;
+        this.job = job;
+        this.time = time;
+    }
+
+    @Override
+    public Subscription onStop(Consumer<StopReason> code) {
+        Hook hook = new Hook(code);
+        StopReason why;
+        synchronized (this) {
+            if (ended) {
+                return term.onStop(code);
+            }
+            hooks.add(hook);
+            why = stopping;
+        }
+        if (why != null) {
+            callHooks(why, 0, () -> {});
+        }
+        return hook;
+    }
+
+    /** Takes all steps of a stop. Hooks that block delay the later steps by at most {@code patienceNanos}. */
+    void stop(StopReason why, long patienceNanos, Runnable interrupt) {
+        callHooks(why, patienceNanos, () -> {
+            killed = true;
+            try {
+                take(true, why).forEach(connection -> connection.accept(why));
+            } finally {
+                interrupt.run();
+            }
+        });
+    }
+
+    /** Calls each of the task's own hooks once, on another thread. */
+    void callHooks(StopReason why, long patienceNanos, Runnable then) {
+        List<Consumer<StopReason>> own = take(false, why);
+        if (own.isEmpty()) {
+            then.run();
+        } else {
+            new StopHooks(job, time, own, why, then).start(patienceNanos);
+        }
+    }
+
+    private synchronized List<Consumer<StopReason>> take(boolean ofConnections, StopReason why) {
+        List<Hook> taken = hooks.stream()
+                .filter(hook -> (hook.code instanceof ConnectionHook) == ofConnections)
+                .toList();
+        taken.forEach(hooks::remove);
+        stopping = why;
+        hasCalledHooks |= !ofConnections && !taken.isEmpty();
+        return taken.stream().map(hook -> hook.code).toList();
+    }
+
+    /** Ends the run. Returns whether one of its hooks was called, which may have cut it short. */
+    synchronized boolean end() {
+        ended = true;
+        List.copyOf(hooks).forEach(hook -> hook.ofTerm = term.onStop(hook.code));
+        hooks.clear();
+        return hasCalledHooks;
+    }
+
+    @Override
+    public boolean isKilled() {
+        return killed || (ended && term.isKilled());
+    }
+
+    @Override
+    public Key key() {
+        return term.key();
+    }
+
+    @Override
+    public String node() {
+        return term.node();
+    }
+
+    @Override
+    public long token() {
+        return term.token();
+    }
+
+    @Override
+    public OptionalLong previousToken() {
+        return term.previousToken();
+    }
+
+    @Override
+    public Instant since() {
+        return term.since();
+    }
+
+    @Override
+    public boolean isHeld() {
+        return term.isHeld();
+    }
+
+    @Override
+    public Duration remaining() {
+        return term.remaining();
+    }
+
+    @Override
+    public void ensureHeld(Duration atLeast) {
+        term.ensureHeld(atLeast);
+    }
+
+    @Override
+    public void progress() {
+        term.progress();
+    }
+
+    @Override
+    public void publish(URI address) {
+        term.publish(address);
+    }
+
+    @Override
+    public int hashCode() {
+        return term.hashCode();
+    }
+
+    /** A task may compare the terms of two runs, to notice that the key has changed hands. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof RunTerm run && term.equals(run.term);
+    }
+}
