@@ -53,7 +53,7 @@ public interface Term {
      */
     boolean isHeld();
 
-    /** Whether the child's grace has run out, so that the child must not finish its step. This node may still hold the key. */
+    /** Whether the child's grace has run out, or a job's run is cut short, so that it must not finish its step. This node may still hold the key. */
     default boolean isKilled() {
         return false;
     }
@@ -99,6 +99,9 @@ public interface Term {
      * <p>Hooks run in the order given. A hook may block: after 20 ms, the remaining hooks run in parallel. The interrupt waits
      * for the hooks, but at most 40 ms when the key is lost. In an orderly stop it waits at most a quarter of the grace, and
      * never more than 5 s.
+     *
+     * <p>In a job, the hook belongs to the run. It is called when the key is lost, at the end of the grace, or at the time limit with
+     * {@link StopReason#NO_PROGRESS}. Only a grace without a limit calls it at its start. A hook that outlasts its run stays with the term.
      *
      * @return the subscription. Close it to remove a hook that concerns only one of many steps; a running hook goes on
      */

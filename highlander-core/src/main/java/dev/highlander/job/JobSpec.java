@@ -98,7 +98,7 @@ public final class JobSpec {
     }
 
     /**
-     * Interrupts a run after {@code limit}, and records it as timed out. The key stays here, and nothing of this job begins, until
+     * {@linkplain dev.highlander.Term#onStop Stops} a run after {@code limit}, and records it as timed out. The key stays here, and nothing of this job begins, until
      * the run has ended. There is no limit by default.
      */
     @CheckReturnValue
@@ -135,6 +135,7 @@ public final class JobSpec {
     /**
      * Runs the latest missed tick if it is at most {@code within} old, for example after all nodes were down. Without this setting,
      * a tick may be as late as the grace plus the longest takeover. A late tick always needs proof that it never began.
+     * Only calendars need this setting, because an overdue rate or delay runs however late.
      */
     @CheckReturnValue
     public JobSpec catchUp(Duration within) {

@@ -24,9 +24,9 @@ import java.util.Optional;
  * @param next the next tick; in the past while that tick waits or no node takes it
  * @param lastSuccess the end of the latest run that succeeded
  * @param unsuccessfulSince the earliest tick that was due after the last success. Alert if this is too long ago
- * @param overdue whether a tick should have begun and has not, because a run hangs or no node runs the job
+ * @param overdue whether a tick should have begun and has not, because a run hangs, no node runs the job, or a clock was wrong
  * @param stored whether the lock service stores this job's record. Otherwise only running nodes know it
- * @param problem why this node can't read or write the record, and what to do
+ * @param problem why this node can't read or write the record, or that it is ahead of the clock, and what to do
  * @param history the latest runs, and ticks that did not run; the newest first, and at most twenty entries
  * @param counts the ticks that this process has accounted for, by their outcomes
  */

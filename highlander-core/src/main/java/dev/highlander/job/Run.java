@@ -18,7 +18,7 @@ public interface Run {
     /** Whether somebody asked for this run, outside the schedule. */
     boolean isByHand();
 
-    /** The term of the job's key. Many runs share one term. */
+    /** The term of the job's key. Many runs share one term, but each has its own {@linkplain Term#onStop stop hooks}. */
     Term term();
 
     /**

@@ -43,7 +43,7 @@ public record RunRecord(
         TIMED_OUT,
         /** The run's node died, lost the key, or interrupted the run at the end of its grace. */
         LOST,
-        /** The tick was left out on purpose: the job was still running, or its key was paused. */
+        /** The tick was left out on purpose: the job was still running, its key was paused, or ShedLock skipped it. */
         SKIPPED,
         /** The tick never began, and it is too late now. */
         MISSED,

@@ -70,7 +70,7 @@ public final class Schedule {
     /**
      * Makes a calendar of your own, such as the last working day of each month.
      *
-     * @param name describes the calendar. A job whose calendar gets another name has missed nothing
+     * @param name describes the calendar. Change the name whenever you change the ticks
      * @param next returns the first tick after its argument, or nothing if there is none. It must return at once, and give the same
      *     answer on all nodes
      */

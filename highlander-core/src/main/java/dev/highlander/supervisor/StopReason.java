@@ -10,6 +10,6 @@ public enum StopReason {
     CONFLICT,
     /** Its node stands aside for another. */
     YIELDED,
-    /** The child has reported no progress for too long. */
+    /** The child has reported no progress for too long, or a job's run has reached its time limit. */
     NO_PROGRESS
 }

@@ -74,13 +74,13 @@ public @interface ClusterSingleton {
     String expectProgress() default "";
 
     /**
-     * Whether the latest missed tick runs however late it is, for example after all instances were down. Without this, a tick may
+     * Whether the latest missed tick runs however late it is, for example after all instances were down. Without this, a cron tick may
      * be as late as the grace plus the longest takeover. Only for {@code @Scheduled} methods, like the next five attributes.
      */
     boolean catchUp() default false;
 
     /**
-     * How long a run may take, such as {@code 2h}. After that, it is interrupted and recorded as timed out. There is no limit by
+     * How long a run may take, such as {@code 2h}. After that, it is stopped and recorded as timed out. There is no limit by
      * default. May have {@code ${placeholders}} and {@code #{expressions}}, like the next four attributes.
      */
     String timeLimit() default "";

@@ -9,9 +9,11 @@ import dev.highlander.WhenStuck;
 import dev.highlander.embedded.RedisServer;
 import dev.highlander.embedded.RedisWire;
 import dev.highlander.embedded.SentinelGroup;
+import dev.highlander.job.Schedule;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
+import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
 import dev.highlander.store.spi.Content;
@@ -96,6 +98,36 @@ class LostWritesTest {
         }
 
         assertThat(events).isEmpty();
+    }
+
+    @Test
+    void a_holder_writes_the_record_of_its_job_again_after_a_restart_from_a_dump() throws Exception {
+        RedisServer server = fixture.server();
+        Locks a =
+                fixture.closing(Fixture.service(server.url()).open(Node.named("a"), Lease.of(Duration.ofSeconds(40))));
+        fixture.closing(Highlander.with(a).whenStuck(WhenStuck.REPORT))
+                .schedule("report", Schedule.fixedRate(Duration.ofDays(1)), run -> {
+                    server.command("SAVE");
+                    events.add("ran");
+                });
+        assertThat(next(events)).isEqualTo("ran");
+        Fixture.await(() -> hasSuccess(a));
+
+        for (int restart = 0; restart < 2; restart++) {
+            server.crash();
+            server.startAgain();
+            Fixture.await(() -> hasSuccess(a));
+        }
+
+        assertThat(events).isEmpty();
+    }
+
+    private static boolean hasSuccess(Locks locks) {
+        try {
+            return locks.jobRecords().readAll().toString().contains(" succeeded ");
+        } catch (LocksUnavailableException e) {
+            return false;
+        }
     }
 
     /** The node and the life that the only key names. */

@@ -24,9 +24,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
@@ -65,15 +62,16 @@ class JobsOfMethodsTest extends ScheduledFixture {
                 .contains(Instant.parse("2026-02-13T00:00:00Z"));
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "0 30 2 * * *, 30 2 * * *",
-        "0 0/20 2 * * ?, */20 2 * * *",
-        "0 30 * * * *, 30 * * * *",
-        "@hourly, @hourly",
-        "@daily, @daily"
-    })
-    void clock_changes_follow_the_rule_of_cron(String ofSpring, String ofCron) {
+    @Test
+    void clock_changes_follow_the_rule_of_cron() {
+        assertSameTicks("0 30 2 * * *", "30 2 * * *");
+        assertSameTicks("0 0/20 2 * * ?", "*/20 2 * * *");
+        assertSameTicks("0 30 * * * *", "30 * * * *");
+        assertSameTicks("@hourly", "@hourly");
+        assertSameTicks("0 30 2 ? * 7L", "30 2 25-31 * */7");
+    }
+
+    private static void assertSameTicks(String ofSpring, String ofCron) {
         ZoneId berlin = ZoneId.of("Europe/Berlin");
         Schedule schedule = SpringSchedules.of(new CronTask(() -> {}, ofSpring), berlin, false);
 
@@ -112,18 +110,22 @@ class JobsOfMethodsTest extends ScheduledFixture {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(classes = {Object.class, Attributes.class})
-    void the_job_of_a_factory_bean_runs_or_is_named_in_a_warning(Class<?> declared) {
+    @Test
+    void the_job_of_a_factory_bean_runs_or_is_named_in_a_warning() {
+        assertJobsOfFactory(Object.class, 0);
+        assertJobsOfFactory(Attributes.class, 1);
+    }
+
+    private void assertJobsOfFactory(Class<?> declared, int found) {
         try (Log log = Log.of("dev.highlander.spring")) {
             application()
                     .withBean("made", Factory.class, () -> new Factory(declared))
                     .run(context -> {
                         context.getBean("made");
-                        assertThat(jobs(context)).hasSize(declared == Object.class ? 0 : 1);
+                        assertThat(jobs(context)).hasSize(found);
                         assertThat(log.all())
                                 .filteredOn(line -> line.contains("getObjectType"))
-                                .hasSize(declared == Object.class ? 1 : 0);
+                                .hasSize(1 - found);
                     });
         }
     }
