@@ -42,6 +42,7 @@ final class ConnectionsOfAPoolTest {
                         .connections(pool::getConnection)
                         .namespace(nodes.namespace)
                         .node(Node.named("of-a-pool"))
+                        .stopOnOutage()
                         .lease(Nodes.SHORT_LEASE)),
                 KEY);
         nodes.awaitStart();

@@ -14,6 +14,8 @@ import dev.highlander.lock.Node;
 import dev.highlander.postgres.internal.protocol.LockId;
 import dev.highlander.postgres.internal.session.Channels;
 import dev.highlander.postgres.internal.session.LedgerTable;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -73,11 +75,16 @@ final class OutageTest {
         return made;
     }
 
+    /** The message of an earlier holder, which spares the first settle. */
+    private String cleanOf(Key key) {
+        return "notify " + Channels.channel(nodes.namespace) + ", 'clean "
+                + LockId.of(key, nodes.namespace).wire() + " 1'";
+    }
+
     private void hold(PostgresLocks.Builder builder, Key key) throws Exception {
         PostgresLocks locks = nodes.open(builder);
         Nodes.awaitReady(locks);
-        nodes.execute("notify " + Channels.channel(nodes.namespace) + ", 'clean "
-                + LockId.of(key, nodes.namespace).wire() + " 1'");
+        nodes.execute(cleanOf(key));
         holder = claim(locks, key);
         hold = holder.awaitStartable();
     }
@@ -136,6 +143,29 @@ final class OutageTest {
             hold(builder().url(nodes.server.url(proxy.port())), KEY);
 
             assertConfirmedAfter(proxy::dropClients);
+            closeAll();
+        }
+    }
+
+    @Test
+    void a_plain_role_ends_its_old_session_as_soon_as_it_may() throws Throwable {
+        try (SilentProxy proxy = new SilentProxy(nodes.server.port());
+                OwnDatabase database = new OwnDatabase()) {
+            database.execute("revoke execute on function pg_terminate_backend from public");
+            PostgresLocks locks = nodes.open(builder()
+                    .url("postgres://" + database.role + ":x@127.0.0.1:" + proxy.port() + "/" + database.name));
+            Nodes.awaitReady(locks);
+            database.execute(cleanOf(KEY));
+            holder = claim(locks, KEY);
+            hold = holder.awaitStartable();
+
+            assertConfirmedAfter(() -> {
+                proxy.dropClients();
+                await().atMost(Nodes.PATIENCE)
+                        .until(() -> Files.readString(nodes.server.logFile(), StandardCharsets.ISO_8859_1)
+                                .contains("denied for function pg_terminate_backend"));
+                database.execute("grant execute on function pg_terminate_backend to public");
+            });
             closeAll();
         }
     }
