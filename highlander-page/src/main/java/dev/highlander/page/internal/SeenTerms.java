@@ -112,6 +112,10 @@ final class SeenTerms {
         }
         terms.stream().filter(left::contains).map(Seen::view).forEach(all::add);
         all.sort(Comparator.comparing(TermView::began).reversed());
+        if (all.stream().allMatch(term -> term.token().isPresent())) { // a clock may have been wrong
+            all.sort(Comparator.comparingLong((TermView term) -> term.token().getAsLong())
+                    .reversed());
+        }
         for (int i = 1; i < all.size(); i++) {
             all.set(i, endedBy(all.get(i), all.get(i - 1).began()));
         }
@@ -140,7 +144,7 @@ final class SeenTerms {
 
     /** A reading takes a while, and has another clock than the nodes. That must not look like two copies. */
     private static TermView endedBy(TermView term, Instant next) {
-        return term.ended().filter(next::isBefore).isEmpty()
+        return term.ended().filter(next::isBefore).isEmpty() || next.isBefore(term.began())
                 ? term
                 : new TermView(
                         term.node(),

@@ -149,6 +149,15 @@ class MemoryTest {
     }
 
     @Test
+    void terms_keep_the_order_of_their_tokens_after_a_wrong_clock() {
+        List<Recorded> terms = List.of(open("b", 2, 10), ended("a", 1, 500, 600, "closed"));
+
+        assertThat(new SeenTerms().with(terms))
+                .map(term -> term.ended())
+                .containsExactly(Optional.empty(), Optional.of(at(600)));
+    }
+
+    @Test
     void without_a_ledger_a_term_ends_when_its_holder_last_answered() {
         assertThat(concerns(read(5, running("a", 1, 0)))).isEmpty();
 

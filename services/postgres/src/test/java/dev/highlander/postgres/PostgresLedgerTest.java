@@ -123,6 +123,13 @@ final class PostgresLedgerTest {
 
         assertThat(two.token()).isGreaterThan(one.token());
         assertThat(history()).extracting(LedgerTerm::outcome).containsExactly(Outcome.HELD, Outcome.CLEAN);
+
+        nodes.execute(
+                "update " + table.sql() + " set started = started + interval '400 days' where token = " + one.token());
+        assertThat(history())
+                .as("after a wrong clock")
+                .extracting(LedgerTerm::token)
+                .containsExactly(two.token(), one.token());
     }
 
     @Test

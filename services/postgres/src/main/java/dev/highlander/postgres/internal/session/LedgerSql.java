@@ -154,7 +154,7 @@ public record LedgerSql(
 
     private static String history(String ledger) {
         return "select " + TERM_COLUMNS + " from " + ledger + " o where o.objsubid <> 0 and (? or"
-                + " (o.classid = ? and o.objid = ? and o.objsubid = ?)) order by o.started desc, o.token desc limit ?";
+                + " (o.classid = ? and o.objid = ? and o.objsubid = ?)) order by o.token desc limit ?";
     }
 
     private static String terms(String last) {
