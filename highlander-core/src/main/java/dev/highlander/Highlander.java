@@ -3,6 +3,7 @@ package dev.highlander;
 import dev.highlander.internal.access.NodeAccess;
 import dev.highlander.internal.job.JobsStart;
 import dev.highlander.internal.job.OpenJob;
+import dev.highlander.internal.job.request.Forget;
 import dev.highlander.internal.job.request.History;
 import dev.highlander.internal.job.request.RunNow;
 import dev.highlander.internal.location.LocationMessage;
@@ -394,10 +395,13 @@ public final class Highlander implements AutoCloseable {
         Objects.requireNonNull(request, "request");
         refuseIfClosed();
         try (Access access = NodeAccess.of(locks)) {
-            return request.action() == Request.Action.RUN_NOW
-                    ? RunNow.request(request, access, runtime.jobs().open(), asker())
-                    : Requester.with(
+            return switch (request.action()) {
+                case RUN_NOW -> RunNow.request(request, access, runtime.jobs().open(), asker());
+                case FORGET -> Forget.request(request, access, runtime.jobs().open());
+                default ->
+                    Requester.with(
                             access, asker(), requester -> requester.request(request, DirectorySnapshot.of(access)));
+            };
         }
     }
 
@@ -765,6 +769,7 @@ public final class Highlander implements AutoCloseable {
 
     private OpenSingleton open(Key key, ChildSpec child, Restarts restarts, Closer closer) {
         if (child.start() instanceof StartWithTerm start && start.recipe() instanceof OfAgent job) {
+            runtime.copyPauses();
             return with(changed -> changed.ofAgent = Optional.of(job))
                     .open(key, child.start(new StartWithTerm(child.id(), job.recipe())), restarts, closer);
         }

@@ -20,12 +20,13 @@ public final class Request {
         RESUME,
         STEP_DOWN,
         MOVE,
-        RUN_NOW
+        RUN_NOW,
+        FORGET
     }
 
     private final Action action;
     private final String name;
-    /** The node of a move, or the job to run. */
+    /** The node of a move, or the job to run or to forget. */
     private final @Nullable String target;
 
     private final boolean forced;
@@ -75,7 +76,8 @@ public final class Request {
 
     /**
      * Stops the singleton of {@code key} on all nodes until somebody {@linkplain #resume(Key) resumes} it. The rules of
-     * {@link #drain} apply. If the lock service keeps no notes, the pause lasts while a node remembers it.
+     * {@link #drain} apply. If the lock service keeps no notes, the pause lasts while a node remembers it. On Postgres,
+     * nodes that store the records of jobs remember it across a restart.
      */
     public static Request pause(Key key) {
         return ofKey(Action.PAUSE, key, null);
@@ -147,8 +149,30 @@ public final class Request {
     }
 
     /**
-     * Returns a copy that also takes a name that nobody knows, such as a key that is not deployed yet. This changes nothing for a
-     * step-down, a move or a run.
+     * Removes the stored records of those jobs of {@code key} that no running node has, such as a job that was renamed or removed.
+     * Their history is lost, and a job that comes back counts as new. The asker needs the right to write the records of jobs.
+     */
+    public static Request forget(Key key) {
+        return ofKey(Action.FORGET, key, null);
+    }
+
+    public static Request forget(String key) {
+        return forget(Key.of(key));
+    }
+
+    /** Like {@link #forget(Key)}, for one job. The request is refused while a running node has that job. */
+    public static Request forget(Key key, String job) {
+        JobRecord.checkName(Objects.requireNonNull(job, "job"));
+        return ofKey(Action.FORGET, key, job);
+    }
+
+    public static Request forget(String key, String job) {
+        return forget(Key.of(key), job);
+    }
+
+    /**
+     * Returns a copy that also takes a name that nobody knows, such as a key that is not deployed yet. This matters only for a
+     * drain, a pause and their ends.
      */
     @CheckReturnValue
     public Request force() {
@@ -169,9 +193,9 @@ public final class Request {
         return Optional.ofNullable(action == Action.MOVE ? target : null);
     }
 
-    /** The job to run, if one is named. */
+    /** The job to run or to forget, if one is named. */
     public Optional<String> job() {
-        return Optional.ofNullable(action == Action.RUN_NOW ? target : null);
+        return Optional.ofNullable(action == Action.MOVE ? null : target);
     }
 
     public boolean isForced() {
@@ -181,8 +205,8 @@ public final class Request {
     /** The request as the command line takes it. */
     @Override
     public String toString() {
-        if (action == Action.RUN_NOW) {
-            return "start " + name + (target == null ? "" : " --job " + target);
+        if (action == Action.RUN_NOW || action == Action.FORGET) {
+            return (action == Action.FORGET ? "forget " : "start ") + name + (target == null ? "" : " --job " + target);
         }
         return action.name().toLowerCase(Locale.ROOT).replace('_', '-') + " " + name
                 + (target == null ? "" : " --to " + target)

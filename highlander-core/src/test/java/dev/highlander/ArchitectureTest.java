@@ -66,7 +66,7 @@ class ArchitectureTest {
 
     private static final String MACHINES = "dev\\.highlander\\.("
             + "internal\\.singleton\\.(SingletonMachine|ProgressWatch|HaltReprieve|LeaseDisturbances)"
-            + "|internal\\.\\w+\\.((Location|Move|Placement|Request|Standstill)Machine|StandstillRecords|RollCall|Balance|Mobility)"
+            + "|internal\\.\\w+\\.((Location|Move|Placement|Request|Standstill)Machine|StandstillRecords|PauseCopy|RollCall|Balance|Mobility)"
             + "|internal\\.shared\\.Gossip"
             + "|internal\\.job\\.\\w+\\.(Job(Machine|Term|Record|Action)|Takeover|Backlog|Turn|ByHand|Ticks|Entries|BackgroundWork)"
             + "|supervisor\\.(SupervisorMachine|ChildStates?|RestartWindow|Refusals)"

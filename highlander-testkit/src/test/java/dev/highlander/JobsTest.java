@@ -31,6 +31,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -321,6 +323,59 @@ class JobsTest {
         time.advance(ofSeconds(1));
         assertThat(runs).containsExactly("a 60");
         assertThat(status(a).problem()).isEmpty();
+    }
+
+    @Test
+    void a_node_that_has_stored_records_never_does_without_them() {
+        Highlander a = node("a", hourly);
+        Highlander b = node("b", hourly);
+        until(ofMinutes(1));
+        shared.store.storeJobRecords(false);
+        stop(a);
+
+        until(ofHours(1).plusSeconds(10));
+        assertThat(runs).isEmpty();
+        assertThat(status(b).problem()).isPresent();
+
+        shared.store.storeJobRecords(true);
+        time.advance(ofSeconds(1));
+        assertThat(runs).containsExactly("b 60");
+    }
+
+    @Test
+    void a_run_that_ends_while_the_store_is_away_is_recorded_when_it_is_back() {
+        node("a", JobSpec.of("report", Schedule.cron("@hourly"), run -> shared.store.cutOff()));
+        Highlander standby = node("b", hourly);
+        until(ofMinutes(62));
+        assertThat(status(standby).lastSuccess()).isEmpty();
+
+        shared.store.reconnect();
+        until(ofMinutes(63));
+        assertThat(status(standby).lastSuccess()).contains(midnight.plus(ofHours(1)));
+    }
+
+    @Test
+    void a_new_job_warns_of_the_record_of_a_job_that_has_left_its_key() {
+        List<String> lines = new CopyOnWriteArrayList<>();
+        Logger log = Logger.getLogger("dev.highlander.job");
+        log.setFilter(line -> lines.add(String.valueOf(line.getMessage())));
+        try {
+            for (String name : List.of("before", "after", "after")) {
+                Highlander node =
+                        Highlander.with(shared.open("node" + nodes.size())).withoutShutdownHook();
+                nodes.add(node);
+                node.start(node.jobs("digest", hourly, JobSpec.of(name, Schedule.cron("@daily"), this::note)));
+                time.advance(ofSeconds(5));
+                stop(node);
+            }
+        } finally {
+            log.setFilter(null);
+        }
+        assertThat(lines)
+                .filteredOn(line -> line.contains("forget digest"))
+                .singleElement()
+                .asString()
+                .endsWith("--job before");
     }
 
     @Test

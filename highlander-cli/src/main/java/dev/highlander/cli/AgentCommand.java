@@ -161,7 +161,6 @@ final class AgentCommand extends PlaceCommand {
 
     private int run(Path path, JobFile jobs, Account account) throws InterruptedException {
         where.refuseLedger(how);
-        how.needJobRecords();
         Place place = where.place(environment, how, Listen.OFF, guards::ignore);
         Narrator narrator = new Narrator(
                 err, false, logging.format(), Map.of("node", how.node().name()), quiet);

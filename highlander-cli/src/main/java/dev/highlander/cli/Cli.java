@@ -40,8 +40,8 @@ final class Cli {
                     + " as%nHIGHLANDER_LEASE=30s and lease=30s. The command line overrides variables, which"
                     + " override the file.%nWrite a TIME as 500ms, 10s, 1h30m, 1d or PT10S.%n";
 
-    private static final Set<String> NAME_COMES_FIRST =
-            Set.of("where", "step-down", "move", "drain", "undrain", "pause", "resume", "start", "agent", "logs");
+    private static final Set<String> NAME_COMES_FIRST = Set.of(
+            "where", "step-down", "move", "drain", "undrain", "pause", "resume", "start", "forget", "agent", "logs");
 
     private final Map<String, String> environment;
     private final PrintStream out;
@@ -73,6 +73,7 @@ final class Cli {
         commands.put("pause", PauseCommand::new);
         commands.put("resume", ResumeCommand::new);
         commands.put("start", StartCommand::new);
+        commands.put("forget", ForgetCommand::new);
         commands.put("history", HistoryCommand::new);
         commands.put("logs", LogsCommand::new);
         commands.put("explain", ExplainCommand::new);

@@ -40,7 +40,7 @@ abstract class RequestCommand extends PlaceCommand {
         if (receipt.succeeded()) {
             out.println(receipt.message());
         } else if (receipt.outcome() == Receipt.Outcome.UNKNOWN_NAME) {
-            String hint = request.action() == Request.Action.RUN_NOW
+            String hint = request.action() == Request.Action.RUN_NOW || request.action() == Request.Action.FORGET
                     ? ""
                     : " Give --force if the name and the place are right.";
             tell(

@@ -143,6 +143,8 @@ final class RunCommand extends PlaceCommand {
         where.refuseLedger(how);
         if (job.oncePer().isPresent()) {
             how.needJobRecords();
+        } else if (!job.isGiven()) {
+            how.haveNoJob();
         }
         Guards guards = guard.guards(wanted, environment);
         Place place = where.place(environment, how, guard.listen(where), guards::listening);

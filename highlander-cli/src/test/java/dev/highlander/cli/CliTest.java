@@ -255,6 +255,7 @@ class CliTest {
                 "status --help",
                 "where --help",
                 "step-down --help",
+                "forget --help",
                 "move --help",
                 "drain --help",
                 "undrain --help",

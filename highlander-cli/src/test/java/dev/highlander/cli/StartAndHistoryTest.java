@@ -17,6 +17,7 @@ import dev.highlander.job.Schedule;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Node;
+import dev.highlander.postgres.PostgresLedger;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -163,6 +164,9 @@ class StartAndHistoryTest {
         assertThat(JobStatus.allOf(url).get(0).history())
                 .extracting(RunRecord::byHand)
                 .containsExactly(true, true);
+        execute(server, database, "revoke delete on highlander_jobs from of_" + database);
+        ask(stranger, "forget", "billing").has(69, "highlander_jobs");
+
         execute(server, database, "update highlander_jobs set record = 'job billing'");
         ask(url, "history", "--key", "billing").has(0, "incomplete", "can't be read");
     }
@@ -197,6 +201,8 @@ class StartAndHistoryTest {
         assertThat(jobs.findValuesAsString("outcome")).containsExactly("succeeded", "failed");
         assertThat(jobs.findValuesAsString("stored")).containsOnly("false");
         assertThat(history.err().toString()).contains("Only the jobs of running nodes are known");
+        execute(server, database, String.join(";", PostgresLedger.jobRecords("public", List.of())));
+        ask(url, "status").has(0, "Not stored", "billing/invoices");
         ask(url, "history", "--succeeded-within", "1h").has(1, "invoices succeeded at", "Latest entry: failed, on a");
         ask(url, "history", "--job", "invoices", "--succeeded-within", "1h").has(0, "invoices succeeded at");
     }
@@ -217,6 +223,24 @@ class StartAndHistoryTest {
                 .untilAsserted(() -> assertThat(JobStatus.allOf(url))
                         .hasSize(500)
                         .allSatisfy(job -> assertThat(job.next()).isPresent()));
+    }
+
+    @Test
+    void forget_removes_only_the_records_of_jobs_that_no_node_has(@TempDir Path directory) throws Exception {
+        String url = directory.resolve("locks").toUri().toString();
+        Highlander before = holder(url, job("old", run -> {}), job("older", run -> {}));
+        await().atMost(PATIENCE)
+                .until(() -> before.locks().jobRecords().readAll().size() == 2);
+        before.close();
+        Highlander a = holder(url, job("invoices", run -> {}));
+        await().atMost(PATIENCE).until(() -> a.locks().jobRecords().readAll().size() == 3);
+
+        ask(url, "forget", "billing", "--job", "invoices").has(1, "a has that job");
+        ask(url, "forget", "billing", "--job", "odl").has(1, "billing/old");
+        ask(url, "forget", "billing", "--job", "old").has(0, "billing/old");
+        assertThat(a.history()).extracting(JobStatus::name).containsExactly("invoices", "older");
+        assertThat(a.request(Request.forget("billing")).succeeded()).isTrue();
+        assertThat(a.history()).extracting(JobStatus::name).containsExactly("invoices");
     }
 
     @Test

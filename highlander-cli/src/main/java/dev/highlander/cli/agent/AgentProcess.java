@@ -18,6 +18,7 @@ import dev.highlander.cli.run.Run;
 import dev.highlander.cli.run.ServiceManager;
 import dev.highlander.cli.run.Signals;
 import dev.highlander.cli.run.StatusServer;
+import dev.highlander.internal.access.OptionalRecords;
 import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Lease;
@@ -68,6 +69,7 @@ public final class AgentProcess {
             Map<String, String> environment) {
         Lease lease = to.place.lease(to.how);
         Locks locks = to.place.open(to.how.node(), lease);
+        OptionalRecords.of(locks).ifPresent(OptionalRecords::belongToAgent);
         this.file = file;
         this.account = account;
         this.outputs = new OutputFolder(outputDirectory, to.namespace);

@@ -218,7 +218,7 @@ public final class Settings {
             }
             return Collections.nCopies(Integer.parseInt(setting.value), option);
         }
-        if (type == boolean.class && !setting.value.matches("true|false")) {
+        if ((type == boolean.class || type == Boolean.class) && !setting.value.matches("true|false")) {
             throw invalid(setting, "true or false");
         }
         return List.of(option + "=" + setting.value);

@@ -41,10 +41,9 @@ public final class NodeOptions {
     @Option(
             names = "--job-records",
             order = 22,
-            description =
-                    "Store the records of jobs in the table highlander_jobs of Postgres, without a ledger. Other nodes"
-                            + " need not have this option.")
-    private boolean jobRecords;
+            description = "On Postgres, store the records of jobs in spite of a connection limit or a publication."
+                    + " With =false, store none. By default, agents and runs with an option of jobs store them.")
+    private @Nullable Boolean jobRecords;
 
     @Option(
             names = "--quiet-heartbeats",
@@ -103,8 +102,13 @@ public final class NodeOptions {
         return ledger;
     }
 
-    public boolean asksForJobRecords() {
-        return jobRecords;
+    Optional<Boolean> jobRecords() {
+        return Optional.ofNullable(jobRecords);
+    }
+
+    /** Makes {@code --job-records=false} the default. */
+    public void haveNoJob() {
+        jobRecords = jobRecords().orElse(false);
     }
 
     /** Implies {@code --job-records}. */

@@ -195,12 +195,14 @@ final class Overview {
                 .collect(Collectors.toSet());
     }
 
-    private static boolean lacksRecords(History history, JobFiles files) {
+    /** On Postgres without a ledger, one application may store its records while another does not. */
+    private boolean lacksRecords(History history, JobFiles files) {
         Set<Key> stored = history.jobs().stream()
                 .filter(job -> !History.isRemoved(job))
                 .map(job -> job.key().normal())
                 .collect(Collectors.toSet());
         return !history.stored()
+                || (!reader.hasNotes() && (stored.isEmpty() || !stored.containsAll(held())))
                 || files.jobs().stream()
                         .anyMatch(job -> job.isScheduled()
                                 && !stored.contains(Key.parse(job.key()).normal()));

@@ -8,6 +8,7 @@ import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.report.StatusSource.Look;
 import dev.highlander.internal.access.DatabaseAccess;
 import dev.highlander.internal.job.record.LastOutput;
+import dev.highlander.internal.job.request.Forget;
 import dev.highlander.internal.job.request.History;
 import dev.highlander.internal.job.request.RunNow;
 import dev.highlander.internal.request.DirectorySnapshot;
@@ -153,6 +154,9 @@ public final class Place {
         return ask(access -> {
             if (request.action() == Request.Action.RUN_NOW) {
                 return RunNow.request(request, access, List.of(), asker);
+            }
+            if (request.action() == Request.Action.FORGET) {
+                return Forget.request(request, access, List.of());
             }
             DirectorySnapshot snapshot = DirectorySnapshot.of(access);
             return Requester.with(access, asker, requester -> {

@@ -198,7 +198,7 @@ public final class PlaceOptions implements Settings.Aware {
             refuseIf(how.quietHeartbeats(), "quiet-heartbeats", "only --postgres announces heartbeats");
             refuseIf(how.synchronousHeartbeats(), "synchronous-heartbeats", "it is a setting of --postgres");
         }
-        refuseIf(how.asksForJobRecords() && is("cluster"), "job-records", "a peer cluster stores nothing");
+        refuseIf(how.jobRecords().orElse(false) && is("cluster"), "job-records", "a peer cluster stores nothing");
         refuseIf(how.stopsOnOutage() && !takesKeysBack(), "stop-on-outage", "this lock service takes no key back");
     }
 
@@ -302,7 +302,10 @@ public final class PlaceOptions implements Settings.Aware {
         }
         LockSettings all = how.quietHeartbeats() ? given.set("quiet-heartbeats", "true") : given;
         all = how.synchronousHeartbeats() ? all.set("synchronous-heartbeats", "true") : all;
-        return how.ledger().addTo(how.asksForJobRecords() ? all.set("job-records", "true") : all);
+        all = how.jobRecords().isPresent()
+                ? all.set("job-records", how.jobRecords().get().toString())
+                : all;
+        return how.ledger().addTo(all);
     }
 
     private void refuseTwo() {

@@ -1,5 +1,6 @@
 package dev.highlander.cli.report;
 
+import dev.highlander.internal.request.Sentences;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord;
 import dev.highlander.time.DurationText;
@@ -7,10 +8,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -71,6 +72,11 @@ public final class JobsText {
             }
             job.problem().ifPresent(problem -> remarks.add(job.label() + ": " + problem));
         }
+        List<String> unstored =
+                jobs.stream().filter(job -> !job.stored()).map(JobStatus::label).toList();
+        if (!unstored.isEmpty()) {
+            remarks.add("Not stored, so a restart of all nodes can lose a tick: " + Sentences.list(unstored) + ".");
+        }
         remarks.add(0, StatusText.aligned(lines));
         return String.join("\n", remarks);
     }
@@ -85,12 +91,19 @@ public final class JobsText {
 
     /** A table of the latest {@code limit} entries of all jobs, the latest first. */
     static String runs(List<JobStatus> jobs, int limit) {
-        Stream<List<String>> rows = jobs.stream()
-                .flatMap(job -> job.history().stream().map(run -> Map.entry(job, run)))
-                .sorted(Comparator.comparing((Map.Entry<JobStatus, RunRecord> each) -> timeOf(each.getValue()))
-                        .reversed())
+        record Row(Instant time, List<String> cells) {}
+        List<Row> all = new ArrayList<>();
+        for (JobStatus job : jobs) {
+            Instant time = Instant.MAX;
+            for (RunRecord run : job.history()) { // the entries of a job keep their order, even if a clock was wrong
+                time = Collections.min(List.of(time, timeOf(run)));
+                all.add(new Row(time, cells(job, run)));
+            }
+        }
+        Stream<List<String>> rows = all.stream()
+                .sorted(Comparator.comparing(Row::time).reversed())
                 .limit(limit)
-                .map(each -> cells(each.getKey(), each.getValue()));
+                .map(Row::cells);
         return StatusText.aligned(Stream.concat(Stream.of(RUNS), rows).toList());
     }
 

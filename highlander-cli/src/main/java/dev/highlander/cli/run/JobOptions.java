@@ -63,7 +63,7 @@ public final class JobOptions {
     }
 
     /** Whether the command is a job. Otherwise it may be a daemon, which has no record. */
-    boolean isGiven() {
+    public boolean isGiven() {
         return ifFree || oncePer != null || !timeLimit.isZero();
     }
 

@@ -12,6 +12,7 @@ import dev.highlander.internal.singleton.Endings;
 import dev.highlander.internal.singleton.SingletonRunner;
 import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.lock.JobRecords;
+import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.postgres.PostgresRuns;
@@ -23,6 +24,8 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -131,7 +134,8 @@ public final class RunRecorder {
                 }
                 if (System.nanoTime() - endNanos >= 0) {
                     narrator.say("the record of " + program + " can't be written"
-                            + (patience.isZero() ? "" : ", so another node may run it again") + ": " + e.getMessage());
+                            + (patience.isZero() || earlier == null ? "" : ", so another node may run it again") + ": "
+                            + e.getMessage());
                     return;
                 }
             }
@@ -200,7 +204,13 @@ public final class RunRecorder {
         /** The job's record comes first, because it tells readers of the ledger that a success was a run by hand. */
         private void record(Exit exit, Outcome outcome) throws InterruptedException {
             boolean succeeded = outcome == Outcome.SUCCEEDED;
-            Duration patience = succeeded && earlier != null ? PATIENCE : Duration.ZERO;
+            // A hold outlasts an outage of less than a lease, so the outcome has to outlast it too.
+            Duration outage = locks.guarantee()
+                    .lease()
+                    .filter(any -> term.isHeld())
+                    .map(Lease::length)
+                    .orElse(Duration.ZERO);
+            Duration patience = succeeded && earlier != null ? Collections.max(List.of(PATIENCE, outage)) : outage;
             if (job.isGiven() || succeeded) {
                 String status = !succeeded && exit.status().isPresent()
                         ? "exit status " + exit.status().getAsInt()

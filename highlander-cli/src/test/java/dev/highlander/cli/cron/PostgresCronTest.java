@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.cli.InProcess.Answer;
 import dev.highlander.cli.Wrapper;
 import dev.highlander.embedded.PostgresServer;
+import dev.highlander.postgres.PostgresLedger;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -101,6 +103,18 @@ class PostgresCronTest extends Crontab {
         assertThat(history.out().subList(1, 3)).noneMatch(line -> line.contains("fail"));
         assertThat(history.out().get(3)).containsPattern("failed +3 ");
         assertThat(skipped.err()).noneMatch(line -> line.contains("running sh"));
+    }
+
+    /** The constraint refuses the first two writes of the outcome. */
+    @Test
+    void an_outcome_is_recorded_when_the_store_is_back() throws Exception {
+        execute(String.join(";", PostgresLedger.jobRecords("public", List.of())));
+        execute("create sequence tries; alter table highlander_jobs add check"
+                + " (case when record like '%failed%' then nextval('tries') > 2 else true end)");
+
+        run(3, "--time-limit 1h --lease 15s", "exit 3");
+
+        assertThat(ask("history", "--key", "backup").toString()).contains("exit status 3");
     }
 
     @Test

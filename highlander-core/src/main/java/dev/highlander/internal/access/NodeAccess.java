@@ -56,7 +56,8 @@ public final class NodeAccess implements Access {
 
     @Override
     public <T> T withJobRecords(Function<JobRecords, T> work) {
-        return work.apply(locks.jobRecords());
+        return work.apply(
+                OptionalRecords.of(locks).map(OptionalRecords::ifPresent).orElseGet(locks::jobRecords));
     }
 
     @Override

@@ -112,7 +112,7 @@ public final class JobLog {
                                                                 + ", whether that node has this job, and whether another job of the key hangs.")));
     }
 
-    /** Whether the store is absent although it was asked for. */
+    /** Whether the store is absent although the user has not chosen that. */
     public static boolean isUnwanted(Problem absence) {
         return !absence.code().equals("JOBS_NOT_STORED");
     }

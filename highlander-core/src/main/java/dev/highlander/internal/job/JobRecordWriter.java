@@ -84,8 +84,12 @@ final class JobRecordWriter {
     private Reading readNow(JobRecords store) {
         Optional<Instant> former =
                 job.spec().formerId().flatMap(id -> store.enterFormerTicks(term.key(), id, term.token()));
+        Optional<String> text = storage.isStoredNow() ? Optional.of(textIn(store)) : Optional.empty();
+        if (text.filter(String::isEmpty).isPresent()) {
+            storage.gone().warnBeside(job, store);
+        }
         return new Reading(
-                storage.isStoredNow() ? Optional.of(textIn(store)) : Optional.empty(),
+                text,
                 former.isPresent() ? OptionalLong.of(former.get().toEpochMilli()) : OptionalLong.empty(),
                 store.isRestored(job.id())); // asked after the read, so that a restart in between counts
     }

@@ -8,6 +8,7 @@ import dev.highlander.internal.shared.StoredRequests;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Locks;
+import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.util.ArrayDeque;
@@ -35,6 +36,7 @@ public final class JobStorage {
 
     private final Locks locks;
     private final Agenda agenda;
+    private final GoneJobs gone;
     private final String id = UUID.randomUUID().toString().substring(0, 8);
 
     // Guarded by this.
@@ -47,13 +49,18 @@ public final class JobStorage {
     private volatile long absentUntil;
     private volatile @Nullable String failure;
 
-    JobStorage(Locks locks, Agenda agenda) {
+    JobStorage(Locks locks, Agenda agenda, GoneJobs gone) {
+        this.gone = gone;
         this.locks = locks;
         this.agenda = agenda;
     }
 
     Agenda agenda() {
         return agenda;
+    }
+
+    GoneJobs gone() {
+        return gone;
     }
 
     Locks locks() {
@@ -65,7 +72,7 @@ public final class JobStorage {
         return id;
     }
 
-    /** Whether the latest look has found a store. */
+    /** Whether a look has found a store. The node then never does without it. */
     boolean isStored() {
         return stored;
     }
@@ -89,6 +96,9 @@ public final class JobStorage {
             return stored;
         }
         Problem why = locks.jobRecords().absence().orElse(null);
+        if (why != null && stored) { // the next holder would trust a record that lacks this node's runs
+            throw new LocksUnavailableException(why.toString(), null);
+        }
         if (why != null && !why.equals(absence)) {
             JobLog.notStored(why);
         }

@@ -68,7 +68,7 @@ public record DirectorySnapshot(KeyDirectory directory, List<Entry> keys, Roster
         return node.replaceFirst(":\\d+$", "");
     }
 
-    Stream<Entry> entries(Key key) {
+    public Stream<Entry> entries(Key key) {
         return keys.stream().filter(entry -> directory.isListedAs(key, entry.key()));
     }
 
@@ -133,7 +133,7 @@ public record DirectorySnapshot(KeyDirectory directory, List<Entry> keys, Roster
                 hindered);
     }
 
-    static Stream<String> claimants(Entry entry) {
+    public static Stream<String> claimants(Entry entry) {
         return Stream.concat(entry.holder().map(Holder::node).stream(), entry.waiting().orElse(List.of()).stream());
     }
 }

@@ -88,7 +88,7 @@ public record Requester(Messages nodes, Optional<Notes> notes, String asker, Str
         return switch (request.action()) {
             case DRAIN, UNDRAIN, PAUSE, RESUME -> change(request, snapshot);
             case STEP_DOWN, MOVE -> handOver(request, snapshot);
-            case RUN_NOW -> throw new IllegalArgumentException("The jobs send this request themselves.");
+            case RUN_NOW, FORGET -> throw new IllegalArgumentException("The jobs send this request themselves.");
         };
     }
 

@@ -159,7 +159,7 @@ public final class RollCall implements RequestMachine<String, RollCall.Answers> 
                 note(here, now);
             } else if (message instanceof Obeys old && isAnswer(old)) {
                 Stand stand = old.busy() ? Stand.BUSY : Stand.STILL;
-                note(new Here("", old.id(), old.node(), "", 0, stand, "", List.of(), ""), now);
+                note(new Here("", old.id(), old.node(), "", 0, stand, "", List.of(), "", false), now);
             } else if (message instanceof Present present) {
                 standstills.add(present.what());
             }
@@ -204,7 +204,8 @@ public final class RollCall implements RequestMachine<String, RollCall.Answers> 
                 Stand.STILL,
                 was.trouble(),
                 was.drains(),
-                was.hindrance());
+                was.hindrance(),
+                was.copiesPauses());
     }
 
     private boolean haveAnswered(List<String> nodes) {

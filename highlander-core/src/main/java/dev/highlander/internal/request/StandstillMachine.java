@@ -145,6 +145,17 @@ class StandstillMachine {
         return tick(now);
     }
 
+    /** Takes the stored copy of the pauses. It counts like the records of another node, so a later resume overrules it. */
+    List<Action> restore(List<SharedRecord> copied, long now) {
+        copied.stream().filter(each -> !StandstillRecords.isSpent(each)).forEach(each -> records.copy(each, now));
+        return tick(now);
+    }
+
+    /** The requests that this node has from other sources than the notes. */
+    List<SharedRecord> remembered() {
+        return List.copyOf(records.remembered());
+    }
+
     /** A {@link Action.Load} has succeeded. If there is a store, {@link #read} has been called with its content. */
     List<Action> loaded(long number, boolean isThere, long now) {
         if (number == reads && readFailsAt != NEVER) {

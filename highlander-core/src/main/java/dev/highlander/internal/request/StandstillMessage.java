@@ -100,6 +100,7 @@ public sealed interface StandstillMessage {
      * @param trouble a sentence that says why the node may not obey; or empty
      * @param drains the names under which the node is drained
      * @param hindrance says why the lock service grants the node no key, with the remedy; or is empty
+     * @param copiesPauses whether the node has stored a copy of the pauses that it knows
      */
     record Here(
             String call,
@@ -110,7 +111,8 @@ public sealed interface StandstillMessage {
             Stand stand,
             String trouble,
             List<String> drains,
-            String hindrance)
+            String hindrance,
+            boolean copiesPauses)
             implements StandstillMessage {
         public Here {
             List.of(node, machine, trouble, hindrance).forEach(MessageCodec::check);
@@ -148,7 +150,9 @@ public sealed interface StandstillMessage {
                     here.call, here.id, here.node, here.machine, Long.toString(here.version), word(here.stand)));
             words.addAll(List.of(here.trouble, Integer.toString(here.drains.size())));
             words.addAll(here.drains);
-            if (!here.hindrance.isEmpty()) {
+            if (here.copiesPauses) {
+                words.addAll(List.of(here.hindrance, "copies"));
+            } else if (!here.hindrance.isEmpty()) {
                 words.add(here.hindrance);
             }
             return MessageCodec.message("here", words.toArray(String[]::new));
@@ -202,7 +206,8 @@ public sealed interface StandstillMessage {
                 Stand.valueOf(words[6].toUpperCase(Locale.ROOT)),
                 words[7],
                 List.of(words).subList(9, afterDrains),
-                words.length > afterDrains ? words[afterDrains] : "");
+                words.length > afterDrains ? words[afterDrains] : "",
+                words.length > afterDrains + 1 && words[afterDrains + 1].equals("copies"));
     }
 
     private static Standstill standstill(String[] words) {

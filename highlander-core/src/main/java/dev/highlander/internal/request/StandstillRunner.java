@@ -14,14 +14,17 @@ import dev.highlander.internal.request.StandstillMessage.Roll;
 import dev.highlander.internal.request.StandstillMessage.Stand;
 import dev.highlander.internal.request.StandstillMessage.Subject;
 import dev.highlander.internal.shared.MessageCodec;
+import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.StoredRequests;
 import dev.highlander.lock.Condition;
+import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Messages;
 import dev.highlander.lock.Notes;
 import dev.highlander.lock.Subscription;
 import dev.highlander.time.Agenda;
+import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,6 +48,8 @@ import org.jspecify.annotations.Nullable;
 public final class StandstillRunner {
     private static final String ONLY_STORED = "It obeys only requests that the lock service has stored.";
 
+    private static final long LOOK_AGAIN_NANOS = 20_000_000L;
+
     /** Identifies this runner, because a process may have several. */
     private final String id = UUID.randomUUID().toString();
 
@@ -66,6 +71,8 @@ public final class StandstillRunner {
     private @Nullable Agenda decisions;
     private Agenda.Timer timer = () -> {};
     private boolean reached;
+    private final PauseCopy copy = new PauseCopy();
+    private @Nullable PauseCopier copier;
 
     /** {@code singletons} returns the singletons that are open now. */
     public StandstillRunner(Locks locks, Supplier<List<LocalSingleton>> singletons) {
@@ -93,6 +100,35 @@ public final class StandstillRunner {
         subscriptions.add(locks.listen(this::become));
     }
 
+    /** Makes this node keep a copy of the pauses in {@code store}, and read it before its next start of a child. */
+    public synchronized void copyPausesTo(JobRecords store) {
+        if (copier == null) {
+            copier = new PauseCopier(store, locks.time());
+            if (decisions != null) {
+                decisions.execute(() -> step(machine::tick));
+            }
+        }
+    }
+
+    private boolean isInformed(long now) {
+        return machine.isInformed(now) && (copier == null || !copy.delaysStart(now));
+    }
+
+    /** Returns the work on the copy of the pauses that is due. */
+    private Runnable copying(long now) {
+        PauseCopier present = copier;
+        if (present == null || (!reached && starts.isEmpty()) || !copy.begins(machine.remembered(), now)) {
+            return () -> {};
+        }
+        List<SharedRecord> requests = machine.remembered();
+        return () -> present.compare(
+                requests,
+                (result, stored) -> step(later -> {
+                    copy.ended(result, later);
+                    return machine.restore(stored, later);
+                }));
+    }
+
     /** Called when the last singleton has closed. A node that remembers requests goes on hearing, or it would miss their end. */
     public synchronized void end() {
         decisions = null;
@@ -117,7 +153,7 @@ public final class StandstillRunner {
     public void whenInformed(Runnable start) {
         boolean informed;
         synchronized (this) {
-            informed = machine.isInformed(locks.time().nanos());
+            informed = isInformed(locks.time().nanos());
             if (!informed) {
                 starts.add(start);
             }
@@ -179,6 +215,7 @@ public final class StandstillRunner {
         KnownStandstills before;
         KnownStandstills after;
         Map<String, Optional<String>> enders = new HashMap<>();
+        Runnable copying;
         Agenda agenda;
         synchronized (this) {
             long now = locks.time().nanos();
@@ -189,14 +226,16 @@ public final class StandstillRunner {
             before.byId().keySet().stream()
                     .filter(each -> !after.byId().containsKey(each))
                     .forEach(each -> enders.put(each, machine.ender(each)));
-            if (machine.isInformed(now)) {
+            copying = copying(now);
+            if (isInformed(now)) {
                 due = List.copyOf(starts);
                 starts.clear();
             }
             agenda = decisions;
             timer.cancel();
-            if (agenda != null && machine.wakeAt(now) != Long.MAX_VALUE) {
-                timer = agenda.at(machine.wakeAt(now), () -> step(machine::tick));
+            long wakeAt = Math.min(machine.wakeAt(now), copy.wakeAt(now));
+            if (agenda != null && wakeAt != Long.MAX_VALUE) {
+                timer = agenda.at(wakeAt, () -> step(machine::tick));
             }
         }
         if (after.differsFrom(before)) {
@@ -204,6 +243,7 @@ public final class StandstillRunner {
             singletons.get().forEach(LocalSingleton::standstillsChanged);
         }
         due.forEach(Runnable::run);
+        copying.run();
         actions.forEach(action -> carryOut(action, agenda));
     }
 
@@ -215,13 +255,34 @@ public final class StandstillRunner {
         } else if (action instanceof Action.Answer answer) {
             // The singletons learn of a change on this agenda. An earlier answer could miss a child that is about to
             // start.
-            Runnable answering = () -> say(StandstillMessage.write(answers(answer.question())));
+            Runnable answering = () -> answer(answer.question(), agenda);
             if (agenda == null) {
                 answering.run();
             } else {
                 agenda.execute(answering);
             }
         }
+    }
+
+    /** The asker of a pause or a resume may restart the nodes next, so its answer waits for the copy. */
+    private void answer(StandstillMessage question, @Nullable Agenda agenda) {
+        long now = locks.time().nanos();
+        boolean waits;
+        synchronized (this) {
+            waits = copy.delaysAnswer(now);
+        }
+        if (waits && agenda != null && question instanceof Roll roll && isOfOwnPause(roll)) {
+            agenda.at(Time.plus(now, LOOK_AGAIN_NANOS), () -> answer(question, agenda));
+        } else {
+            say(StandstillMessage.write(answers(question)));
+        }
+    }
+
+    private boolean isOfOwnPause(Roll roll) {
+        return roll.subject()
+                .filter(subject ->
+                        subject.kind() == Kind.KEY && !concerned(subject).isEmpty())
+                .isPresent();
     }
 
     private void say(List<String> texts) {
@@ -269,7 +330,8 @@ public final class StandstillRunner {
                     stand,
                     MessageCodec.fitted(trouble),
                     drains,
-                    trouble.isEmpty() ? MessageCodec.fitted(hindrance) : ""); // a text has room for one sentence
+                    trouble.isEmpty() ? MessageCodec.fitted(hindrance) : "", // a text has room for one sentence
+                    copy.isCurrent());
         }
     }
 

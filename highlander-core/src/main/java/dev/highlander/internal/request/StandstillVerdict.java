@@ -171,7 +171,7 @@ record StandstillVerdict(RequestFindings before, Answers answers, DirectorySnaps
             remarks.add((gone().isEmpty() ? "" : Sentences.list(gone()) + " has gone without confirming its stop. ")
                     + "A node that has just lost its connection may run its child for up to a lease.");
         }
-        if (!lasting) {
+        if (!lasting && (before.isNode() || answers.concerned().stream().noneMatch(Here::copiesPauses))) {
             remarks.add("The lock service does not store this request. "
                     + (before.isNode()
                             ? "The drain ends when the node restarts, and does not apply to processes that start later."

@@ -4,6 +4,7 @@ import dev.highlander.Highlander;
 import dev.highlander.NotHeldException;
 import dev.highlander.Standstill;
 import dev.highlander.State;
+import dev.highlander.internal.access.OptionalRecords;
 import dev.highlander.internal.job.JobsStart;
 import dev.highlander.internal.job.NodeJobs;
 import dev.highlander.internal.job.OpenJob;
@@ -100,6 +101,7 @@ public final class NodeRuntime {
     /** Opens the jobs of a singleton, and returns the recipe that runs them. */
     public JobsStart openJobs(
             Key key, JobsStart recipe, long graceNanos, boolean obeysOnlyStored, Optional<OfAgent> ofAgent) {
+        copyPauses();
         Optional<SameMachine> machine = ofAgent.flatMap(OfAgent::machine);
         OpenJob.Settings settings = new OpenJob.Settings(
                 graceNanos,
@@ -113,6 +115,13 @@ public final class NodeRuntime {
     /** A pause of a shared key pauses all its jobs. */
     Optional<Standstill> standstillOf(Key key, Optional<SameMachine> machine, boolean onlyStored) {
         return standstills.of(key, onlyStored).or(() -> machine.flatMap(one -> standstills.of(one.key(), onlyStored)));
+    }
+
+    /** Makes pauses outlast a restart, if the lock service keeps no notes but can store the records of jobs. */
+    public void copyPauses() {
+        if (locks.notes().isEmpty()) {
+            OptionalRecords.of(locks).ifPresent(records -> standstills.copyPausesTo(records.pauses()));
+        }
     }
 
     StandstillRunner standstills() {

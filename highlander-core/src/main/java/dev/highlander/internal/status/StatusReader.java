@@ -38,6 +38,7 @@ public final class StatusReader {
     private final List<String> gaps = new ArrayList<>();
     private @Nullable DirectorySnapshot snapshot;
     private @Nullable LivingNodes livingNodes;
+    private boolean hasNotes;
 
     private StatusReader(KeyDirectory directory, boolean quickly) throws InterruptedException {
         this.directory = directory;
@@ -51,7 +52,8 @@ public final class StatusReader {
      */
     public static StatusReader read(Access access, boolean quickly) throws InterruptedException {
         StatusReader reader = new StatusReader(access.keys(), quickly);
-        if (!reader.readStore(access) || !access.storesAllRequests()) {
+        reader.hasNotes = reader.readStore(access);
+        if (!reader.hasNotes || !access.storesAllRequests()) {
             reader.askNodes(access);
         }
         return reader;
@@ -132,6 +134,10 @@ public final class StatusReader {
         return gaps.contains(gap)
                 || (livingNodes != null
                         && Sentences.silence(livingNodes.silent()).equals(Optional.of(gap)));
+    }
+
+    public boolean hasNotes() {
+        return hasNotes;
     }
 
     public Status status() {

@@ -262,7 +262,16 @@ final class SimulatedNodes {
             } else if (((Action.Answer) action).question() instanceof Roll roll) {
                 String trouble = machine.trouble();
                 Here here = new Here(
-                        roll.call(), id, name, name, machine.highestVersion(), Stand.FREE, trouble, List.of(), "");
+                        roll.call(),
+                        id,
+                        name,
+                        name,
+                        machine.highestVersion(),
+                        Stand.FREE,
+                        trouble,
+                        List.of(),
+                        "",
+                        false);
                 watcher.beforeAnswer(this, roll, here);
                 say(StandstillMessage.write(here));
             } else if (((Action.Answer) action).question() instanceof Standstills) {

@@ -258,6 +258,38 @@ class OldBesideNewIT {
         shareTicks(v3);
     }
 
+    /** The second upgrade finds the outdated records of the first. */
+    @Test
+    @EnabledIfSystemProperty(named = "highlander.drills", matches = "long")
+    void an_upgrade_from_0_3_0_without_records_and_its_rollback_repeat_no_tick_and_keep_a_pause() throws Exception {
+        String url = database();
+        Running holder = twoJobs(v3, url);
+        holder.await(TICK);
+        ask(LockService.postgres(url), v3, List.of(), "pause", "job");
+        for (Version version : List.of(present, v3, present)) {
+            Running next = twoJobs(version, url);
+            next.await(PAUSED);
+            holder.terminate();
+            next.await(TICK, 3);
+            assertThat(next.said("job: tick ")).as("%s", story).isEmpty();
+            holder = next;
+        }
+        holder.terminate();
+
+        assertThat(started.stream().flatMap(each -> each.said(TICK).stream()))
+                .as("%s", story)
+                .doesNotHaveDuplicates();
+        JsonNode history = json(ask(LockService.postgres(url), v3, List.of(), "history", "--json"));
+        assertThat(history.at("/jobs").findValuesAsString("name"))
+                .as("%s", story)
+                .containsExactly("report");
+    }
+
+    private Running twoJobs(Version version, String url) throws IOException {
+        String name = version.name() + "-" + started.size();
+        return start(new Running(version, name, "", story, version.application(TwoJobs.class, List.of(url, name))));
+    }
+
     private void shareTicks(Version released) throws Exception {
         String url = jdbcDatabase();
         Running old = application(released, url);

@@ -48,7 +48,8 @@ final class JobDrillNode {
             }
             PostgresLocks.Builder builder =
                     PostgresLocks.builder().url(url).node(Node.named(name)).lease(lease);
-            return (this == LEDGER ? builder.ledger() : this == JOB_RECORDS ? builder.jobRecords() : builder).connect();
+            return (this == LEDGER ? builder.ledger() : this == JOB_RECORDS ? builder : builder.jobRecords(false))
+                    .connect();
         }
     }
 

@@ -86,10 +86,11 @@ public final class PostgresLocks implements Locks {
         this.session = new PostgresSession(connector, settings, time, builder.listen);
         this.sharedKeys = new SharedKeys(builder.namespace, session.conditions, LOG);
         sharedKeys.watch(this, builder.application);
-        this.jobRecords = builder.keepsLedger || builder.storesJobs
-                ? new PostgresJobRecords(connector, settings, time, session)
+        boolean isAskedFor = builder.keepsLedger || Boolean.TRUE.equals(builder.storesJobs);
+        this.jobRecords = isAskedFor || builder.storesJobs == null
+                ? new PostgresJobRecords(connector, settings, time, session, isAskedFor)
                 : JobRecords.none(new Condition.Problem(
-                        "JOBS_NOT_STORED", "Postgres stores records of jobs only on request.", builder.jobRecordsHint));
+                        "JOBS_NOT_STORED", "This node has the setting job-records=false.", builder.jobRecordsHint));
         session.start();
     }
 
@@ -187,8 +188,8 @@ public final class PostgresLocks implements Locks {
     }
 
     /**
-     * {@inheritDoc} They are rows of the table {@code highlander_jobs}, with a {@linkplain Builder#ledger() ledger} or
-     * {@linkplain Builder#jobRecords() on request}. The first call opens a second connection, which lasts until {@link #close}.
+     * {@inheritDoc} They are rows of the table {@code highlander_jobs}, unless the node
+     * {@linkplain Builder#jobRecords(boolean) stores none}. Their first use opens a second connection, which lasts until {@link #close}.
      */
     @Override
     public JobRecords jobRecords() {
@@ -256,7 +257,7 @@ public final class PostgresLocks implements Locks {
         private Lease lease = Lease.DEFAULT;
         private boolean keepsLedger;
         private @Nullable String schema;
-        private boolean storesJobs;
+        private @Nullable Boolean storesJobs;
         private String jobRecordsHint = "Call jobRecords() on the builder of PostgresLocks.";
         private boolean synchronousHeartbeats;
         private boolean quietHeartbeats;
@@ -385,13 +386,21 @@ public final class PostgresLocks implements Locks {
             return this;
         }
 
-        /**
-         * Makes this node store the records of its jobs in the table {@code highlander_jobs}, as a node with a {@link #ledger()
-         * ledger} does anyway. Other nodes need not have this setting. If no schema has the table, the first job creates it in the
-         * first schema of the search path that permits it. The node then has a second connection.
-         */
+        /** Calls {@link #jobRecords(boolean)} with true. */
         public Builder jobRecords() {
-            storesJobs = true;
+            return jobRecords(true);
+        }
+
+        /**
+         * Overrides whether this node stores the records of its jobs, and a copy of the pauses, in the table {@code highlander_jobs}.
+         * The first job creates that table if no schema has it, and opens a second connection.
+         *
+         * <p>By default the node stores them. It warns instead if its role lacks a right, if the role or the database has a connection
+         * limit, or if a publication would send the new table to subscribers. True ignores limits and publications. False stores
+         * nothing and does not warn, but has no effect with a {@link #ledger() ledger}.
+         */
+        public Builder jobRecords(boolean stored) {
+            storesJobs = stored;
             return this;
         }
 

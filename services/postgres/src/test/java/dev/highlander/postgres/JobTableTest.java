@@ -2,10 +2,19 @@ package dev.highlander.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.highlander.Highlander;
+import dev.highlander.Request;
+import dev.highlander.WhenStuck;
+import dev.highlander.internal.access.OptionalRecords;
+import dev.highlander.job.JobSpec;
+import dev.highlander.job.Schedule;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
@@ -15,6 +24,7 @@ import dev.highlander.spi.LockServiceProvider.Context;
 import dev.highlander.spi.LockServices;
 import dev.highlander.spi.OutputStore;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,12 +32,15 @@ import java.util.Properties;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The table of job records: its place, its creation, and the message of a node that can't use it. */
 @Execution(ExecutionMode.CONCURRENT)
@@ -49,28 +62,135 @@ final class JobTableTest {
     }
 
     @Test
-    void without_the_setting_no_table_is_made_and_the_setting_is_named() throws Exception {
+    void readers_and_a_node_that_opts_out_make_no_table_and_the_first_use_does() throws Exception {
         mayCreateIn("public");
         LockSettings settings = settings();
-
-        assertThat(database.nodes
-                        .open(node())
-                        .jobRecords()
-                        .absence()
-                        .orElseThrow()
-                        .remedy())
-                .contains("jobRecords()");
-        try (Locks locks = service(settings).open(settings)) {
-            assertThat(locks.jobRecords().absence().orElseThrow().remedy()).contains(".set(\"job-records\", \"true\")");
+        try (Locks locks = service(settings.set("job-records", "false")).open(settings)) {
+            assertThat(locks.jobRecords().absence()).map(Problem::code).contains("JOBS_NOT_STORED");
         }
         assertThat(service(settings).<Optional<Problem>>visitJobRecords(JobRecords::absence))
                 .isPresent();
-        assertThat(schemas()).isEmpty();
+        try (Highlander node = Highlander.connect(settings).withoutShutdownHook()) {
+            node.run("relay", term -> Thread.sleep(Long.MAX_VALUE));
+            assertThat(node.history()).isEmpty();
+            assertThat(schemas()).isEmpty();
+            assertThat(secondConnections()).isEmpty();
 
-        try (Locks locks = service(settings.set("job-records", "true")).open(settings)) {
-            assertThat(locks.jobRecords().absence()).isEmpty();
+            assertThat(node.locks().jobRecords().absence()).isEmpty();
         }
         assertThat(schemas()).containsExactly("public");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "JOBS_MISSING,     revoke create on schema public from ROLE",
+        "PRIVILEGE,        revoke select on pg_publication from public",
+        "CONNECTION_LIMIT, alter role ROLE connection limit 9",
+        "CONNECTION_LIMIT, alter database NAME connection limit 9",
+        "TABLE_PUBLISHED,  create publication p for all tables",
+        "TABLE_PUBLISHED,  create publication p for tables in schema public"
+    })
+    void the_default_stores_nothing_where_that_could_do_harm(String code, String sql) throws Exception {
+        assumeTrue(!sql.contains("in schema")
+                || !database.ask("show server_version").get(0).startsWith("14"));
+        database.execute("revoke create on schema public from public");
+        mayCreateIn("public");
+        database.execute(sql.replace("ROLE", database.role).replace("NAME", database.name));
+        JobRecords records = ready(node()).jobRecords();
+
+        assertThat(records.absence()).map(Problem::code).contains(code);
+        assertThatThrownBy(() -> OutputStore.beside(records).orElseThrow().version(Key.of("backup")))
+                .isInstanceOf(LocksUnavailableException.class);
+        assertThat(schemas()).isEmpty();
+        assertThat(secondConnections()).isEmpty();
+
+        mayCreateIn("public");
+        assertThat(records(node()).absence()).as("on request").isEmpty();
+    }
+
+    @Test
+    void only_an_agent_goes_on_using_its_table_under_a_connection_limit() throws Exception {
+        create("public", database.role);
+        database.execute("create publication p for all tables; alter role " + database.role + " connection limit 9");
+        PostgresLocks locks = ready(node());
+        assertThat(locks.jobRecords().absence()).map(Problem::code).contains("CONNECTION_LIMIT");
+
+        OptionalRecords.of(locks).orElseThrow().belongToAgent();
+        assertThat(locks.jobRecords().absence()).isEmpty();
+    }
+
+    @Test
+    void a_role_without_rights_runs_its_jobs_beside_an_application_that_has_made_the_table() throws Exception {
+        try (Highlander owner =
+                scheduling(database.nodes.builder("owner").url(database.nodes.server.url(database.name)), "prices")) {
+            soon().until(() -> owner.jobs().get(0).stored());
+            try (Highlander other = scheduling(node(), "report")) {
+                awaitSuccess(other);
+                assertThat(other.jobs().get(0).stored()).isFalse();
+                assertThat(other.jobs().get(0).problem().orElseThrow()).contains("grant select");
+                assertThat(secondConnections()).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    void a_pause_and_its_end_outlast_a_restart_and_no_reader_of_jobs_sees_them() throws Exception {
+        mayCreateIn("public");
+        String copies = "select record from highlander_jobs where namespace like '% pauses'";
+        Highlander first = scheduling(node(), "report");
+        try (first) {
+            soon().until(
+                            () -> first.request(Request.pause("report").force()),
+                            receipt -> receipt.succeeded() && receipt.warnings().isEmpty());
+            assertThat(database.ask(copies)).hasSize(1);
+            assertThat(first.locks().jobRecords().readAll().values()).noneMatch(text -> text.contains("standstill"));
+        }
+        first.locks().close();
+        try (Highlander second = scheduling(node(), "report")) {
+            soon().until(() -> second.status().standstills().size() == 1);
+            assertThat(second.jobs().get(0).counts()).isEmpty();
+            var unused = second.request(Request.resume("report").force());
+            soon().until(() -> database.ask(copies).isEmpty());
+        }
+    }
+
+    @Test
+    void a_node_that_cannot_read_the_pauses_takes_keys() throws Exception {
+        create("public", database.role);
+        database.execute("alter table highlander_jobs rename record to damaged");
+        try (Highlander node = scheduling(node(), "report")) {
+            assertThat(node.singletons().get(0).awaitRunning(Duration.ofMinutes(1)))
+                    .isTrue();
+            database.execute("alter table highlander_jobs rename damaged to record");
+            awaitSuccess(node);
+        }
+    }
+
+    private static ConditionFactory soon() {
+        return await().atMost(Duration.ofMinutes(1));
+    }
+
+    private static void awaitSuccess(Highlander node) {
+        soon().until(() -> node.jobs().get(0).lastSuccess().isPresent());
+    }
+
+    private PostgresLocks ready(PostgresLocks.Builder node) throws Exception {
+        PostgresLocks locks = database.nodes.open(node.lease(Lease.DEFAULT));
+        Nodes.awaitReady(locks);
+        return locks;
+    }
+
+    private Highlander scheduling(PostgresLocks.Builder builder, String job) throws Exception {
+        Highlander node =
+                Highlander.with(ready(builder)).whenStuck(WhenStuck.REPORT).withoutShutdownHook();
+        node.schedule(JobSpec.of(job, Schedule.fixedRate(Duration.ofSeconds(1)), run -> {}));
+        return node;
+    }
+
+    private List<String> secondConnections() throws SQLException {
+        return database.ask(
+                "select pid from pg_stat_activity where application_name like 'highlander-jobs _%' and usename = '"
+                        + database.role + "'");
     }
 
     @Test

@@ -66,9 +66,6 @@ public class HighlanderAutoConfiguration {
             ConfigurableListableBeanFactory beans,
             Environment environment,
             ObjectProvider<ApplicationDatabases> databases) {
-        if (properties.postgres().ledger()) {
-            InitializedDatabase.await(beans);
-        }
         return new LocksFactory(properties, beans, environment, all(databases)).open();
     }
 

@@ -107,7 +107,7 @@ final class RunNowReceipts {
         return failure(Outcome.NOT_DONE, message, silent);
     }
 
-    private static Receipt failure(Outcome outcome, String message, List<String> silent) {
+    static Receipt failure(Outcome outcome, String message, List<String> silent) {
         List<String> warnings = Sentences.silence(silent).stream().toList();
         return new Receipt(outcome, message, warnings, List.of(), List.of(), silent, false);
     }

@@ -14,14 +14,14 @@ import dev.highlander.postgres.internal.session.TableAccess;
 import dev.highlander.postgres.internal.session.TextRows;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the table of job records or of output, and creates it if it is missing. Used by one thread.
+ * Finds the table of job records or of output, and creates it if it is missing. Only one thread may call
+ * {@link #absence} and {@link #use}.
  *
  * <p>The table is beside the ledger. Without a ledger it may be in any schema, and a node creates it only if no schema has one.
  * So nodes with different search paths find the same table.
@@ -73,7 +73,7 @@ final class FoundTable {
                     "See the log for the reason why this node has not connected."));
         }
         TableAccess access = find(connection, ledger);
-        if (!access.exists() && access.creates() && !visitor) {
+        if (mayCreate(access)) {
             try {
                 create(connection, access.table(), ledger);
             } catch (SQLException e) {
@@ -84,15 +84,26 @@ final class FoundTable {
             }
             access = find(connection, ledger);
         }
-        if (!access.exists()) {
-            return Optional.of(
-                    missing(access, visitor ? "." : ", and the role " + access.role() + " may not create it."));
-        }
         if (!isUsable(access)) {
-            return Optional.of(access.denied(visitor ? TableAccess.READ : TableAccess.WRITE));
+            return Optional.of(unusable(access));
         }
         found = access;
         return Optional.empty();
+    }
+
+    /** Says why the role can neither use nor create the table. */
+    Optional<Problem> lackOfRights(TableAccess access) {
+        return isUsable(access) || mayCreate(access) ? Optional.empty() : Optional.of(unusable(access));
+    }
+
+    private boolean mayCreate(TableAccess access) {
+        return !access.exists() && access.creates() && !visitor;
+    }
+
+    private Problem unusable(TableAccess access) {
+        return access.exists()
+                ? access.denied(visitor ? TableAccess.READ : TableAccess.WRITE)
+                : missing(access, visitor ? "." : ", and the role " + access.role() + " may not create it.");
     }
 
     /** Whether the table exists. This creates none. */
@@ -100,7 +111,11 @@ final class FoundTable {
         return find(connection, LedgerAdmission.only(connection, namespace)).exists();
     }
 
-    private String content() {
+    SideTables kind() {
+        return kind;
+    }
+
+    String content() {
         return kind == SideTables.JOBS ? "the records of jobs" : "the output of jobs";
     }
 
@@ -115,17 +130,22 @@ final class FoundTable {
             return TableAccess.of(connection, kind.in(ledger.table().schema()));
         }
         List<TableAccess> all = kind.everywhere(connection);
-        List<TableAccess> usable = new ArrayList<>();
         for (TableAccess each : all) {
             if (all.size() > 1 && each.hasRowsOf(connection, hash, lockMillis)) {
                 return each;
             }
-            if (isUsable(each)) {
-                usable.add(each);
-            }
         }
+        return oldestUsable(connection, all);
+    }
+
+    /** Returns the table of a node without a ledger, or the place for it. Reads only the catalog. */
+    TableAccess inCatalog(Connection connection) throws SQLException {
+        return oldestUsable(connection, kind.everywhere(connection));
+    }
+
+    private TableAccess oldestUsable(Connection connection, List<TableAccess> all) throws SQLException {
         if (!all.isEmpty()) {
-            return usable.isEmpty() ? all.get(0) : usable.get(0);
+            return all.stream().filter(this::isUsable).findFirst().orElse(all.get(0));
         }
         String first = Query.one(connection, Sql.FIRST_SCHEMA);
         return TableAccess.of(connection, kind.in(first == null ? "public" : first));
@@ -145,8 +165,7 @@ final class FoundTable {
     private Problem missing(TableAccess access, String why) {
         String what = "There is no table " + access.table() + " for " + content() + why;
         if (visitor) {
-            return new Problem(
-                    "JOBS_NOT_STORED", what, "Give the nodes a ledger, or the setting job-records (--job-records).");
+            return new Problem("JOBS_NOT_STORED", what, "A node with a job creates it, or logs why it does not.");
         }
         String sql = String.join("; ", kind.statements(access.table().schema(), List.of(access.role())));
         return new Problem(
@@ -167,9 +186,10 @@ final class FoundTable {
         }
     }
 
-    /** Like {@link #use}, for this namespace's job records. */
-    <T> T useTexts(Connection on, String privileges, TextUse<T> use) throws SQLException, RefusedException {
-        return use(on, privileges, table -> use.of(new TextRows(on, table, "record", hash, lockMillis)));
+    /** Like {@link #use}, for the rows whose column {@code namespace} has this namespace's hash and {@code suffix}. */
+    <T> T useTexts(Connection on, String suffix, String privileges, TextUse<T> use)
+            throws SQLException, RefusedException {
+        return use(on, privileges, table -> use.of(new TextRows(on, table, "record", hash + suffix, lockMillis)));
     }
 
     private TableAccess lookUp(Connection connection) throws SQLException, RefusedException {

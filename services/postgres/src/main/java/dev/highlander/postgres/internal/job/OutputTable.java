@@ -22,13 +22,15 @@ final class OutputTable implements OutputStore {
 
     private final JobConnection connection;
     private final FoundTable found;
+    private final DefaultUse byDefault;
     private final String hash;
 
     private interface Use<T> {
         T of(Connection on, String table) throws SQLException;
     }
 
-    OutputTable(JobConnection connection, Namespace namespace, FoundTable.User user) {
+    OutputTable(JobConnection connection, Namespace namespace, FoundTable.User user, DefaultUse byDefault) {
+        this.byDefault = byDefault;
         this.connection = connection;
         this.found = new FoundTable(SideTables.OUTPUTS, namespace, user, connection.lockMillis());
         this.hash = Channels.hash(namespace);
@@ -81,7 +83,7 @@ final class OutputTable implements OutputStore {
     }
 
     private boolean exists() {
-        return connection.ask((on, again) -> found.exists(on));
+        return byDefault.hindrance(found).isEmpty() && connection.ask((on, again) -> found.exists(on));
     }
 
     private boolean write(String sql, Object... parameters) {
@@ -89,6 +91,7 @@ final class OutputTable implements OutputStore {
     }
 
     private <T> T use(String privileges, Use<T> use) {
+        byDefault.require(found);
         return connection.ask((on, again) -> found.use(on, privileges, table -> use.of(on, table)));
     }
 

@@ -3,6 +3,7 @@ package dev.highlander.postgres.internal.job;
 import static dev.highlander.postgres.internal.session.TableAccess.READ;
 import static dev.highlander.postgres.internal.session.TableAccess.WRITE;
 
+import dev.highlander.internal.access.OptionalRecords;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
@@ -31,26 +32,38 @@ import org.jspecify.annotations.Nullable;
  * on one {@link JobConnection}.
  */
 @SuppressWarnings("deprecation") // keeps the table of ticks of 0.2.0
-public final class PostgresJobRecords implements JobRecords, OutputStore.Source, AutoCloseable {
+public final class PostgresJobRecords implements JobRecords, OptionalRecords, OutputStore.Source, AutoCloseable {
     private static final String NAME = "highlander-jobs";
     /** A visitor has no lease. This one gives it the time limits of other visits. */
     private static final Lease OF_VISITOR = Lease.of(Duration.ofSeconds(30));
 
+    /** Sets the rows of pauses apart, because 0.3.0 would show them as damaged records. It is part of the stored format. */
+    private static final String OF_PAUSES = " pauses";
+
     private final JobConnection connection;
+    private final DefaultUse byDefault;
     private final FoundTable jobs;
+    /** The same table, for a use that creates nothing. */
+    private final FoundTable visited;
+
+    private final String suffix;
     private final OutputTable outputs;
     private final @Nullable TickTable ticks;
     private final Time time;
     /** The session that creates the ledger, if this node keeps one. */
     private final @Nullable PostgresSession keeper;
 
-    /** For a node. */
-    public PostgresJobRecords(Connector connector, SessionSettings settings, Time time, PostgresSession session) {
+    /** For a node. {@code isAskedFor} says that a setting or a ledger asks for the records. */
+    public PostgresJobRecords(
+            Connector connector, SessionSettings settings, Time time, PostgresSession session, boolean isAskedFor) {
         this.connection = new JobConnection(
                 connector, NAME + " " + settings.node().name(), settings.lease(), session::generation);
         User user = settings.keepsLedger() ? User.NODE_WITH_LEDGER : User.NODE;
         this.jobs = new FoundTable(SideTables.JOBS, settings.namespace(), user, connection.lockMillis());
-        this.outputs = new OutputTable(connection, settings.namespace(), user);
+        this.visited = new FoundTable(SideTables.JOBS, settings.namespace(), User.VISITOR, connection.lockMillis());
+        this.suffix = "";
+        this.byDefault = isAskedFor ? DefaultUse.ALWAYS : new DefaultUse(session);
+        this.outputs = new OutputTable(connection, settings.namespace(), user, byDefault);
         this.ticks = settings.keepsLedger() ? new TickTable(settings, connection.lockMillis()) : null;
         this.time = time;
         this.keeper = settings.keepsLedger() ? session : null;
@@ -60,13 +73,51 @@ public final class PostgresJobRecords implements JobRecords, OutputStore.Source,
     public PostgresJobRecords(Connector connector, Namespace namespace) {
         this.connection = new JobConnection(connector, NAME, OF_VISITOR, () -> 0);
         this.jobs = new FoundTable(SideTables.JOBS, namespace, User.VISITOR, connection.lockMillis());
-        this.outputs = new OutputTable(connection, namespace, User.VISITOR);
+        this.visited = jobs;
+        this.suffix = "";
+        this.byDefault = DefaultUse.ALWAYS;
+        this.outputs = new OutputTable(connection, namespace, User.VISITOR, byDefault);
         this.ticks = null;
         this.time = Time.system();
         this.keeper = null;
     }
 
+    /** Another view of the table, on the connection of {@code whole}. */
+    private PostgresJobRecords(PostgresJobRecords whole, FoundTable jobs, String suffix) {
+        this.connection = whole.connection;
+        this.jobs = jobs;
+        this.visited = whole.visited;
+        this.suffix = suffix;
+        this.byDefault = whole.byDefault;
+        this.outputs = whole.outputs;
+        this.ticks = null;
+        this.time = whole.time;
+        this.keeper = whole.keeper;
+    }
+
+    @Override
+    public JobRecords ifPresent() {
+        if (byDefault.allows(jobs)) {
+            return this;
+        }
+        return byDefault
+                .hindrance(visited)
+                .map(why -> JobRecords.none(new Problem("JOBS_NOT_STORED", why.what(), why.remedy())))
+                .orElseGet(() -> new PostgresJobRecords(this, visited, suffix));
+    }
+
+    @Override
+    public JobRecords pauses() {
+        return new PostgresJobRecords(this, jobs, OF_PAUSES);
+    }
+
+    @Override
+    public void belongToAgent() {
+        byDefault.belongToAgent();
+    }
+
     private <T> T ask(JobConnection.Work<T> work) {
+        byDefault.require(jobs);
         if (keeper != null) {
             keeper.awaitAdmission(connection.lockMillis());
         }
@@ -75,24 +126,29 @@ public final class PostgresJobRecords implements JobRecords, OutputStore.Source,
 
     @Override
     public Optional<Problem> absence() {
-        return ask((on, again) -> jobs.absence(on));
+        return byDefault
+                .hindrance(jobs)
+                .map(why -> new Problem(
+                        why.code(), why.what(), why.remedy() + " To do without records, set job-records=false."))
+                .or(() -> ask((on, again) -> jobs.absence(on)));
     }
 
     @Override
     public Map<String, String> read(Collection<String> ids) {
         List<String> copy = List.copyOf(ids);
-        return ask((on, again) -> jobs.useTexts(on, READ, rows -> rows.read(copy)));
+        return ask((on, again) -> jobs.useTexts(on, suffix, READ, rows -> rows.read(copy)));
     }
 
     @Override
     public Map<String, String> readAll() {
-        return ask((on, again) -> jobs.useTexts(on, READ, TextRows::all));
+        return ask((on, again) -> jobs.useTexts(on, suffix, READ, TextRows::all));
     }
 
     @Override
     public boolean replace(String id, String expected, String text) {
         NoteBoard.check(id, text);
-        return ask((on, again) -> certain(jobs.useTexts(on, WRITE, rows -> rows.replace(id, expected, text)), again));
+        return ask((on, again) ->
+                certain(jobs.useTexts(on, suffix, WRITE, rows -> rows.replace(id, expected, text)), again));
     }
 
     @Override

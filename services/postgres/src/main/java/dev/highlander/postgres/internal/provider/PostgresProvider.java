@@ -59,8 +59,8 @@ public final class PostgresProvider implements LockServiceProvider {
         if (settings.isOn("ledger")) {
             settings.get("ledger-schema").ifPresentOrElse(builder::ledger, builder::ledger);
         }
-        if (settings.isOn("job-records")) {
-            builder.jobRecords();
+        if (settings.get("job-records").isPresent()) {
+            builder.jobRecords(settings.isOn("job-records"));
         }
         if (settings.isOn("quiet-heartbeats")) {
             builder.quietHeartbeats();

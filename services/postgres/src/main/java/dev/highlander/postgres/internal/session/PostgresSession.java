@@ -29,6 +29,7 @@ import dev.highlander.spi.NoteBoard;
 import dev.highlander.spi.Sent;
 import dev.highlander.time.DurationText;
 import dev.highlander.time.Time;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -217,6 +218,16 @@ public final class PostgresSession implements Runnable {
 
     public CompletableFuture<Optional<Holder>> holder(LockId lock) {
         return ask(present -> present.holder(lock, backend -> conversation.tokenHeard(lock, backend)));
+    }
+
+    /** Statements that only read the catalog, and so wait for no lock. */
+    public interface CatalogQuery<T> {
+        T on(Connection connection) throws SQLException;
+    }
+
+    /** Runs {@code query} on this session's connection, when the protocol has no request. */
+    public <T> CompletableFuture<T> readCatalog(CatalogQuery<T> query) {
+        return ask(present -> query.on(present.plain()));
     }
 
     /** Empty if the backend has ended meanwhile. */

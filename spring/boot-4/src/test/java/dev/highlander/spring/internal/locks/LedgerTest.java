@@ -12,6 +12,8 @@ import java.util.List;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.jdbc.init.DataSourceScriptDatabaseInitializer;
 import org.springframework.boot.sql.init.DatabaseInitializationSettings;
@@ -23,7 +25,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** The ledger comes after the application's own tables, because Flyway refuses a new database that has tables. */
+/** Highlander's tables come after the application's own tables, because Flyway refuses a new database that has tables. */
 @Tag("thorough")
 class LedgerTest {
     private final PostgresServer server = PostgresServer.shared(18);
@@ -42,9 +44,11 @@ class LedgerTest {
                 });
     }
 
-    @Test
-    void the_application_creates_its_tables_first() {
+    @ParameterizedTest(name = "ledger: {0}")
+    @ValueSource(booleans = {true, false})
+    void the_application_creates_its_tables_first(boolean ledger) {
         application()
+                .withPropertyValues("highlander.postgres.ledger=" + ledger)
                 .withUserConfiguration(OtherDatabaseTest.Scripts.class)
                 .run(context -> assertThat(made).containsSubsequence("scripts", "highlanderLocks"));
     }

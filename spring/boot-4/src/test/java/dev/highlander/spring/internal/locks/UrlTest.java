@@ -112,16 +112,16 @@ class UrlTest {
 
     @Test
     @Tag("thorough")
-    void postgres_stores_records_of_jobs_on_request_and_otherwise_names_the_property() {
+    void postgres_stores_records_of_jobs_unless_the_property_is_false() {
         PostgresServer server = PostgresServer.shared(18);
         String url = server.url(server.newDatabase());
         String property = "highlander.postgres.job-records=true";
 
-        application(url)
+        application(url, "highlander.postgres.job-records=false")
                 .run(context -> assertThat(
                                 context.getBean(Locks.class).jobRecords().absence())
                         .hasValueSatisfying(why -> assertThat(why.remedy()).contains(property)));
-        application(url, property)
+        application(url)
                 .run(context -> assertThat(
                                 context.getBean(Locks.class).jobRecords().absence())
                         .isEmpty());

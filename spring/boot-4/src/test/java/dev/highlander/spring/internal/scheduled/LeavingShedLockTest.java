@@ -104,7 +104,6 @@ class LeavingShedLockTest {
         if (release != OnlyShedLock.class) {
             TestPropertyValues.of(
                             "highlander.postgres.url=" + url,
-                            "highlander.postgres.job-records=true",
                             "highlander.node=instance-" + ++started,
                             "highlander.lease=8s",
                             "highlander.when-stuck=report")

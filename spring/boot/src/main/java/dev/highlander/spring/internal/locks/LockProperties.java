@@ -150,7 +150,7 @@ final class LockProperties {
                 values.put("application", text(application));
                 values.put("ledger", postgres.ledger());
                 values.put("ledger-schema", text(postgres.ledgerSchema()));
-                values.put("job-records", isOn("highlander.postgres.job-records"));
+                values.put("job-records", jobRecords().map(String::valueOf).orElse(null));
                 values.put("quiet-heartbeats", isOn("highlander.postgres.quiet-heartbeats"));
                 values.put("synchronous-heartbeats", isOn(SYNCHRONOUS));
             }
@@ -193,6 +193,12 @@ final class LockProperties {
         return CLUSTER_WITH_NAME.matcher(clusterUrl).find()
                 ? null
                 : Objects.requireNonNullElse(application, "highlander");
+    }
+
+    /** Empty by default, which differs from both true and false. */
+    Optional<Boolean> jobRecords() {
+        return Optional.ofNullable(
+                binder.bind("highlander.postgres.job-records", Boolean.class).orElse(null));
     }
 
     boolean isOn(String property) {

@@ -304,6 +304,9 @@ public final class LocksFactory {
         if (schema != null && !schema.isBlank() && !properties.postgres().ledger()) {
             throw LockProblems.schemaWithoutLedger();
         }
+        if (properties.postgres().ledger() || lockProperties.jobRecords().orElse(true)) {
+            InitializedDatabase.await(beans);
+        }
         return new PostgresService(
                 lockProperties.ofDatabase("postgres"), properties.postgres().properties(), listen);
     }

@@ -1,0 +1,141 @@
+package dev.highlander.internal.job.request;
+
+import static dev.highlander.internal.job.request.RunNowReceipts.failure;
+
+import dev.highlander.Receipt;
+import dev.highlander.Receipt.Outcome;
+import dev.highlander.Request;
+import dev.highlander.internal.job.JobLog;
+import dev.highlander.internal.job.OpenJob;
+import dev.highlander.internal.job.RunNowHandler;
+import dev.highlander.internal.job.RunNowMessage;
+import dev.highlander.internal.job.RunNowMessage.Find;
+import dev.highlander.internal.job.RunNowMessage.Offer;
+import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.request.DirectorySnapshot;
+import dev.highlander.internal.request.Requester;
+import dev.highlander.internal.request.Sentences;
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.JobRecords;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
+import dev.highlander.lock.KeyDirectory.Entry;
+import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.spi.Access;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+
+/**
+ * Removes the stored records of jobs that no running node has. The records are read before the nodes are asked, and are removed only if
+ * they are unchanged. So a job that has started meanwhile keeps its record.
+ */
+public final class Forget {
+    private final Key key;
+    private final Access access;
+    /** A node that has the job, by the id of its record. */
+    private final Map<String, String> users = new HashMap<>();
+
+    private Forget(Key key, Access access) {
+        this.key = key;
+        this.access = access;
+    }
+
+    /** Carries out the request of an asker that has the jobs {@code open}. */
+    public static Receipt request(Request request, Access access, List<OpenJob> open) throws InterruptedException {
+        Forget forget = new Forget(Key.parse(request.name()), access);
+        open.forEach(job -> forget.users.put(job.id(), Requester.self(access)));
+        return forget.carryOut(request.job());
+    }
+
+    private Receipt carryOut(Optional<String> name) throws InterruptedException {
+        Map<String, String> texts = access.withJobRecords(Forget::readAll);
+        List<JobRecord> ofKey = texts.values().stream()
+                .flatMap(text -> JobRecord.parse(text).stream())
+                .filter(record -> RunNowHandler.isSame(record.key(), key))
+                .toList();
+        List<JobRecord> named = ofKey.stream()
+                .filter(record -> name.isEmpty() || record.id().equals(JobRecord.idOf(key, name.get())))
+                .toList();
+        if (named.isEmpty()) {
+            String others = ofKey.isEmpty() ? "" : " The key has: " + labels(ofKey) + ".";
+            String label = JobRecord.label(key, name.orElse(key.toString()));
+            return failure(Outcome.UNKNOWN_NAME, "No record of " + label + " is stored." + others, List.of());
+        }
+        List<String> silent = findUsers(named);
+        if (!silent.isEmpty()) {
+            return failure(
+                    Outcome.NOT_DONE,
+                    "Nothing was removed, because a silent node may have the job. Ask again.",
+                    silent);
+        }
+        List<JobRecord> removed = new ArrayList<>();
+        List<String> kept = new ArrayList<>();
+        for (JobRecord record : named) {
+            String id = record.id();
+            if (!users.containsKey(id)
+                    && access.withJobRecords(store -> store.replace(id, texts.getOrDefault(id, ""), ""))) {
+                removed.add(record);
+            } else {
+                kept.add(labels(List.of(record)) + " keeps its record, because " + users.getOrDefault(id, "a node")
+                        + " has that job.");
+            }
+        }
+        return removed.isEmpty()
+                ? failure(Outcome.NOT_DONE, String.join(" ", kept) + " Remove the job from all nodes first.", List.of())
+                : new Receipt(
+                        Outcome.DONE,
+                        "Removed the record of " + labels(removed) + ".",
+                        kept,
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        true);
+    }
+
+    private static Map<String, String> readAll(JobRecords store) {
+        Optional<Problem> absence = store.absence();
+        if (absence.filter(JobLog::isUnwanted).isPresent()) {
+            throw new LocksUnavailableException(absence.get().toString(), null);
+        }
+        return absence.isEmpty() ? store.readAll() : Map.of();
+    }
+
+    /** Fills {@link #users}, and returns the nodes that claim the key and do not answer. */
+    private List<String> findUsers(List<JobRecord> records) throws InterruptedException {
+        DirectorySnapshot snapshot = DirectorySnapshot.of(access);
+        if (snapshot.gap().isPresent()) {
+            throw new LocksUnavailableException(snapshot.gap().get(), null);
+        }
+        // A lock service without connections goes on listing a dead holder.
+        List<Entry> entries = snapshot.entries(key)
+                .filter(entry -> entry.state() != KeyDirectory.State.SILENT
+                        || snapshot.roster().connected().isPresent())
+                .toList();
+        // A command of "highlander run" offers no job, but its term has written the record.
+        entries.stream()
+                .flatMap(entry -> entry.holder().stream())
+                .forEach(holder -> records.stream()
+                        .filter(record -> holder.token().equals(OptionalLong.of(record.term())))
+                        .forEach(record -> users.put(record.id(), holder.node())));
+        String call = UUID.randomUUID().toString();
+        List<String> question = List.of(RunNowMessage.write(new Find(call, Optional.of(key))));
+        Requester.Poll poll = Requester.with(access, "", nodes -> nodes.poll(question, snapshot, Optional.of(key)));
+        Offer.in(poll.texts(), call)
+                .forEach(offer -> users.put(JobRecord.idOf(offer.key(), offer.job()), offer.node()));
+        return entries.stream()
+                .flatMap(DirectorySnapshot::claimants)
+                .filter(poll.nodes().silent()::contains)
+                .toList();
+    }
+
+    private static String labels(List<JobRecord> records) {
+        return Sentences.list(records.stream()
+                .map(record -> JobRecord.label(record.key(), record.name()))
+                .toList());
+    }
+}

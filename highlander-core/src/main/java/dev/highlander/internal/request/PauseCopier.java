@@ -1,0 +1,72 @@
+package dev.highlander.internal.request;
+
+import dev.highlander.internal.request.PauseCopy.Result;
+import dev.highlander.internal.shared.SharedRecord;
+import dev.highlander.internal.shared.StoredRequests;
+import dev.highlander.lock.JobRecords;
+import dev.highlander.time.Time;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+
+/** Carries out the comparisons of {@link PauseCopy}, one at a time, each on a thread of its own. */
+final class PauseCopier {
+    private final JobRecords store;
+    private final Time time;
+    private volatile boolean hasStore;
+    private volatile boolean hasWarned;
+
+    PauseCopier(JobRecords store, Time time) {
+        this.store = store;
+        this.time = time;
+    }
+
+    /** Writes the changes in {@code known}. {@code then} gets the pauses that were stored, even if a write has failed. */
+    void compare(List<SharedRecord> known, BiConsumer<Result, List<SharedRecord>> then) {
+        try {
+            time.fork("highlander-pauses", () -> compareNow(known, then));
+        } catch (RuntimeException | Error e) { // no thread is available
+            then.accept(failed(e), List.of());
+        }
+    }
+
+    private void compareNow(List<SharedRecord> known, BiConsumer<Result, List<SharedRecord>> then) {
+        Map<String, String> stored = Map.of();
+        Result result = Result.ABSENT;
+        try {
+            if (hasStore || store.absence().isEmpty()) {
+                hasStore = true;
+                stored = store.readAll();
+                for (SharedRecord each : known) {
+                    write(each, stored.getOrDefault(each.name(), ""));
+                }
+                result = Result.COPIED;
+                hasWarned = false;
+            }
+        } catch (RuntimeException | Error e) {
+            result = failed(e);
+        }
+        then.accept(result, StoredRequests.recordsIn(stored));
+    }
+
+    /** All nodes write the same change at once, so most of them find it done at their second look. */
+    private void write(SharedRecord known, String stored) {
+        String next = PauseCopy.next(stored, known);
+        if (!next.equals(stored) && !store.replace(known.name(), stored, next)) {
+            write(known, store.read(List.of(known.name())).getOrDefault(known.name(), ""));
+        }
+    }
+
+    private Result failed(Throwable why) {
+        if (!hasWarned) {
+            hasWarned = true;
+            MoveHandler.LOG.log(
+                    Level.WARNING,
+                    "The stored copy of the pauses can't be used, so a restart of all nodes may undo a pause"
+                            + " or a resume. This node takes keys anyway, and tries again. "
+                            + StoredRequests.describe(why));
+        }
+        return Result.FAILED;
+    }
+}

@@ -1,0 +1,120 @@
+package dev.highlander.postgres.internal.job;
+
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.postgres.internal.session.PostgresSession;
+import dev.highlander.postgres.internal.session.Problems;
+import dev.highlander.postgres.internal.session.Query;
+import dev.highlander.postgres.internal.session.SideTables;
+import dev.highlander.postgres.internal.session.TableAccess;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a node uses a table that no setting has asked for. That must not harm an installation that works without it, so the
+ * catalog is read on the connection of the locks, before a second one is opened. A yes is final.
+ */
+final class DefaultUse {
+    /** For a visitor, and for a node whose settings ask for the tables. */
+    static final DefaultUse ALWAYS = new DefaultUse(null);
+
+    private static final long PATIENCE_SECONDS = 10;
+    private static final String LIMITED = "select 'The role ' || rolname from pg_roles"
+            + " where rolname = session_user and rolconnlimit >= 0 union all select 'The database ' || datname"
+            + " from pg_database where datname = current_database() and datconnlimit >= 0";
+    private static final String PUBLISHES_ALL = "select pubname from pg_publication where puballtables";
+    private static final String PUBLISHES_SCHEMA = PUBLISHES_ALL + " or oid in (select pnpubid"
+            + " from pg_publication_namespace join pg_namespace n on n.oid = pnnspid where n.nspname = ?)";
+
+    private final @Nullable PostgresSession session;
+    private final Set<FoundTable> allowed = ConcurrentHashMap.newKeySet();
+    private volatile boolean isAgent;
+
+    DefaultUse(@Nullable PostgresSession session) {
+        this.session = session;
+    }
+
+    void belongToAgent() {
+        isAgent = true;
+    }
+
+    /** Whether the node is known to use {@code table}. */
+    boolean allows(FoundTable table) {
+        return session == null || allowed.contains(table);
+    }
+
+    /** Says why the node does not use {@code table}. Blocks, and throws {@link LocksUnavailableException} if that is unknown. */
+    Optional<Problem> hindrance(FoundTable table) {
+        if (session == null || allowed.contains(table)) {
+            return Optional.empty();
+        }
+        try {
+            Optional<Problem> why = session.readCatalog(on -> look(on, table)).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            if (why.isEmpty()) {
+                allowed.add(table);
+            }
+            return why;
+        } catch (ExecutionException | TimeoutException e) {
+            throw new LocksUnavailableException(
+                    "Postgres has not answered whether it can store " + table.content()
+                            + ". Check this node's connection.",
+                    e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new LocksUnavailableException("The wait for " + table.content() + " was interrupted.", e);
+        }
+    }
+
+    /** Throws {@link LocksUnavailableException} if there is a {@link #hindrance}. */
+    void require(FoundTable table) {
+        hindrance(table).ifPresent(why -> {
+            throw new LocksUnavailableException(why.toString(), null);
+        });
+    }
+
+    private Optional<Problem> look(Connection on, FoundTable table) throws SQLException {
+        try {
+            TableAccess access = table.inCatalog(on);
+            String publication =
+                    access.exists() ? null : publication(on, access.table().schema());
+            if (publication != null) {
+                return Optional.of(new Problem(
+                        "TABLE_PUBLISHED",
+                        "The publication " + publication + " would send the new table " + access.table()
+                                + " to its subscribers, which stop if they lack it.",
+                        "Create it on the subscribers and then here, with the statements of \"highlander schema "
+                                + (table.kind() == SideTables.JOBS ? "--job-records" : "--job-output") + "\"."));
+            }
+            String limited = isAgent && access.exists() ? null : Query.one(on, LIMITED);
+            return table.lackOfRights(access)
+                    .or(() -> Optional.ofNullable(limited)
+                            .map(who -> new Problem(
+                                    "CONNECTION_LIMIT",
+                                    who + " has a connection limit, and storing " + table.content()
+                                            + " takes a second connection.",
+                                    "Set job-records=true if the limit allows two connections for each node.")));
+        } catch (SQLException e) {
+            if (!"42501".equals(e.getSQLState())) {
+                throw e;
+            }
+            return Optional.of(new Problem(
+                    "PRIVILEGE",
+                    "This role may not read the catalog: " + Problems.message(e),
+                    "Set job-records=true to store " + table.content() + " without that check."));
+        }
+    }
+
+    /** Postgres can publish a whole schema since version 15. */
+    private static @Nullable String publication(Connection on, String schema) throws SQLException {
+        return on.getMetaData().getDatabaseMajorVersion() < 15
+                ? Query.one(on, PUBLISHES_ALL)
+                : Query.one(on, PUBLISHES_SCHEMA, schema);
+    }
+}
