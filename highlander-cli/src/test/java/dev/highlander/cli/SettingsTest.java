@@ -198,7 +198,8 @@ class SettingsTest {
         assertThat(SAMPLES)
                 .as("values of --" + option + ", to see that " + Settings.variable(option) + " is read")
                 .containsKey(option);
-        String initial = SAMPLES.get(option).get(0);
+        boolean isUndecided = option.equals("job-records") && !command.equals("schema");
+        String initial = isUndecided ? "null" : SAMPLES.get(option).get(0);
         String one = SAMPLES.get(option).get(1);
         String two = SAMPLES.get(option).get(2);
         assertThat(value(command, option, List.of())).isEqualTo(initial);
