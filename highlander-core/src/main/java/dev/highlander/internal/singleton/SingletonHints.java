@@ -237,7 +237,8 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
             return Optional.of("It is not a candidate for this key.");
         }
         if (follows != null && !follows.isHere() && standstill().isEmpty()) {
-            return Optional.of("The job runs only where the key " + follows.key() + " is held. Move that key instead.");
+            return Optional.of(
+                    "The job runs only where the key " + follows.key() + " is held, and moves with that key.");
         }
         if (makesWay()) {
             return Optional.of("It makes way for another move. Try again in a moment.");
