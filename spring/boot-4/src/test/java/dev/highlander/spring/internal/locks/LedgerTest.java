@@ -12,8 +12,6 @@ import java.util.List;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.jdbc.init.DataSourceScriptDatabaseInitializer;
 import org.springframework.boot.sql.init.DatabaseInitializationSettings;
@@ -44,9 +42,14 @@ class LedgerTest {
                 });
     }
 
-    @ParameterizedTest(name = "ledger: {0}")
-    @ValueSource(booleans = {true, false})
-    void the_application_creates_its_tables_first(boolean ledger) {
+    @Test
+    void the_application_creates_its_tables_first() {
+        assertOrder(true);
+        assertOrder(false);
+    }
+
+    private void assertOrder(boolean ledger) {
+        made.clear();
         application()
                 .withPropertyValues("highlander.postgres.ledger=" + ledger)
                 .withUserConfiguration(OtherDatabaseTest.Scripts.class)
