@@ -62,7 +62,18 @@ class ServersIT {
         try (PostgresServer own = PostgresServer.start(18)) {
             packaged.with("DATABASE_URL", own.libpqUrl("postgres"));
             Process watch = start("status", "--watch", "--interval", "1s");
-            Process holder = start("run", "--key", "job", "--lease", "8s", "--node", "web-1", "--", "sleep", "1000");
+            Process holder = start(
+                    "run",
+                    "--key",
+                    "job",
+                    "--lease",
+                    "8s",
+                    "--stop-on-outage",
+                    "--node",
+                    "web-1",
+                    "--",
+                    "sleep",
+                    "1000");
             try (BufferedReader lines = watch.inputReader()) {
                 await(lines, "job running on web-1");
                 own.stop(Shutdown.IMMEDIATE);
