@@ -43,6 +43,6 @@ class IdleLoadTest {
 
         long scripts = Fixture.scripts(server) - before;
         System.out.printf("%d idle nodes: %.1f scripts a second%n", nodes, scripts * 1e9 / (System.nanoTime() - began));
-        assertThat(scripts).isLessThan(BEATS * nodes * 5L / 2);
+        assertThat(scripts).isLessThan(5L * BEATS * nodes / 2);
     }
 }
