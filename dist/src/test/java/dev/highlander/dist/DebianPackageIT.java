@@ -90,7 +90,7 @@ class DebianPackageIT {
                         + Files.readString(root.resolve("lib/systemd/system/highlander-agent.service"))
                                 .replaceFirst("(?s).*\nExecReload=([^\n]*).*", "$1")
                                 .replace("$$", "$")
-                                .replace("%L", root + "/var/log");
+                                .replace("%L", "\"" + root + "\"/var/log");
                 assertThat(packaged.works(reload)).isTrue();
                 await().atMost(PATIENCE)
                         .untilAsserted(() -> assertThat(log).content(UTF_8).contains("second: up"));

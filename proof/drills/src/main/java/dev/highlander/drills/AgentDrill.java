@@ -87,7 +87,7 @@ public final class AgentDrill implements AutoCloseable {
             List.of("plain-5", "fails-10", "detaches-20", "forks-35", "plain-45", "detaches-55", "plain-70");
 
     /** More scheduled commands, which have one {@code same-machine}. */
-    public static final Set<String> TOGETHER = Set.of("plain-3", "fails-8", "detaches-25", "forks-40");
+    public static final Set<String> TOGETHER = Set.of("plain-4", "fails-8", "detaches-25", "forks-40");
 
     private final List<String> launcher;
     private final List<String> options;
