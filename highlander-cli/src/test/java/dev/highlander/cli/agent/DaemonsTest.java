@@ -71,8 +71,8 @@ class DaemonsTest extends Agents {
         write("stays: {command: [DIR/later], restart: always}\n");
         agent.signal("HUP");
         agent.awaitErr("1 job: 0 new or changed");
-        assertThat(Tree.lives(staying)).isTrue();
         eventually(() -> assertThat(askHere("status")).contains("old version kept"));
+        assertThat(Tree.lives(staying)).isTrue();
 
         Path draft = Files.writeString(directory.resolve("draft"), "#!/bin/sh\necho installed; exec sleep 600\n");
         Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString("rwx------"));
