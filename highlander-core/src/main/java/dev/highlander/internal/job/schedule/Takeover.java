@@ -97,10 +97,13 @@ public class Takeover {
         }
         long earlier = term.since() - 1;
         if (!complete && former == NEVER) {
+            if (found.stored() && !found.restored()) { // a node that starts in a pause may leave a term without a write
+                record = withoutPausedTicks(record, false, actions);
+            }
             String why = found.restored() ? "its record comes from a dump" : NO_RECORD;
             record = term.pass(record, earlier, Outcome.UNKNOWN, why, actions);
-        } else if (schedule.kind() != Kind.DELAY) {
-            record = withoutPausedTicks(record, actions);
+        } else {
+            record = withoutPausedTicks(record, true, actions);
         }
         if (!term.spec().runsLateTicks()) {
             record = term.pass(record, earlier, Outcome.MISSED, "the job runs no late ticks", actions);
@@ -119,20 +122,22 @@ public class Takeover {
     }
 
     /** Only a holder that stops for a pause records it. If the key had none, this node must have seen the pause itself. */
-    private Pause pauseAfter(JobRecord record) {
-        Pause known = record.ending() == Ending.PAUSED ? new Pause(0, NEVER) : term.pause();
+    private Pause pauseAfter(JobRecord record, boolean complete) {
+        Pause known = complete && record.ending() == Ending.PAUSED ? new Pause(0, NEVER) : term.pause();
         return new Pause(known.since(), Math.min(known.until(), term.since() - 1));
     }
 
     /** A tick that was due before the pause stays due, unless a later one is skipped. */
-    JobRecord withoutPausedTicks(JobRecord record, List<JobAction> actions) {
-        Pause pause = pauseAfter(record);
-        if (record.due() > pause.until()
+    JobRecord withoutPausedTicks(JobRecord record, boolean complete, List<JobAction> actions) {
+        Pause pause = pauseAfter(record, complete);
+        if (schedule.kind() == Kind.DELAY
+                || record.due() > pause.until()
                 || ticks.from(record.due(), pause.until()).last() < pause.since()) {
             return record;
         }
-        JobRecord next =
-                term.pass(record, pause.since() - 1, Outcome.MISSED, "no node could begin it in time", actions);
+        JobRecord next = complete
+                ? term.pass(record, pause.since() - 1, Outcome.MISSED, "no node could begin it in time", actions)
+                : term.pass(record, pause.since() - 1, Outcome.UNKNOWN, NO_RECORD, actions);
         return term.pass(next, pause.until(), Outcome.SKIPPED, "the key was paused", actions);
     }
 
@@ -144,9 +149,9 @@ public class Takeover {
         long owed = record.due();
         long first = firstTick(record, owed - 1, now);
         if (owed > term.since() || first <= (schedule.kind() == Kind.CALENDAR ? owed : now)) {
-            return record.withDue(first);
+            return record.withDue(first).withWaited(Math.min(record.waited(), now));
         }
-        Pause pause = pauseAfter(record);
+        Pause pause = pauseAfter(record, complete);
         boolean wasPaused = pause.since() <= owed && owed <= pause.until();
         Outcome outcome = !complete ? Outcome.UNKNOWN : wasPaused ? Outcome.SKIPPED : Outcome.MISSED;
         return term.account(record, Ticks.Span.of(owed), outcome, "its schedule has changed", actions)

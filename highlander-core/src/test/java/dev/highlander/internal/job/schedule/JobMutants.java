@@ -214,10 +214,10 @@ enum JobMutants implements JobSim.Parts {
         }
 
         @Override
-        JobRecord withoutPausedTicks(JobRecord record, List<JobAction> actions) {
+        JobRecord withoutPausedTicks(JobRecord record, boolean complete, List<JobAction> actions) {
             return mistake == KNOWS_ONLY_THE_PAUSE_OF_A_HOLDER && record.ending() != Ending.PAUSED
                     ? record
-                    : super.withoutPausedTicks(record, actions);
+                    : super.withoutPausedTicks(record, complete, actions);
         }
 
         @Override

@@ -160,4 +160,12 @@ class LatenessTest {
         job.turn(Turn.FREE).succeed().until(610);
         assertThat(job.record().isOverdue(millis(610), slack)).isFalse();
     }
+
+    @Test
+    void a_tick_that_waits_for_its_group_survives_a_change_of_schedule() {
+        OneJob job = new OneJob(HOURLY).turn(Turn.TAKEN).until(3900).stop();
+        job.turn = Turn.FREE;
+        job.spec = every(Schedule.cron("0,30 * * * *"));
+        assertThat(job.termAt(3915).started).containsExactly("3600");
+    }
 }

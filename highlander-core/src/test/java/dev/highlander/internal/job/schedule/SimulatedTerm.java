@@ -338,6 +338,7 @@ final class SimulatedTerm {
         }
 
         private void start(RunRecord entry) {
+            isAsked &= !entry.byHand();
             if (isOver) {
                 machine.ended(Outcome.LOST, "its term ended first", node.clock());
                 return;
@@ -345,7 +346,6 @@ final class SimulatedTerm {
             sim.judge.begins(job, entry, SimulatedTerm.this);
             sim.aim();
             run = entry;
-            isAsked &= !entry.byHand();
             boolean hangs = sim.areRunsWild() && sim.chance(3);
             ignoresInterrupts = hangs && sim.mode.hasFaults() && sim.chance(50);
             Outcome outcome = sim.areRunsWild() && sim.chance(20) ? Outcome.FAILED : Outcome.SUCCEEDED;

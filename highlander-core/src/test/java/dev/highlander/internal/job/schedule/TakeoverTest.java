@@ -165,6 +165,13 @@ class TakeoverTest {
         assertThat(afterPause(61, 65, 66)).containsExactly("60 RUNNING");
     }
 
+    @Test
+    void a_pause_skips_its_ticks_also_after_a_term_that_wrote_nothing() {
+        OneJob job = new OneJob(EACH_MINUTE);
+        job.pause = new JobTerm.Pause(millis(100), millis(125));
+        assertThat(job.termAt(126, 3, OptionalLong.of(2)).history()).containsExactly("60 UNKNOWN", "120 SKIPPED");
+    }
+
     private static List<String> afterPause(long since, long until, long term) {
         OneJob job = new OneJob(EACH_MINUTE);
         job.pause = new JobTerm.Pause(millis(since), millis(until));
