@@ -279,7 +279,7 @@ class ExplainTest {
             assertThat(run("--connect", "--lease", "20s")).as(err()).isZero();
             assertThat(out())
                     .contains("What was found\n  The lock service accepts this node.\n  A question was answered after ")
-                    .contains("; one that takes 6 s loses the key.");
+                    .contains("; one that takes 6 s counts as an outage.");
 
             assertThat(run("--ledger", "--lease", "20s")).isZero();
             assertThat(out()).contains("Lease 20 s (the ledger may allow other nodes a longer one; --connect asks it)");
