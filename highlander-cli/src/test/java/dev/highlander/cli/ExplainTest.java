@@ -76,8 +76,9 @@ class ExplainTest {
                         "It is cut off from the database\n      its copy: told to stop within 1.8 s of the last check,"
                                 + " killed after 900 ms, dead within 3 s\n      the next one: 5.4 s after the last check")
                 .contains(
-                        "its copy: told to stop at once, killed after 900 ms\n      the next one: 5.3 s after the database"
-                                + " can be reached again")
+                        "An outage of up to 900 ms",
+                        "its copy: goes on if that is over within 900 ms; else told to stop",
+                        "the next one: 5.3 s after the database can be reached again")
                 .contains("1 connection for each 'highlander run'")
                 .contains("1.7 statements a second of the node that runs it, 1.7 of one that stands by")
                 .contains("A notification that announces each check", "at most 10 nodes")
@@ -126,7 +127,9 @@ class ExplainTest {
     @Test
     void what_is_killed_when_its_key_is_lost_has_no_grace_and_a_guard_that_listens_is_told() {
         environment.put("HIGHLANDER_ON_LOSS", "kill");
-        assertThat(run("--lease", "3s", "--listen", "10.0.0.5:7000")).as(err()).isZero();
+        assertThat(run("--stop-on-outage", "--lease", "3s", "--listen", "10.0.0.5:7000"))
+                .as(err())
+                .isZero();
 
         assertThat(out())
                 .contains("its copy: killed within 1.8 s of the last check, dead within 3 s\n")

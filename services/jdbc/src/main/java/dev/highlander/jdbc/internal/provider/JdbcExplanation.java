@@ -10,8 +10,8 @@ import java.util.Optional;
 
 /** The guarantee of tables, in words. */
 final class JdbcExplanation extends Explanation {
-    JdbcExplanation(Guarantee guarantee, Stop stop) {
-        super(guarantee, stop);
+    JdbcExplanation(Guarantee guarantee, Stop stop, boolean takesKeysBack) {
+        super(guarantee, stop, takesKeysBack);
     }
 
     @Override

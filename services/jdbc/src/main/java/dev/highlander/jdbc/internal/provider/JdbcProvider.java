@@ -46,7 +46,7 @@ public final class JdbcProvider implements LockServiceProvider {
 
     @Override
     public Set<String> settings() {
-        return Set.of("schema", "not-replicated", "user", "password", "application", Listen.SETTING);
+        return Set.of("schema", "not-replicated", "stop-on-outage", "user", "password", "application", Listen.SETTING);
     }
 
     /**
@@ -59,6 +59,9 @@ public final class JdbcProvider implements LockServiceProvider {
         settings.get("application").ifPresent(builder::application);
         settings.get("user").ifPresent(builder::user);
         settings.get("password").ifPresent(builder::password);
+        if (settings.isOn("stop-on-outage")) {
+            builder.stopOnOutage();
+        }
         return settings.isOn("not-replicated") ? builder.notReplicated() : builder;
     }
 

@@ -57,6 +57,7 @@ final class JdbcService implements LockService {
     private final Namespace namespace;
     private final String url;
     private final ServiceUrl settings;
+    private final boolean takesKeysBack;
     private final Listen listen;
     private final Context context;
     private final UrlConnector connector;
@@ -67,6 +68,7 @@ final class JdbcService implements LockService {
         this.url = url;
         this.settings = settings;
         settings.isOn("not-replicated"); // refuses a wrong value before anything connects
+        this.takesKeysBack = !settings.isOn("stop-on-outage");
         this.listen = Listen.of(settings, context);
         this.context = context;
         Properties logIn = new Properties();
@@ -118,7 +120,8 @@ final class JdbcService implements LockService {
 
     @Override
     public Explanation explain(Lease lease, Explanation.Stop stop, Optional<Locks> connected) {
-        return new JdbcExplanation(connected.map(Locks::guarantee).orElseGet(() -> guarantee(lease)), stop);
+        return new JdbcExplanation(
+                connected.map(Locks::guarantee).orElseGet(() -> guarantee(lease)), stop, takesKeysBack);
     }
 
     @Override

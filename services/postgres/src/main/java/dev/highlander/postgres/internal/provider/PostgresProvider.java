@@ -43,6 +43,7 @@ public final class PostgresProvider implements LockServiceProvider {
                 "ledger-schema",
                 "job-records",
                 "quiet-heartbeats",
+                "stop-on-outage",
                 "synchronous-heartbeats",
                 "user",
                 "password",
@@ -61,6 +62,9 @@ public final class PostgresProvider implements LockServiceProvider {
         }
         if (settings.get("job-records").isPresent()) {
             builder.jobRecords(settings.isOn("job-records"));
+        }
+        if (settings.isOn("stop-on-outage")) {
+            builder.stopOnOutage();
         }
         if (settings.isOn("quiet-heartbeats")) {
             builder.quietHeartbeats();
