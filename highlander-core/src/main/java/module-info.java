@@ -37,9 +37,8 @@ module dev.highlander.core {
     exports dev.highlander.internal.shared to
             dev.highlander.jdbc,
             dev.highlander.postgres,
+            dev.highlander.spring,
             dev.highlander.store;
-    exports dev.highlander.internal.shared to
-            dev.highlander.spring;
     exports dev.highlander.internal.singleton to
             dev.highlander.page;
     exports dev.highlander.internal.status to
