@@ -66,7 +66,9 @@ public final class Servers implements Site {
     @Override
     public String url(List<Integer> ports) {
         String hosts = ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
-        return urlPrefix + primary.url(database).replace("127.0.0.1:" + primary.port() + "/", hosts + "/");
+        String url = primary.url(database).replace("127.0.0.1:" + primary.port() + "/", hosts + "/");
+        // Tables leave the choice of a host to the driver.
+        return urlPrefix + url + (urlPrefix.isEmpty() || all.size() == 1 ? "" : "&targetServerType=primary");
     }
 
     /** From now on the standby misses what is written. */
