@@ -84,7 +84,8 @@ class JdbcProviderTest {
                 Optional.of(Duration.ZERO));
         JdbcExplanation texts = new JdbcExplanation(
                 new Guarantee(true, true, Optional.of(Lease.DEFAULT), bounds),
-                new Stop(Duration.ofSeconds(5), false, false));
+                new Stop(Duration.ofSeconds(5), false, false),
+                true);
 
         assertThat(texts.tooSlowFor(Duration.ofSeconds(76))).isEmpty();
         assertThat(texts.tooSlowFor(Duration.ofSeconds(20)))
