@@ -46,13 +46,19 @@ public sealed interface Program {
      *
      * @param launcher the program that starts {@code highlander}
      * @param listen the value of that option
+     * @param options further options
      */
-    record OfCommand(String launcher, String listen) implements Program {
+    record OfCommand(String launcher, String listen, List<String> options) implements Program {
+        public OfCommand(String launcher, String listen) {
+            this(launcher, listen, List.of());
+        }
+
         @Override
         public List<String> words(NodeArguments arguments) {
             List<String> words = new ArrayList<>(List.of(launcher, "run", "--key", "job"));
             words.addAll(List.of("--node", arguments.name(), "--locks", arguments.url(), "--listen", listen));
             words.addAll(List.of("--lease", arguments.lease().length().toMillis() + "ms", "--allow-visible-password"));
+            words.addAll(options);
             words.addAll(List.of(
                     "--", "perl", "-e", CommandDrill.COMMAND, arguments.log().toString()));
             return words;

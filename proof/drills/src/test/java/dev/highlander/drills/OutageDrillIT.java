@@ -14,6 +14,7 @@ import dev.highlander.drills.OutageDrill.Result;
 import dev.highlander.drills.fault.Fault;
 import dev.highlander.drills.judge.Verdict;
 import dev.highlander.lock.Lease;
+import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -75,12 +76,11 @@ class OutageDrillIT {
 
     @Test
     void a_command_goes_on() {
-        var command = new Program.OfCommand(
-                Path.of("../../highlander").toAbsolutePath().toString(), "off");
         sideBySide(
                 OutageSetUp.values(),
                 (setUp, site) -> assertGoesOn(
-                        setUp, Cluster.ofCommands(site, command, Lease.DEFAULT, Drills.logs("outage-" + setUp))));
+                        setUp,
+                        Cluster.ofCommands(site, command(setUp), Lease.DEFAULT, Drills.logs("outage-" + setUp))));
     }
 
     @Test
@@ -142,6 +142,15 @@ class OutageDrillIT {
             assertNeverTwo(verdict);
             assertThat(borne).as("outages without a stop on %s", setUp).isStrictlyBetween(0, faults);
         }
+    }
+
+    private static Program.OfCommand command(OutageSetUp setUp) {
+        List<String> drivers = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                .filter(jar -> setUp == OutageSetUp.MARIADB && jar.contains("mariadb-java-client"))
+                .map(jar -> "--drivers=" + Path.of(jar).getParent())
+                .toList();
+        return new Program.OfCommand(
+                Path.of("../../highlander").toAbsolutePath().toString(), "off", drivers);
     }
 
     private static Cluster start(OutageSetUp setUp, Site site, Mode mode) {
