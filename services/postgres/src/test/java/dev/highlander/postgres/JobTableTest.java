@@ -109,6 +109,15 @@ final class JobTableTest {
     }
 
     @Test
+    void a_node_that_gets_no_second_connection_names_the_way_out() throws Exception {
+        mayCreateIn("public");
+        JobRecords denied = ready(node()).jobRecords();
+        database.execute("alter role " + database.role + " nologin");
+
+        assertThatThrownBy(denied::absence).hasMessageContainingAll("second connection", "job-records=false");
+    }
+
+    @Test
     void only_an_agent_goes_on_using_its_table_under_a_connection_limit() throws Exception {
         create("public", database.role);
         database.execute("create publication p for all tables; alter role " + database.role + " connection limit 9");

@@ -54,6 +54,7 @@ public final class JobConnection implements AutoCloseable {
 
     private volatile Connector.@Nullable Link link;
     private volatile boolean busy;
+    private volatile boolean hasOpened;
     private long session;
     private int backend;
 
@@ -86,6 +87,11 @@ public final class JobConnection implements AutoCloseable {
     /** How long a statement may wait for another session's lock. */
     long lockMillis() {
         return limits.replyLimit() / 2_000_000;
+    }
+
+    /** Whether this connection is still wanted, and has never worked. */
+    boolean awaitsFirstOpening() {
+        return !hasOpened && !worker.isShutdown();
     }
 
     <T> T ask(Work<T> work) {
@@ -184,6 +190,7 @@ public final class JobConnection implements AutoCloseable {
                 throw new CancellationException();
             }
             prepare(made.connection());
+            hasOpened = true;
             return made;
         } catch (Throwable t) {
             drop();

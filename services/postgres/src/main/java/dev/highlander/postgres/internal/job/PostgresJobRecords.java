@@ -8,6 +8,7 @@ import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
+import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.internal.job.FoundTable.User;
 import dev.highlander.postgres.internal.session.Connector;
@@ -121,7 +122,17 @@ public final class PostgresJobRecords implements JobRecords, OptionalRecords, Ou
         if (keeper != null) {
             keeper.awaitAdmission(connection.lockMillis());
         }
-        return connection.ask(work);
+        try {
+            return connection.ask(work);
+        } catch (LocksUnavailableException e) {
+            if (byDefault == DefaultUse.ALWAYS || !connection.awaitsFirstOpening()) {
+                throw e;
+            }
+            throw new LocksUnavailableException( // the catalog does not show that a pooler or a server is full
+                    e.getMessage() + " This node has not got its second connection, which is for the records of jobs."
+                            + " Check that the server and any pooler have room for it, or set job-records=false.",
+                    e.getCause());
+        }
     }
 
     @Override
