@@ -19,7 +19,7 @@ import java.util.Map;
  * @param asker the name of the caller that requested the standstill
  * @param since the time of the request
  * @param lasting whether the lock service stores the standstill; otherwise a drain ends with the drained process, and a
- *     pause with the last node that remembers it
+ *     pause with the last node that remembers it. On Postgres, nodes that store the records of jobs remember it across a restart
  */
 public record Standstill(Kind kind, String name, String asker, Instant since, boolean lasting) {
     /** The subject of a standstill: a drained node or a paused key. */

@@ -127,8 +127,8 @@ function keyButtons(key) {
   ];
 }
 
-const standstill = (verb, { asker, since, lasting }) =>
-  [`${verb} ${relative(since)} by `, h('bdi', asker), lasting ? '.' : '. This is not stored, so a restart may end it.'];
+const standstill = (verb, { asker, since, lasting }, caveat) =>
+  [`${verb} ${relative(since)} by `, h('bdi', asker), lasting ? '.' : `. ${caveat}`];
 
 function nodeCard(nodes, keys) {
   return h('section.card', { 'aria-labelledby': 'nodes' }, h('div.heading', h('h2', { id: 'nodes' }, 'Nodes')),
@@ -139,7 +139,7 @@ function nodeCard(nodes, keys) {
         h('div.line', h('strong', nodeName(name)), badge(drain && presence === 'up' ? ['Drained', 'warn'] : PRESENCES[presence])),
         h('div.line', h('p', held.length ? some(held, 8, keyLink) : faint(presence === 'gone' ? 'It is not connected.' : 'It holds no key.')),
           drain ? actionButton({ action: 'undrain', name: drain.name }) : presence !== 'gone' && actionButton({ action: 'drain', name })),
-        drain && h('p.faint', standstill('Drained', drain)));
+        drain && h('p.faint', standstill('Drained', drain, 'This is not stored, so a restart may end it.')));
     })));
 }
 
@@ -154,7 +154,8 @@ function keyView() {
     ['Standing by', standbys(key)],
     ['Address', key.holder?.address && h('bdi', key.holder.address)],
     ['Fencing token', key.holder?.token],
-    ['Pause', key.pause && standstill('Paused', key.pause)],
+    ['Pause', key.pause && standstill('Paused', key.pause,
+      'This outlasts a restart of all nodes only if they store the records of scheduled jobs.')],
   ];
   return [
     back,
