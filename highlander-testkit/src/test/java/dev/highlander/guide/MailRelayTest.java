@@ -51,7 +51,7 @@ class MailRelayTest {
     }
 
     @Test
-    void continues_in_a_new_term_after_its_connection_broke(FakeLocks locks, ManualTime time)
+    void continues_in_a_new_term_after_it_has_lost_its_key(FakeLocks locks, ManualTime time)
             throws InterruptedException {
         locks.lose(KEY, Loss.DISCONNECTED);
         time.runUntil(() -> singleton.term().filter(term -> term.token() == 2).isPresent());

@@ -169,7 +169,7 @@ record StandstillVerdict(RequestFindings before, Answers answers, DirectorySnaps
         }
         if (obeying().isEmpty() || !gone().isEmpty()) {
             remarks.add((gone().isEmpty() ? "" : Sentences.list(gone()) + " has gone without confirming its stop. ")
-                    + "A node that has just lost its connection may run its child for up to a lease.");
+                    + "A node that has just lost its connection may still run its child, so check the status.");
         }
         if (!lasting && (before.isNode() || answers.concerned().stream().noneMatch(Here::copiesPauses))) {
             remarks.add("The lock service does not store this request. "
