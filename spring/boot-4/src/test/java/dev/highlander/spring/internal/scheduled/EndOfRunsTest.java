@@ -94,6 +94,11 @@ class EndOfRunsTest extends ScheduledFixture {
         }));
     }
 
+    @Test
+    void spring_keeps_its_beans_for_the_grace_of_the_annotation() {
+        finishes(application(Billing.class).withPropertyValues("billing.grace=10m"));
+    }
+
     /** A tick that waited for the scheduler's thread when its instance was stopped once ran nowhere. */
     @Test
     void the_next_instance_runs_the_tick_that_had_to_wait() {
@@ -173,7 +178,7 @@ class EndOfRunsTest extends ScheduledFixture {
         }
 
         @Scheduled(initialDelay = 0)
-        @ClusterSingleton("jobs")
+        @ClusterSingleton(value = "jobs", grace = "${billing.grace:}")
         void bill() {
             ran.tell("began");
             try {

@@ -51,7 +51,7 @@ record SingletonBean(
     }
 
     /** The grace that a scheduler's wait for termination sets. */
-    Optional<Duration> termination() {
+    private Optional<Duration> termination() {
         return scheduled == null || scheduled.hasGrace()
                 ? Optional.empty()
                 : scheduled.jobs().termination();

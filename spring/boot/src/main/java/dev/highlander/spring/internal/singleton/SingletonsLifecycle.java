@@ -54,7 +54,7 @@ public final class SingletonsLifecycle
     private final Duration lingering;
     private @Nullable ApplicationContext context;
 
-    /** How long {@link #stop(Runnable)} blocks. A scheduler that awaits the termination of its tasks extends it. */
+    /** How long {@link #stop(Runnable)} blocks. A longer grace of a {@code @Scheduled} method extends it. */
     private volatile Duration patience;
 
     /**
@@ -211,12 +211,9 @@ public final class SingletonsLifecycle
                 .map(SingletonBean::configured)
                 .toList();
         patience = scheduled.stream()
-                .flatMap(each -> each.termination().stream())
+                .map(each -> Duration.ofNanos(each.child().shutdown().nanos()))
                 .reduce(patienceOfSpring, BinaryOperator.maxBy(Duration::compareTo));
-        for (SingletonBean singleton : scheduled) {
-            warnOfLongStop(singleton);
-            open.add(singleton.start());
-        }
+        scheduled.forEach(singleton -> open.add(singleton.start()));
     }
 
     /** Keeps the JVM of a standby alive. A singleton's other threads are daemons, and the application may have no web server. */
