@@ -172,7 +172,8 @@ public final class RunNarrator implements SingletonListener {
     private void standBy(State from, Reason reason, Map<String, ?> details) {
         standingBy = null;
         if (from == State.SETTLING) {
-            narrator.tell(!why(reason).isEmpty(), why(reason) + "standing by", details);
+            // REVOKED is no trouble here: a standby makes way for a holder that takes its key back.
+            narrator.tell(reason != Reason.REVOKED && !why(reason).isEmpty(), why(reason) + "standing by", details);
         } else if (from == State.STOPPING || from == State.STUCK) {
             narrator.tell(lost, program + " is stopped; standing by", details);
         }

@@ -72,6 +72,22 @@ class RunNarratorTest {
         assertThat(toldInAll()).containsExactly("highlander: running relay (term 42)");
     }
 
+    @ParameterizedTest
+    @CsvSource({"REVOKED, INFO", "DISCONNECTED, WARN"})
+    void a_key_lost_in_a_settle_is_a_warning_unless_the_standby_makes_way(Reason reason, String level) {
+        try (Narrator json = new Narrator(new PrintStream(err, true), false, LogFormat.JSON, Map.of(), false)) {
+            RunNarrator standby = new RunNarrator(json, locks, KEY, "relay", false);
+            standby.changed(transition(State.STANDBY, State.SETTLING, Reason.GRANTED));
+            standby.changed(transition(State.SETTLING, State.STANDBY, reason));
+        }
+
+        assertThat(soFar())
+                .filteredOn(line -> line.contains("lost the key"))
+                .singleElement()
+                .asString()
+                .contains(level);
+    }
+
     @Test
     void a_late_beginning_changes_nothing() {
         change(State.STARTING, State.RUNNING, Reason.STARTED);
