@@ -85,7 +85,7 @@ public final class Lifelines {
         if (listen.auto || listen.named != null) {
             ProcessLifelines.refuseWindows();
         }
-        if (listen.guard != null && !listen.guardAlone && listen.port == Listen.LAST_PORT) {
+        if (listen.guard != null && listen.own == Listen.Own.NEXT_PORT && listen.port == Listen.LAST_PORT) {
             throw new IllegalArgumentException("The guard needs the port " + listen.port
                     + ", and this process the next one. Choose a lower port.");
         }
@@ -151,9 +151,9 @@ public final class Lifelines {
 
     private void listenAt(InetAddress address) {
         Listen.Guard guard = listen.guard;
-        if (guard == null || !listen.guardAlone) {
-            Lifeline lifeline = guard == null || listen.port == 0
-                    ? ProcessLifelines.at(new ListenAddress(address, listen.port))
+        if (guard == null || listen.own != Listen.Own.NOWHERE) {
+            Lifeline lifeline = guard == null || listen.port == 0 || listen.own == Listen.Own.FREE_PORT
+                    ? ProcessLifelines.at(new ListenAddress(address, guard == null ? listen.port : 0))
                     : besideGuard(address);
             own = lifeline;
             ownWords = AnnouncementFormat.wire(new Announcement(lifeline.run(), lifeline.address()));
@@ -200,7 +200,7 @@ public final class Lifelines {
             return here;
         }
         String guarding = guard.announcement();
-        if (listen.guardAlone) {
+        if (listen.own == Listen.Own.NOWHERE) {
             return guarding;
         }
         return guarding == null || here == null ? null : guarding + "," + here;

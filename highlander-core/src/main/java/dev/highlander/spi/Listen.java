@@ -17,7 +17,7 @@ public final class Listen {
     public static final String SETTING = "listen";
 
     /** The default: no port is opened. */
-    public static final Listen OFF = new Listen(false, null, 0, null, false);
+    public static final Listen OFF = new Listen(false, null, 0, null, Own.NEXT_PORT);
 
     static final int LAST_PORT = 65_535;
 
@@ -25,7 +25,14 @@ public final class Listen {
     final @Nullable ListenAddress named;
     final int port;
     final @Nullable Guard guard;
-    final boolean guardAlone;
+    final Own own;
+
+    /** Where this process listens if a guard has the port. */
+    enum Own {
+        NEXT_PORT,
+        FREE_PORT,
+        NOWHERE
+    }
 
     /** Another process that listens, and ends only after all children of this one: the guard of {@code highlander run}. */
     public interface Guard {
@@ -41,12 +48,12 @@ public final class Listen {
         String announcement();
     }
 
-    private Listen(boolean auto, @Nullable ListenAddress named, int port, @Nullable Guard guard, boolean guardAlone) {
+    private Listen(boolean auto, @Nullable ListenAddress named, int port, @Nullable Guard guard, Own own) {
         this.auto = auto;
         this.named = named;
         this.port = port;
         this.guard = guard;
-        this.guardAlone = guardAlone;
+        this.own = own;
     }
 
     /**
@@ -65,10 +72,10 @@ public final class Listen {
                 throw new IllegalArgumentException("\"" + ListenAddress.printable(text)
                         + "\" has no valid port. Write auto for a free port, or a port up to 65535 as in auto:7000.");
             }
-            return new Listen(true, null, Integer.parseInt(port), null, false);
+            return new Listen(true, null, Integer.parseInt(port), null, Own.NEXT_PORT);
         }
         ListenAddress address = ListenAddress.parse(text.strip(), "auto, auto:7000, or ");
-        return new Listen(false, address, address.port(), null, false);
+        return new Listen(false, address, address.port(), null, Own.NEXT_PORT);
     }
 
     /**
@@ -92,15 +99,22 @@ public final class Listen {
      */
     @CheckReturnValue
     public Listen guardedBy(Guard by) {
-        return new Listen(auto, named, port, Objects.requireNonNull(by, "guard"), guardAlone);
+        return new Listen(auto, named, port, Objects.requireNonNull(by, "guard"), own);
     }
 
     /**
-     * Announces a guard without this process. This is safe only if no child can outlive the guard.
+     * Announces a guard without this process. This is safe only if no child can outlive both the guard and its lock.
      */
     @CheckReturnValue
     public Listen guardAlone() {
-        return new Listen(auto, named, port, guard, true);
+        return new Listen(auto, named, port, guard, Own.NOWHERE);
+    }
+
+    /** Makes a guarded process listen on a free port instead of the next one. Without an address, its guard is announced alone. */
+    @CheckReturnValue
+    public Listen withoutNextPort() {
+        boolean listens = own != Own.NOWHERE && (auto || named != null);
+        return new Listen(auto, named, port, guard, listens ? Own.FREE_PORT : Own.NOWHERE);
     }
 
     public boolean isOn() {

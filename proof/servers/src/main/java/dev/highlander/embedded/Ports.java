@@ -26,14 +26,11 @@ public final class Ports {
 
     private Ports() {}
 
-    /**
-     * Returns a port for a server that binds it later, even in another process. This JVM does not get it twice. The port is even,
-     * because {@code highlander run --listen} also uses the next one.
-     */
+    /** Returns a port for a server that binds it later, even in another process. This JVM does not get it twice. */
     public static int take() {
         int end = lowestOfClients();
         for (int tries = 0; tries < 1000; tries++) {
-            int port = ThreadLocalRandom.current().nextInt(LOWEST, end) / 2 * 2;
+            int port = ThreadLocalRandom.current().nextInt(LOWEST, end);
             if (TAKEN.add(port)) {
                 if (isFree(port)) {
                     return port;

@@ -502,7 +502,7 @@ public final class PostgresLocks implements Locks {
          */
         public Builder guardedBy(Supplier<@Nullable Announcement> guard) {
             Objects.requireNonNull(guard, "guard");
-            return listen(Listen.OFF.guardAlone().guardedBy(() -> {
+            return listen(Listen.OFF.guardedBy(() -> {
                 Announcement present = guard.get();
                 return present == null ? null : present.run().hex() + " " + present.at();
             }));

@@ -14,14 +14,21 @@ import dev.highlander.lock.Node;
 import dev.highlander.postgres.internal.protocol.LockId;
 import dev.highlander.postgres.internal.session.Channels;
 import dev.highlander.postgres.internal.session.LedgerTable;
+import dev.highlander.spi.Listen;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -30,6 +37,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.PGConnection;
+import org.postgresql.PGNotification;
 
 /** A holder takes its key back from a real server. */
 final class OutageTest {
@@ -121,6 +130,38 @@ final class OutageTest {
                     .awaitStartable();
             assertThat(next.previousToken()).hasValue(hold.token());
             closeAll();
+        }
+    }
+
+    @Test
+    void a_guarded_node_is_announced_too_and_does_not_need_the_port_after_its_guard() throws Exception {
+        assertThat(runBesideATakenPort(builder())).containsPattern(" guards \\w+ 127.0.0.1:");
+    }
+
+    @Test
+    void a_node_that_stops_on_an_outage_announces_its_guard_alone() throws Exception {
+        assertThat(runBesideATakenPort(builder().stopOnOutage())).containsOnlyOnce("127.0.0.1:");
+    }
+
+    /** Returns the message {@code run} of a guarded node. */
+    @SuppressWarnings("deprecation")
+    private String runBesideATakenPort(PostgresLocks.Builder builder) throws Exception {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                Connection listener = nodes.server.connect("postgres");
+                Statement statement = listener.createStatement()) {
+            statement.execute("listen " + Channels.channel(nodes.namespace));
+            String address = "127.0.0.1:" + (taken.getLocalPort() - 1);
+            String guard = RunId.random().hex() + " " + address;
+            hold(builder.listen(Listen.parse(address).guardedBy(() -> guard)), KEY);
+            PGConnection driver = listener.unwrap(PGConnection.class);
+            return await().atMost(Nodes.PATIENCE)
+                    .until(
+                            () -> Arrays.stream(driver.getNotifications())
+                                    .map(PGNotification::getParameter)
+                                    .filter(text -> text.contains(guard))
+                                    .findFirst(),
+                            Optional::isPresent)
+                    .orElseThrow();
         }
     }
 

@@ -143,7 +143,10 @@ public final class PostgresSession implements Runnable {
         PostgresProtocol protocol = new PostgresProtocol(
                 lease, settings.leaseLock(), () -> ThreadLocalRandom.current().nextDouble());
         this.listens = listen.isOn();
-        this.lifelines = Lifelines.open(listen, node, lease, time, conditions, messages, this::post, new Deaths());
+        // A command that outlasts its session may outlive its guard without a lock, so this process is announced too.
+        // The next port may belong to another command.
+        Listen where = settings.stopsOnOutage() ? listen.guardAlone() : listen.withoutNextPort();
+        this.lifelines = Lifelines.open(where, node, lease, time, conditions, messages, this::post, new Deaths());
         if (listens) {
             protocol.announcing(this::announcement);
         }
