@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 
 /** What locks in tables logged at the end of the JVM was lost, because their logger was missing among those that are kept. */
 class ForgottenLoggerTest {
-    private static final Pattern LOGGER = Pattern.compile("System\\.getLogger\\(\"(dev\\.highlander[^\"]*)\"\\)");
+    private static final Pattern LOGGER =
+            Pattern.compile("(?:System\\.getLogger|LastingLog\\.named)\\(\"(dev\\.highlander[^\"]*)\"\\)");
 
     @Test
     void is_found_in_the_sources() throws IOException {
@@ -23,11 +24,13 @@ class ForgottenLoggerTest {
         for (String module : List.of(
                 "highlander-core",
                 "highlander-micrometer",
+                "highlander-page",
                 "services/cluster",
                 "services/jdbc",
                 "services/kubernetes",
                 "services/postgres",
                 "services/redis",
+                "services/store",
                 "spring/boot")) {
             try (Stream<Path> sources = Files.walk(Path.of("../..", module, "src/main/java"))) {
                 for (Path source : sources.filter(Files::isRegularFile).toList()) {

@@ -24,6 +24,7 @@ final class ShutdownLogging implements Filter {
             Logger.getLogger("dev.highlander.jdbc"),
             Logger.getLogger("dev.highlander.job"),
             Logger.getLogger("dev.highlander.lock"),
+            Logger.getLogger("dev.highlander.lock.outage"),
             Logger.getLogger("dev.highlander.postgres"),
             Logger.getLogger("dev.highlander.requests"),
             Logger.getLogger("dev.highlander.spring"),
