@@ -144,6 +144,9 @@ final class AgentCommand extends PlaceCommand {
     private int imported(Path crontab) {
         CrontabImport result = CrontabImport.of(crontab, Optional.ofNullable(user), Optional.ofNullable(format));
         result.remarks().forEach(remark -> tell("WARN", remark));
+        if (result.yaml().isEmpty()) {
+            throw FailedException.usage("The crontab has no line that can become a job. Give another file.");
+        }
         out.print(result.yaml());
         out.flush();
         return ExitStatus.OK;

@@ -157,6 +157,20 @@ class CliTest {
     }
 
     @Test
+    void an_import_without_a_job_prints_each_remark_on_its_own_line(@TempDir Path directory) throws Exception {
+        Path crontab = Files.writeString(directory.resolve("mine"), "@reboot a\n@reboot b\n");
+
+        assertThat(run("agent", "--import", crontab.toString())).isEqualTo(64);
+
+        assertThat(out()).isEmpty();
+        assertThat(err().lines())
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("mine:1: "),
+                        line -> assertThat(line).contains("mine:2: "),
+                        line -> assertThat(line).contains("no line that can become a job"));
+    }
+
+    @Test
     void long_names_are_refused() {
         assertThat(run("run", "--key", "k".repeat(201), "--local", "x")).isEqualTo(ExitStatus.USAGE);
         assertThat(run("run", "--key", "k", "--node", "n".repeat(64), "--local", "x"))

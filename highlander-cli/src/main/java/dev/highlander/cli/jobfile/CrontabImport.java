@@ -15,7 +15,7 @@ import java.util.Optional;
 /**
  * A job file that was made from a crontab.
  *
- * @param yaml its text, which {@link JobFile#read} accepts
+ * @param yaml its text, which {@link JobFile#read} accepts; empty if no line can become a job
  * @param remarks one line for each thing that was dropped or changed, such as {@code crontab:3: MAILTO is dropped. ...}
  */
 public record CrontabImport(String yaml, List<String> remarks) {
@@ -40,7 +40,7 @@ public record CrontabImport(String yaml, List<String> remarks) {
      *
      * @param user the user of lines that name none; by default the owner of a crontab in cron's spool, or else the present user
      * @param format by default, the path or the text decides
-     * @throws FailedException if the file can't be read, or has no line that can become a job
+     * @throws FailedException if the file can't be read
      */
     public static CrontabImport of(Path file, Optional<String> user, Optional<Format> format) {
         Path source = file.toString().equals("-") ? Path.of("/dev/stdin") : file;

@@ -83,9 +83,7 @@ final class CrontabReader {
             }
         }
         if (jobs.isEmpty()) {
-            throw FailedException.usage("The crontab " + PrintableText.escaped(file)
-                    + " has no line that can become a job."
-                    + (remarks.isEmpty() ? " Give another file." : "\n" + String.join("\n", remarks.lines(file))));
+            return new CrontabImport("", remarks.lines(file));
         }
         if (format.isEmpty()) {
             jobs.forEach(job -> doubtFormat(job.line, CronLine.possibleUser(lines.get(job.line - 1)), hasUsers));

@@ -2,9 +2,7 @@ package dev.highlander.cli.jobfile;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.jobfile.CrontabImport.Format;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -271,16 +269,17 @@ class CrontabImportTest {
 
     @Test
     void a_wrapper_that_only_a_shell_understands_is_dropped_with_a_remark() {
-        assertThatThrownBy(() -> convert("""
+        CrontabImport imported = convert("""
                         @daily highlander run --key $KEY -- a
                         @daily sh -c 'highlander run --key k -- a'
                         @daily highlander run --key k --unknown 1 a
                         @daily highlander run --key k --locks $(cat /etc/url) a
                         @daily highlander run --key k --locks `cat /etc/url` a
                         @daily highlander run --key k a; highlander run --key l b
-                        """))
-                .isInstanceOf(FailedException.class)
-                .hasMessageContainingAll("no line that can become a job", "crontab:6: ", "Write the job by hand");
+                        """);
+
+        assertThat(imported.yaml()).isEmpty();
+        assertThat(imported.remarks()).last().asString().contains("crontab:6: ", "Write the job by hand");
     }
 
     @Test
