@@ -104,7 +104,7 @@ public record Listing(String node, boolean refused, List<Job> jobs) {
 
     private record Part(String id, int number, int of, String text) {}
 
-    /** Reads the answers to {@code call} in {@code texts}. Of two listings of one node, the later one counts. */
+    /** Reads the answers to {@code call} in {@code texts}, with one listing for each node name. */
     public static Answers answersTo(String call, List<String> texts) {
         Map<String, SortedMap<Integer, Part>> byId = new LinkedHashMap<>();
         Function<String[], @Nullable Part> reader = words -> words[0].equals(PART) && words[1].equals(call)
@@ -121,10 +121,18 @@ public record Listing(String node, boolean refused, List<Job> jobs) {
                     ? unpack(parts.values().stream().map(Part::text).collect(Collectors.joining()))
                             .flatMap(Listing::parse)
                     : Optional.empty();
-            listing.ifPresent(whole -> byNode.put(whole.node, whole));
+            listing.ifPresent(whole -> byNode.merge(whole.node, whole, Listing::with));
             isWhole &= listing.isPresent();
         }
         return new Answers(List.copyOf(byNode.values()), isWhole);
+    }
+
+    /** Two agents may have one node name, as the two systemd units of a machine do. Of two entries for a job, the later one counts. */
+    private Listing with(Listing later) {
+        Map<Key, Job> byKey = new LinkedHashMap<>();
+        jobs.forEach(job -> byKey.put(job.key.normal(), job));
+        later.jobs.forEach(job -> byKey.put(job.key.normal(), job));
+        return new Listing(node, refused || later.refused, List.copyOf(byKey.values()));
     }
 
     private static Optional<Listing> parse(String text) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class JobFilesTest {
@@ -52,6 +53,19 @@ class JobFilesTest {
         assertThat(Listing.answersTo("call", List.of("agent-part call 7 0 1 AAAA"))
                         .isWhole())
                 .isFalse();
+    }
+
+    @Test
+    void two_agents_with_one_node_name_are_listed_together_and_a_repeated_job_counts_once() {
+        List<String> texts = Stream.of(
+                        new Listing("a", false, List.of(daemon("relay", "1"))),
+                        new Listing("a", true, List.of(daemon("dump", "1"))),
+                        new Listing("a", false, List.of(daemon("relay", "2"))))
+                .flatMap(listing -> listing.answers().apply("call").stream())
+                .toList();
+
+        assertThat(Listing.answersTo("call", texts).listings())
+                .containsExactly(new Listing("a", true, List.of(daemon("relay", "2"), daemon("dump", "1"))));
     }
 
     @Test
