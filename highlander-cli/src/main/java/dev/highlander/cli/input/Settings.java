@@ -157,7 +157,7 @@ public final class Settings {
             return ConfigFile.read(path, known, shown(CONFIG));
         }
         warn("This user can't read the configuration file " + PrintableText.of(path.toString())
-                + ", so its options are ignored. Make it readable, or give --config another file.");
+                + ", so its options are ignored. If you need them, use sudo or give --config another file.");
         return null;
     }
 

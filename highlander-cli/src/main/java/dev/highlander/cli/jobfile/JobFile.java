@@ -79,7 +79,7 @@ public record JobFile(Path path, List<JobDefinition> entries, List<String> error
 
     static String undeclared(JobDefinition job, String what) {
         return "The job " + job.key() + " " + what
-                + ". If it is a daemon, give it restart: always; to switch it off, keep its schedule and add enabled: false.";
+                + ". Give it a schedule, or restart: always if it is a daemon; to switch it off, also add enabled: false.";
     }
 
     /** Puts the place of {@code job} before {@code text}. */

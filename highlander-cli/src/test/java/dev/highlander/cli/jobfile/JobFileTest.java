@@ -395,7 +395,7 @@ class JobFileTest {
     void a_job_that_loses_its_schedule_does_not_become_a_daemon() throws IOException {
         JobFile slip = fileWith("# every: 1h");
 
-        assertThat(slip.warnings()).hasSize(1);
+        assertThat(slip.warnings()).singleElement().asString().contains("a schedule", "restart: always");
         assertThat(slip.errorsAfter(slip)).isEmpty();
         assertThat(slip.errorsAfter(fileWith("every: 1h"))).hasSize(1);
         assertThat(slip.errorsAfter(fileWith("every: 1h\nenabled: false"))).hasSize(1);
