@@ -23,7 +23,9 @@ class MissingArgumentsTest {
     void every_setting_names_itself() throws IllegalAccessException {
         List<String> wrong = new ArrayList<>();
         for (Method method : PostgresLocks.Builder.class.getDeclaredMethods()) {
-            if (Modifier.isPublic(method.getModifiers()) && method.getParameterCount() == 1) {
+            if (Modifier.isPublic(method.getModifiers())
+                    && method.getParameterCount() == 1
+                    && !method.getParameterTypes()[0].isPrimitive()) {
                 try {
                     wrong.add(method + " accepts " + method.invoke(PostgresLocks.builder(), (Object) null));
                 } catch (InvocationTargetException e) {
