@@ -110,7 +110,11 @@ class LockPropertiesTest {
         Set<String> missing = new TreeSet<>();
         for (String name : listed) {
             Map<String, String> values = of(
-                            url, "postgres.username=anna", "postgres.password=secret", provider + "." + name + "=true")
+                            url,
+                            "postgres.username=anna",
+                            "postgres.password=secret",
+                            "stop-on-outage=true",
+                            provider + "." + name + "=true")
                     .settings(provider)
                     .values();
             assertThat(listed).containsAll(values.keySet());
