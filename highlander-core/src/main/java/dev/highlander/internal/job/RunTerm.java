@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The term as one run sees it, and the stop of that run. A stop calls the run's hooks, then cancels its statements, and then interrupts
  * it. Hooks that are left when the run ends pass to the term itself.
  */
-final class RunTerm implements Term {
+public final class RunTerm implements Term {
     private final Term term;
     private final String job;
     private final Time time;
@@ -173,9 +173,14 @@ final class RunTerm implements Term {
         return term.hashCode();
     }
 
-    /** A task may compare the terms of two runs, to notice that the key has changed hands. */
+    /** A task may compare its term with that of another run or of its singleton, to notice that the key has changed hands. */
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof RunTerm run && term.equals(run.term);
+        return other instanceof Term any && term.equals(whole(any));
+    }
+
+    /** The singleton's own term, of which {@code term} may be the view of one run. */
+    public static Term whole(Term term) {
+        return term instanceof RunTerm run ? run.term : term;
     }
 }

@@ -1,6 +1,7 @@
 package dev.highlander.internal.singleton;
 
 import dev.highlander.Term;
+import dev.highlander.internal.job.RunTerm;
 import dev.highlander.internal.location.LocationMessage;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
@@ -167,6 +168,17 @@ final class HeldTerm implements Term {
     public void publish(URI where) {
         address = LocationMessage.checkedAddress(where);
         whenPublished.run();
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // each start of a child has a term object of its own
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Term any && RunTerm.whole(any) == this;
+    }
+
+    @Override
+    public int hashCode() {
+        return System.identityHashCode(this);
     }
 
     /** The time of the latest report of progress; {@link Long#MIN_VALUE} if there was none. */

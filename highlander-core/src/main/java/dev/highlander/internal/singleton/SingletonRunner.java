@@ -214,12 +214,16 @@ public final class SingletonRunner implements Child {
 
     public static Optional<Term> termOf(Thread thread) {
         for (SingletonRunner each : WITH_CHILD) {
+            // Ask the jobs first, because a run can begin before the start of their child has returned.
+            for (OpenJob job : each.jobs()) {
+                Optional<Term> ofRun = job.termOf(thread);
+                if (ofRun.isPresent()) {
+                    return ofRun;
+                }
+            }
             ChildUnderTerm present = each.child;
             if (present != null && present.owns(thread)) {
-                return each.jobs().stream()
-                        .flatMap(job -> job.termOf(thread).stream())
-                        .findFirst()
-                        .or(() -> Optional.of(present.term()));
+                return Optional.of(present.term());
             }
         }
         return Optional.empty();
