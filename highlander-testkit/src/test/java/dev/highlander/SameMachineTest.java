@@ -7,7 +7,7 @@ import dev.highlander.internal.placement.Placement;
 import dev.highlander.internal.request.StandstillMessage;
 import dev.highlander.internal.request.StandstillMessage.Subject;
 import dev.highlander.internal.singleton.OfAgent;
-import dev.highlander.internal.singleton.SameMachine;
+import dev.highlander.internal.singleton.SameMachineGroup;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.Schedule;
@@ -42,7 +42,7 @@ class SameMachineTest {
     private final Messages operator = locks.open("operator").messages().orElseThrow();
 
     private final class Agent {
-        final SameMachine machine = new SameMachine(NAME);
+        final SameMachineGroup machine = new SameMachineGroup(NAME);
         final Highlander node;
         final Singleton shared;
         final List<Singleton> jobs;

@@ -14,7 +14,7 @@ import dev.highlander.cli.run.ChangeHook;
 import dev.highlander.cli.run.Launch;
 import dev.highlander.internal.placement.Mobility;
 import dev.highlander.internal.singleton.OfAgent;
-import dev.highlander.internal.singleton.SameMachine;
+import dev.highlander.internal.singleton.SameMachineGroup;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Run;
 import dev.highlander.supervisor.ChildSpec;
@@ -117,7 +117,7 @@ final class AgentJob implements ScheduledCommand.Listener {
     }
 
     /** Claims the key. If the agent {@code hasJustStarted}, a daemon first waits for other agents that start at the same time. */
-    Singleton start(Highlander shared, boolean hasJustStarted, Optional<SameMachine> machine) {
+    Singleton start(Highlander shared, boolean hasJustStarted, Optional<SameMachineGroup> machine) {
         Highlander highlander = job.child()
                 .podLabel(parts.environment())
                 .apply(shared)

@@ -6,7 +6,7 @@ import dev.highlander.cli.jobfile.JobDefinition;
 import dev.highlander.internal.placement.Mobility;
 import dev.highlander.internal.placement.Placement;
 import dev.highlander.internal.singleton.OfAgent;
-import dev.highlander.internal.singleton.SameMachine;
+import dev.highlander.internal.singleton.SameMachineGroup;
 import dev.highlander.lock.Key;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +17,7 @@ import java.util.Set;
 final class SharedKeys {
     private final Agent.Parts parts;
     private final Highlander highlander;
-    private final Map<Key, SameMachine> machines = new HashMap<>();
+    private final Map<Key, SameMachineGroup> machines = new HashMap<>();
     private final Map<Key, Singleton> claimed = new HashMap<>();
 
     SharedKeys(Agent.Parts parts, Highlander highlander) {
@@ -25,8 +25,8 @@ final class SharedKeys {
         this.highlander = highlander;
     }
 
-    SameMachine named(Key name) {
-        return machines.computeIfAbsent(name, SameMachine::new);
+    SameMachineGroup named(Key name) {
+        return machines.computeIfAbsent(name, SameMachineGroup::new);
     }
 
     /**

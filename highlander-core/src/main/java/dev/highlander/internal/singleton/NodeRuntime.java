@@ -102,7 +102,7 @@ public final class NodeRuntime {
     public JobsStart openJobs(
             Key key, JobsStart recipe, long graceNanos, boolean obeysOnlyStored, Optional<OfAgent> ofAgent) {
         copyPauses();
-        Optional<SameMachine> machine = ofAgent.flatMap(OfAgent::machine);
+        Optional<SameMachineGroup> machine = ofAgent.flatMap(OfAgent::machine);
         OpenJob.Settings settings = new OpenJob.Settings(
                 graceNanos,
                 machine.isPresent() ? 2 : 1,
@@ -113,7 +113,7 @@ public final class NodeRuntime {
     }
 
     /** A pause of a shared key pauses all its jobs. */
-    Optional<Standstill> standstillOf(Key key, Optional<SameMachine> machine, boolean onlyStored) {
+    Optional<Standstill> standstillOf(Key key, Optional<SameMachineGroup> machine, boolean onlyStored) {
         return standstills.of(key, onlyStored).or(() -> machine.flatMap(one -> standstills.of(one.key(), onlyStored)));
     }
 

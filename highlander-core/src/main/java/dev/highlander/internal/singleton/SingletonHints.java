@@ -51,7 +51,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
             Mobility mobility,
             boolean obeysOnlyStored,
             @Nullable PodLabel label,
-            Optional<SameMachine> machine) {
+            Optional<SameMachineGroup> machine) {
         static final Settings NONE =
                 new Settings(null, Placement.ANYWHERE, Mobility.NONE, false, null, Optional.empty());
     }
@@ -64,9 +64,9 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     private final PlacementRunner placements;
     private final @Nullable LabelKeeper label;
     /** Set if this singleton claims a shared key. */
-    private final @Nullable SameMachine leads;
+    private final @Nullable SameMachineGroup leads;
     /** Set if this singleton is a job that needs a shared key. */
-    private final @Nullable SameMachine follows;
+    private final @Nullable SameMachineGroup follows;
 
     /** Whether the child is being stopped so that any other node gets the key. */
     private boolean gives;
@@ -83,7 +83,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         this.runtime = runtime;
         this.decisions = threads.decisions();
         this.placements = threads.placements();
-        SameMachine machine = settings.machine().orElse(null);
+        SameMachineGroup machine = settings.machine().orElse(null);
         this.leads = machine != null && machine.key().equals(key()) ? machine : null;
         this.follows = leads == null ? machine : null;
         PodLabel wanted = settings.label();

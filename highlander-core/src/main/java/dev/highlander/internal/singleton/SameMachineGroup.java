@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>If the shared key is lost, the jobs stop as if they had lost their own.
  * </ul>
  */
-public final class SameMachine implements TermStart {
+public final class SameMachineGroup implements TermStart {
     private final Key key;
     private final List<SingletonRunner> jobs = new CopyOnWriteArrayList<>();
     private volatile @Nullable SingletonRunner shared;
@@ -36,7 +36,7 @@ public final class SameMachine implements TermStart {
     private boolean beganAsLastResort;
     private @Nullable CompletableFuture<Exit> stopping;
 
-    public SameMachine(Key key) {
+    public SameMachineGroup(Key key) {
         this.key = key;
     }
 
