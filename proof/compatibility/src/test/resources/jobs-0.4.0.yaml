@@ -5,3 +5,7 @@ jobs:
     every: 36h
     same-machine: billing
     enabled: true
+  background-work:
+    shell: worker &
+    schedule: "@hourly"
+    background: keep
