@@ -27,7 +27,7 @@ public final class Listen {
     final @Nullable Guard guard;
     final Own own;
 
-    /** Where this process listens if a guard has the port. */
+    /** The port of this process, if a guard has the given one. */
     enum Own {
         NEXT_PORT,
         FREE_PORT,

@@ -15,7 +15,7 @@ record OutageDrill(Cluster cluster, Random random) {
     /** A stop begins 0.6 leases after the last check, so a child that still works after this many leases has its key back. */
     private static final double DECIDED = 0.7;
 
-    /** What else happens to the holder. */
+    /** A further fault that strikes the holder. */
     enum Mishap {
         NONE,
         /** It is killed in the outage, or while it takes its key back. */
