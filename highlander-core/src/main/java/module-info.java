@@ -23,6 +23,7 @@ module dev.highlander.core {
     exports dev.highlander.internal.job to
             dev.highlander.spring;
     exports dev.highlander.internal.job.record to
+            dev.highlander.micrometer,
             dev.highlander.page;
     exports dev.highlander.internal.job.request to
             dev.highlander.page;

@@ -2,11 +2,17 @@ package dev.highlander.internal.job.record;
 
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Makes the entries of a job's history. Times are those of {@link JobRecord}. */
 public final class Entries {
+    /** Begins the detail of an open run that has a long time limit. The words are part of the format. */
+    private static final Pattern LIMIT = Pattern.compile("^may take (\\d{1,12}) min(, )?");
+
     private Entries() {}
 
     public static RunRecord begun(
@@ -29,7 +35,7 @@ public final class Entries {
     /** Gives a run its outcome. {@code end} is {@link JobRecord#NEVER} if the run was not seen to end. */
     public static RunRecord ended(RunRecord run, Outcome outcome, long end, String detail) {
         Optional<Instant> ended = end == JobRecord.NEVER ? Optional.empty() : Optional.of(Instant.ofEpochMilli(end));
-        return changed(run, outcome, ended, detail.isEmpty() ? run.detail() : JobRecord.fitted(detail));
+        return changed(run, outcome, ended, detail.isEmpty() ? withoutLimit(run.detail()) : JobRecord.fitted(detail));
     }
 
     static RunRecord changed(RunRecord run, Outcome outcome, Optional<Instant> ended, String detail) {
@@ -67,6 +73,26 @@ public final class Entries {
         Ticks.Span both = new Ticks.Span(
                 older.tick().toEpochMilli(), newer.lastTick().toEpochMilli(), older.ticks() + newer.ticks());
         return notRun(both, newer.outcome(), false, newer.node(), newer.token(), newer.detail());
+    }
+
+    /** Adds a run's time limit to its detail if {@link Stall} needs it, because a visitor sees only the record. */
+    public static String withLimit(String detail, Optional<Duration> limit) {
+        String rest = withoutLimit(detail);
+        return limit.filter(time -> time.compareTo(Stall.PATIENCE) > 0)
+                        .map(time ->
+                                "may take " + time.plusSeconds(59).toMinutes() + " min" + (rest.isEmpty() ? "" : ", "))
+                        .orElse("")
+                + rest;
+    }
+
+    private static String withoutLimit(String detail) {
+        return detail.isEmpty() ? detail : LIMIT.matcher(detail).replaceFirst("");
+    }
+
+    /** The limit that {@link #withLimit} has added, or zero. */
+    static long limitMillisOf(RunRecord run) {
+        Matcher limit = LIMIT.matcher(run.detail());
+        return limit.find() ? Long.parseLong(limit.group(1)) * 60_000 : 0;
     }
 
     /** How long a run took; zero if that is unknown. */

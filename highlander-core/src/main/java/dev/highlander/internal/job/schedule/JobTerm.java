@@ -54,7 +54,7 @@ public record JobTerm(
     }
 
     RunRecord begun(long tick, int attempt, boolean byHand, long now, String detail) {
-        return Entries.begun(tick, attempt, byHand, node, token, now, detail);
+        return Entries.begun(tick, attempt, byHand, node, token, now, Entries.withLimit(detail, spec.timeLimit()));
     }
 
     /** Accounts for the ticks up to and including {@code until} without running them. They end the retries of an earlier tick. */
