@@ -1,0 +1,151 @@
+package dev.highlander.internal.job.record;
+
+import dev.highlander.internal.access.KeyShelf;
+import dev.highlander.internal.access.LastTerm;
+import dev.highlander.internal.access.LastTerm.End;
+import dev.highlander.internal.shared.MessageCodec;
+import dev.highlander.internal.shared.SharedRecord;
+import dev.highlander.lock.JobRecords;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.LocksUnavailableException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * One reading of the records in which agents list their keys, each with the agent's latest term. An entry stays open while the agent
+ * claims the key, so an open entry of an agent that is gone shows a death. {@code highlander forget} leaves an entry too.
+ *
+ * <p>Reads and writes block, and throw {@link LocksUnavailableException} if they fail.
+ */
+public record KeyRecords(KeyShelf shelf, Map<String, String> texts) {
+
+    private static final String ENTRY = "key-term";
+
+    /** Empty if the lock service has no place for these records. */
+    public static Optional<KeyRecords> read(JobRecords store) {
+        return store instanceof KeyShelf shelf && store.absence().isEmpty()
+                ? Optional.of(new KeyRecords(shelf, shelf.readKeyRecords()))
+                : Optional.empty();
+    }
+
+    public List<LastTerm> terms() {
+        return parse(String.join(";", texts.values()));
+    }
+
+    /**
+     * Stores the keys of the agent {@code node}, in place of those of its earlier processes. Their other keys count as removed. Also
+     * deletes the records that later terms have outdated, or each container with a new name would leave one.
+     *
+     * @param file names the job file and its machine
+     * @param hasEnded tells whether another agent of this machine has ended
+     */
+    public void publish(String file, String node, Collection<LastTerm> own, Predicate<String> hasEnded) {
+        // An id has three parts, in the form of a UUID: the file, the node and a number.
+        String ofFile = SharedRecord.nameOf(file).substring(0, 24);
+        String ofNode = ofFile + SharedRecord.nameOf(node).substring(0, 8);
+        Map<Key, Long> newest = new HashMap<>();
+        terms().forEach(term -> newest.merge(term.key(), term.token(), Math::max));
+        Map<String, LastTerm> entries = new TreeMap<>();
+        Map<String, String> next = new HashMap<>();
+        texts.forEach((id, text) -> {
+            List<LastTerm> terms = parse(text);
+            if (id.startsWith(ofNode) || (id.startsWith(ofFile) && all(terms, term -> hasEnded.test(nodeOf(term))))) {
+                terms.forEach(
+                        term -> entries.merge(term.key().toString(), term.with(End.REMOVED), KeyRecords::followedBy));
+                next.put(id, "");
+            } else if (all(
+                    terms, term -> term.end() != End.OPEN && term.token() < newest.getOrDefault(term.key(), 0L))) {
+                shelf.replaceKeyRecord(id, text, ""); // another agent may be faster
+            }
+        });
+        own.forEach(term -> entries.merge(term.key().toString(), term, KeyRecords::followedBy));
+        entries.values().removeIf(term -> term.token() == 0 && term.end() != End.OPEN);
+        List<String> parts = format(entries.values());
+        for (int i = 0; i < parts.size(); i++) {
+            String id = ofNode + "%04x".formatted(i);
+            write(id, parts.get(i));
+            next.remove(id);
+        }
+        next.forEach(this::write);
+    }
+
+    /** Marks a term as retired. The mark does not cover later terms, so a key that comes back can be missed again. */
+    public void retire(LastTerm term) {
+        write(SharedRecord.nameOf("forgotten " + term.key().normal()), format(term.with(End.REMOVED)));
+    }
+
+    /** Removes {@code key} from the records of these agents. */
+    public void retire(Key key, Collection<String> agents) {
+        Predicate<LastTerm> isMeant =
+                term -> term.key().equals(key.normal()) && term.end() == End.OPEN && agents.contains(nodeOf(term));
+        texts.forEach((id, text) -> {
+            if (parse(text).stream().anyMatch(isMeant)) {
+                write(
+                        id,
+                        String.join(
+                                ";",
+                                format(parse(text).stream()
+                                        .filter(isMeant.negate())
+                                        .toList())));
+            }
+        });
+    }
+
+    private void write(String id, String text) {
+        String old = texts.getOrDefault(id, "");
+        if (!text.equals(old) && !shelf.replaceKeyRecord(id, old, text)) {
+            throw new LocksUnavailableException(
+                    "Somebody else has just changed the record " + id + ". Try again.", null);
+        }
+    }
+
+    private static LastTerm followedBy(LastTerm old, LastTerm next) {
+        return new LastTerm(
+                next.key(), Math.max(old.token(), next.token()), next.end(), next.node(), next.at(), next.lease());
+    }
+
+    /** False for a record without entries, because a later version may have written it. */
+    private static boolean all(List<LastTerm> terms, Predicate<LastTerm> test) {
+        return !terms.isEmpty() && terms.stream().allMatch(test);
+    }
+
+    private static String nodeOf(LastTerm term) {
+        return term.node().orElse("");
+    }
+
+    private static List<String> format(Collection<LastTerm> terms) {
+        return MessageCodec.texts(terms.stream().map(KeyRecords::format).toList());
+    }
+
+    private static String format(LastTerm term) {
+        return MessageCodec.message(
+                ENTRY,
+                term.key().normal().toString(),
+                Long.toString(term.token()),
+                term.end().name(),
+                nodeOf(term),
+                Long.toString(term.at().orElse(Instant.EPOCH).toEpochMilli()),
+                Long.toString(term.lease().orElse(Duration.ZERO).toMillis()));
+    }
+
+    private static List<LastTerm> parse(String text) {
+        return MessageCodec.read(text, words -> words[0].equals(ENTRY) ? entry(words) : null);
+    }
+
+    private static LastTerm entry(String[] words) {
+        return new LastTerm(
+                Key.parse(words[1]),
+                Long.parseLong(words[2]),
+                End.valueOf(words[3]),
+                Optional.of(words[4]),
+                Optional.of(Instant.ofEpochMilli(Long.parseLong(words[5]))),
+                Optional.of(Duration.ofMillis(Long.parseLong(words[6]))));
+    }
+}
