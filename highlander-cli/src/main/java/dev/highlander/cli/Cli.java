@@ -121,7 +121,7 @@ final class Cli {
     }
 
     private static void addWhatAllHave(CommandSpec command) {
-        command.mixinStandardHelpOptions(true).versionProvider(new Version());
+        HelpOptions.addTo(command.versionProvider(new Version()));
         UsageMessageSpec usage = command.usageMessage()
                 .synopsisHeading("%nUsage: ")
                 .sortOptions(false)
@@ -188,6 +188,12 @@ final class Cli {
 
     /** Fills in missing options from variables and the configuration file, and runs the command. */
     private int complete(ParseResult parsed) {
+        ParseResult given = parsed.subcommand();
+        if (given != null
+                && given.isUsageHelpRequested()
+                && !parsed.originalArgs().contains(HelpOptions.ALL)) {
+            HelpOptions.shorten(given.commandSpec());
+        }
         return new RunLast().execute(completed(parsed));
     }
 
@@ -282,7 +288,8 @@ final class Cli {
         }
         List<String> known = unmatched.isUnknownOption()
                 ? e.getCommandLine().getCommandSpec().options().stream()
-                        .map(OptionSpec::longestName)
+                        .flatMap(option -> Stream.of(option.names()))
+                        .filter(name -> name.startsWith("--"))
                         .toList()
                 : e.getCommandLine().getParent() == null ? List.copyOf(commands.keySet()) : List.of();
         return SpellingSuggestion.of(given, known)
@@ -291,7 +298,7 @@ final class Cli {
     }
 
     private static String help(CommandLine line) {
-        return "'" + line.getCommandSpec().qualifiedName() + " --help' shows all options.";
+        return "'" + line.getCommandSpec().qualifiedName() + " --help-all' shows all options.";
     }
 
     private int failed(Exception e, CommandLine line) {

@@ -9,8 +9,8 @@ import picocli.CommandLine.Option;
         customSynopsis = "highlander drain NODE [--locks URL] [OPTIONS]%n",
         header = "Stops all commands of a node, until 'undrain'.",
         description = {
-            "Other nodes take over. The drain outlasts a restart if the lock service stores it: lock files, tables, and a"
-                    + " Postgres with a ledger do.",
+            "Other nodes take over. The drain outlasts a restart if the lock service stores it, as SQL tables,"
+                    + " Kubernetes, Redis, lock files and a Postgres with a ledger do.",
             "",
             "A node that was given no name by --node goes by the name of its machine.%n",
         },

@@ -14,13 +14,13 @@ import picocli.CommandLine.Command;
                     + " one takes over when that stops, dies, hangs or is cut off.%n",
         },
         footer = {
-            "  highlander run --key mail-relay --postgres postgres://user@db.example/app -- ./relay.sh",
-            "  highlander run --key mail-relay -- ./relay.sh        (DATABASE_URL says where)",
-            "  highlander run --key backup --local -- ./backup.sh   (once on this machine)",
+            "  highlander run --key mail-relay --locks postgres://user@db.example/app -- ./relay.sh",
+            "  highlander run --key mail-relay -- ./relay.sh              (DATABASE_URL says where)",
+            "  highlander run --key backup --locks file: -- ./backup.sh   (once on this machine)",
             "  highlander status",
-            "  highlander explain --lease 5s                        (what that guarantees, and costs)",
+            "  highlander explain --lease 5s                              (what that guarantees, and costs)",
             "",
-            "'highlander COMMAND --help' shows the options and exit statuses of a command.",
+            "'highlander COMMAND --help' shows the examples and common options of a command.",
         })
 final class HighlanderCommand implements Callable<Integer> {
     @Override

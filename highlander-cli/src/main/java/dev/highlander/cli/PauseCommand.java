@@ -8,8 +8,8 @@ import picocli.CommandLine.Command;
         customSynopsis = "highlander pause KEY [--locks URL] [OPTIONS]%n",
         header = "Stops the command of a key on all nodes, until 'resume'.",
         description = {
-            "Nodes that start later obey too. The pause outlasts a restart of all nodes, except in a peer cluster, and on"
-                    + " Postgres if the nodes store neither a ledger nor the records of scheduled jobs.%n",
+            "Nodes that start later obey too. The pause outlasts a restart of all nodes with SQL tables, Kubernetes,"
+                    + " Redis, lock files, and a Postgres that has a ledger or the records of scheduled jobs.%n",
         },
         exitCodeList = {
             "0:the command runs nowhere any more",

@@ -42,7 +42,9 @@ import picocli.CommandLine.Parameters;
         header = "Runs a command on one node at a time, among all nodes with the same key.",
         description = {
             "Waits until this node holds the key, then runs the command. The command stops before another"
-                    + " node can start it. If the key is lost, for example because the database is unreachable, the"
+                    + " node can start it.",
+            "",
+            "If the key is lost, for example because the database is unreachable, the"
                     + " command is stopped or killed within the lease. This node then stands by again, however long"
                     + " the outage lasts. When the command ends by itself, the key is released and highlander ends"
                     + " with the command's status (--restart runs it again, on any node). If other nodes stand by,"
@@ -79,13 +81,10 @@ import picocli.CommandLine.Parameters;
             "127:the command is not found",
         },
         footer = {
+            "  highlander run --key mail-relay --locks postgres://user@db.example/app -- ./relay.sh",
+            "  highlander run --key mail-relay --restart always -- ./relay.sh      (DATABASE_URL says where)",
             "  highlander run --key backup --once-per 1h --time-limit 4h --quiet -- ./backup.sh    (by cron)",
-            "  highlander run --key mail-relay --postgres postgres://user@db.example/app -- ./relay.sh",
-            "  highlander run --key mail-relay --lease 3s --grace 1s -- ./relay.sh --verbose",
-            "  highlander run --key web --restart always --ready-when port:8080 -- ./web.sh",
-            "  highlander run --key relay --cluster orders --bind 10.0.0.5:7800 --peers 10.0.0.6:7800 \\",
-            "      --secret-file /etc/orders.secret -- ./relay.sh",
-            "  highlander run --key backup --local -- sh -c 'echo running; exec ./backup.sh'",
+            "  highlander run --key backup --locks file: -- ./backup.sh               (once on this machine)",
         })
 final class RunCommand extends PlaceCommand {
     @Option(

@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
             "Without --database these are the statements for the ledger of a namespace on Postgres, and"
                     + " for the tables beside it. You can execute them again, even while nodes run: they keep"
                     + " existing data, and only raise the longest lease. With --database the statements create the"
-                    + " tables in which --jdbc keeps keys. Execute those once.",
+                    + " SQL tables that keep the keys. Execute those once.",
             "",
             "With --database kubernetes the output is a Role and its RoleBindings, for kubectl apply in the"
                     + " namespace of the pods. With --database redis it is a command that gives an ACL user the least rights.%n",
@@ -102,7 +102,7 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
             paramLabel = "NAME",
             order = 5,
             description =
-                    "Print the tables of --jdbc for this database: mysql, mariadb, postgres or h2, or the untested"
+                    "Print the tables that keep keys in this database: mysql, mariadb, postgres or h2, or the untested"
                             + " sqlserver or oracle. With kubernetes, print the Role for Leases. With redis or valkey, print the ACL rule.")
     private @Nullable String database;
 
@@ -209,8 +209,8 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
         }
         for (String option : List.of("namespace", "schema", "grant-to")) {
             if (settings.origin(option) == Origin.COMMAND_LINE) {
-                throw FailedException.usage("--" + option + " is about the ledger, and --database about the tables of"
-                        + " --jdbc. Give one of them.");
+                throw FailedException.usage("--" + option + " is about the ledger, and --database about the tables that"
+                        + " keep keys. Give one of them.");
             }
         }
         try {

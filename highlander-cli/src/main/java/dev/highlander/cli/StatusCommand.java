@@ -50,7 +50,7 @@ import picocli.CommandLine.Option;
             "  highlander status --locks postgres://user@db.example/app",
             "  highlander status --key mail-relay --json",
             "  highlander status --watch --interval 5s",
-            "  highlander status --cluster orders --peers 10.0.0.5:7800 --secret-file /etc/orders.secret",
+            "  highlander status --locks 'cluster://orders?peers=10.0.0.5:7800' --secret-file orders.secret",
         })
 final class StatusCommand extends PlaceCommand {
     private static final Duration INTERVAL = Duration.ofSeconds(2);

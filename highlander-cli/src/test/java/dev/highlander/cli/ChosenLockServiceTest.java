@@ -89,7 +89,7 @@ class ChosenLockServiceTest {
             DATABASE_URL=jdbc:mysql://b/y                        | DATABASE_URL
             DATABASE_URL=postgres://a/x --locks=                 | is empty
             DATABASE_URL=postgres://a/x HIGHLANDER_LOCKS=redis   | has no scheme
-            DATABASE_URL=postgres://a/x directory=/d             | --local is not given
+            DATABASE_URL=postgres://a/x directory=/d             | --locks file:
             --postgres=file:                                     | --postgres
             --jdbc=postgres://a/x                                | need a JDBC URL
             --local --postgres=postgres://a/x                    | Both --local and --postgres
@@ -102,9 +102,9 @@ class ChosenLockServiceTest {
             --cluster=c --job-records                            | --job-records has no meaning
             --locks=file:///d directory=/e                       | a setting names /e
             --local --directory=                                 | is empty
-            --local --jdbc-schema=s                              | --jdbc is not given
-            --local --drivers=/e                                 | --jdbc is not given
-            --local --quorum=2                                   | --cluster is not given
+            --local --jdbc-schema=s                              | about SQL tables
+            --local --drivers=/e                                 | about SQL tables
+            --local --quorum=2                                   | --locks cluster:
             --jdbc=jdbc:postgresql://b/y --synchronous-heartbeats | --synchronous-heartbeats has no meaning
             --local --stop-on-outage                             | --stop-on-outage has no meaning
             local=true ledger=true                               | --ledger has no meaning

@@ -11,13 +11,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
 /** Command lines that are over before anything is claimed. */
@@ -49,20 +55,21 @@ class CliTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            ''                                       | There is no command . 'highlander --help' shows all options.
-            --bogus                                  | There is no option --bogus. 'highlander --help' shows all options.
-            runn                                     | There is no command runn. Did you mean run? 'highlander --help' shows all options.
-            versions                                 | There is no command versions. 'highlander --help' shows all options.
-            help stauts                              | There is no command stauts. Did you mean status? 'highlander --help' shows all options.
-            run --local -- x                         | There is no --key. Give --key KEY, the same on all nodes. 'highlander run --help' shows all options.
-            run --key k --local                      | There is no command to run. Give one after the options, or after --. 'highlander run --help'
+            ''                                       | There is no command . 'highlander --help-all' shows all options.
+            --bogus                                  | There is no option --bogus. 'highlander --help-all' shows all options.
+            runn                                     | There is no command runn. Did you mean run? 'highlander --help-all' shows all options.
+            versions                                 | There is no command versions. 'highlander --help-all' shows all options.
+            help stauts                              | There is no command stauts. Did you mean status? 'highlander --help-all' shows all options.
+            run --local -- x                         | There is no --key. Give --key KEY, the same on all nodes. 'highlander run --help-all' shows all options.
+            run --key k --local                      | There is no command to run. Give one after the options, or after --. 'highlander run --help-all'
             run --key k --local --                   | There is no command to run. Give one after the options, or after --.
             run --key k --local -- <empty>           | The command is empty. Give a program, then its arguments.
             run --key k --local -- sh <nul>          | A word of the command has a NUL character, which no program can be given. Remove it.
             run --key k --local --pod-label a -- x   | --pod-label: The pod label "a" has no value. Write NAME=VALUE, such as runs-the-relay=yes.
             run --key k --local --pod-label a=b -- x | --pod-label: The pod label "a=b" needs a pod, and KUBERNETES_SERVICE_HOST is not set.
-            run --key k --lokal -- x                 | There is no option --lokal. Did you mean --local? 'highlander run --help' shows all options.
-            run --kye k --local -- x                 | There is no option --kye. Did you mean --key? 'highlander run --help' shows all options.
+            run --key k --lokal -- x                 | There is no option --lokal. Did you mean --local? 'highlander run --help-all' shows all options.
+            run --halp                               | There is no option --halp. Did you mean --help?
+            run --kye k --local -- x                 | There is no option --kye. Did you mean --key? 'highlander run --help-all' shows all options.
             run --key k -x                           | There is no option -x.
             run --key                                | Missing required parameter for option '--key' (KEY).
             run --key a --key b -- x                 | Option '--key' (KEY) should be specified only once.
@@ -109,7 +116,7 @@ class CliTest {
             run --key k --listen 0.0.0.0:7000 -- x   | Invalid value for option '--listen': Other nodes can't connect to 0.0.0.0, which stands for all addresses of a machine. Give the one at which other nodes reach this machine.
             run --key k --listen 10.0.0.5:7000 --local -- true | --listen has no meaning with --local: nodes on other machines don't share its lock files. Leave it out.
             run --key k --local --grace 25h -- x     | Invalid value for option '--grace': "25h" is too long. Write at most 1d.
-            run --key k -- x                         | Nothing says where keys are kept. Give --locks URL, set DATABASE_URL in the environment, or give --local for this machine alone.
+            run --key k -- x                         | Nothing says where keys are kept. Give --locks URL, set DATABASE_URL in the environment, or give --locks file: for this machine alone.
             run --key k --local --postgres u -- x    | Both --local and --postgres are given. Give one of them.
             run --key k --jdbc mysql://u:p@h/d -- x  | Invalid value of --jdbc: Tables need a JDBC URL. Write one such as jdbc:mysql://host/database,
             run --key k --local --address 10.0.0.5:80 -- x | Invalid value for option '--address': The address is not a URL
@@ -132,18 +139,18 @@ class CliTest {
             run --key k --jdbc jdbc:sqlserver://h:1433;user=u@h --drivers /no -- sh | The folder /no does not exist. It is for the JDBC driver of jdbc:sqlserver.
             run --key k --jdbc jdbc:mysql://h:3306/d?user=u --drivers /no -- sh | The folder /no does not exist. It is for the JDBC driver of jdbc:mysql. Put the driver's jar there
             run --key k --jdbc jdbc:h2:x --local -- x | Both --local and --jdbc are given. Give one of them.
-            run --key k --jdbc jdbc:h2:x --ledger -- x | --ledger has no meaning with --jdbc: the ledger is a table of --postgres. Leave it out.
+            run --key k --jdbc jdbc:h2:x --ledger -- x | --ledger has no meaning with --jdbc: the ledger is a table for advisory locks. Leave it out.
             run --key k --cluster c --listen auto -- true | --listen has no meaning with --cluster: no other node asks there.
-            run --key k --local --drivers /a -- x    | --drivers is about the database of --jdbc, but --jdbc is not given. Give both or neither.
+            run --key k --local --drivers /a -- x    | --drivers is about SQL tables.
             schema --database mongodb                | There is no schema for the database "mongodb". Use one of
-            schema --database mysql --schema ops     | --schema is about the ledger, and --database about the tables of --jdbc. Give one of them.
-            run --key k --directory d -- x           | --directory says where the lock files of --local are, but --local is not given. Give both or neither.
+            schema --database mysql --schema ops     | --schema is about the ledger, and --database about the tables that keep keys. Give one of them.
+            run --key k --directory d -- x           | --directory says where lock files are.
             run --key k --local --lease 9s -- x      | --lease has no meaning with --local, where a key can't be lost while its process lives. Leave it out.
             run --key k --postgres mysql://h/d -- x  | Invalid value of --postgres: The database URL has the scheme "mysql", which is none of Postgres. Write
             run --key k --local --directory /dev/null -- sh | The lock files can't be in the directory /dev/null: there is something else than a directory in its place. Give
             status --local --interval 1s             | --interval
             run --key k --cluster c --once-per 1h -- x | --once-per
-            status x                                 | There is no place for x. 'highlander status --help' shows all options.
+            status x                                 | There is no place for x. 'highlander status --help-all' shows all options.
             status --key=                            | Invalid value for option '--key': The key is empty.
             status                                   | Nothing says where keys are kept.
             """)
@@ -187,7 +194,7 @@ class CliTest {
 
         assertThat(err())
                 .isEqualTo(
-                        "highlander: There is no command. Give one, such as run, status or explain. 'highlander --help' shows all options.\n");
+                        "highlander: There is no command. Give one, such as run, status or explain. 'highlander --help-all' shows all options.\n");
     }
 
     @Test
@@ -258,34 +265,49 @@ class CliTest {
                 .isEqualTo(127);
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "--help",
-                "start --help",
-                "history --help",
-                "schema --help",
-                "run --help",
-                "status --help",
-                "where --help",
-                "step-down --help",
-                "forget --help",
-                "move --help",
-                "drain --help",
-                "undrain --help",
-                "pause --help",
-                "resume --help",
-                "explain --help",
-                "prepare --help",
-                "completion --help",
-                "man --help"
-            })
-    void help_has_examples_and_no_line_is_too_long(String line) {
-        assertThat(runLine(line)).isZero();
+    private static Stream<Named<CommandSpec>> commands() {
+        return new Cli(Map.of(), System.out, System.err)
+                .commands().getSubcommands().values().stream()
+                        .map(command -> Named.of(command.getCommandName(), command.getCommandSpec()));
+    }
 
-        assertThat(out()).contains("Examples:").contains("highlander");
-        assertThat(out().lines()).allSatisfy(l -> assertThat(l.length()).isLessThanOrEqualTo(100));
+    @ParameterizedTest
+    @MethodSource("commands")
+    void help_fits_a_screen_with_its_examples_and_the_options_that_they_use(CommandSpec command) {
+        assertThat(run(command.name(), "--help")).isZero();
+
+        assertThat(out().lines()).hasSizeLessThanOrEqualTo(50).allMatch(line -> line.length() <= 100);
+        assertThat(out()).contains("--help-all").contains(command.usageMessage().footer());
+        assertThat(listedOptions())
+                .hasSizeLessThanOrEqualTo(15)
+                .containsAll(found(
+                        "(--[a-z-]+)", String.join(" ", command.usageMessage().footer())))
+                .doesNotContain("--postgres", "--jdbc", "--directory", "--cluster");
         assertThat(err()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @MethodSource("commands")
+    void the_whole_help_has_every_option(CommandSpec command) {
+        assertThat(run(command.name(), "--help-all")).isZero();
+
+        assertThat(listedOptions())
+                .hasSameSizeAs(command.options().stream()
+                        .filter(option -> !option.hidden())
+                        .toList());
+        assertThat(out().lines()).allMatch(line -> line.length() <= 100);
+    }
+
+    private List<String> listedOptions() {
+        return found("(?m)^  (?:-\\w,|   ) (--[a-z-]+)", out());
+    }
+
+    private static List<String> found(String pattern, String text) {
+        return Pattern.compile(pattern)
+                .matcher(text)
+                .results()
+                .map(match -> match.group(1))
+                .toList();
     }
 
     @ParameterizedTest
@@ -308,7 +330,7 @@ class CliTest {
 
     @Test
     void help_names_the_exit_statuses() {
-        run("run", "--help");
+        run("run", "--help-all");
 
         assertThat(out()).contains("Exit status:").contains("127", "126", "128+n", "64", "69", "70", "71", "78");
     }

@@ -147,7 +147,7 @@ class ClusterRunTest extends Commands {
                 .contains("HIGHLANDER_SECRET")
                 .doesNotContain(SECRET);
         assertThat(refusal("--cluster", "c", "--local")).contains("Both --local and --cluster are given.");
-        assertThat(refusal("--local", "--quorum", "2")).contains("--cluster is not given");
+        assertThat(refusal("--local", "--quorum", "2")).contains("--locks cluster:");
         assertThat(refusal("--cluster", "c", "--lease", "30s")).contains("Use a shorter lease");
         Path file = Files.writeString(directory.resolve("secret"), SECRET);
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));

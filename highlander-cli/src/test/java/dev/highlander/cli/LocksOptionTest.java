@@ -108,10 +108,10 @@ class LocksOptionTest {
      */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            explain --quorum 2                | --quorum is about a peer cluster, but --cluster is not given.
-            explain --detection quick         | --detection is about a peer cluster, but --cluster is not given.
-            explain --insecure                | --insecure is about a peer cluster, but --cluster is not given.
-            explain --cluster c --directory d | --directory says where the lock files of --local are, but --local is not
+            explain --quorum 2                | --quorum is about a peer cluster.
+            explain --detection quick         | --detection is about a peer cluster.
+            explain --insecure                | --insecure is about a peer cluster.
+            explain --cluster c --directory d | --directory says where lock files are.
             """)
     void an_option_of_another_lock_service_is_refused(String line, String expected) {
         ByteArrayOutputStream err = new ByteArrayOutputStream();

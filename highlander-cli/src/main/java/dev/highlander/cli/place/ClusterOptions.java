@@ -32,7 +32,7 @@ final class ClusterOptions {
             split = ",",
             hideParamSyntax = true,
             order = 16,
-            description = "With --cluster: the addresses of the other nodes. The list may include this node. Default:"
+            description = "In a cluster: the addresses of the other nodes. The list may include this node. Default:"
                     + " this machine.")
     private List<String> peers = List.of();
 
@@ -40,7 +40,7 @@ final class ClusterOptions {
             names = "--dns",
             paramLabel = "NAME",
             order = 17,
-            description = "With --cluster, instead of --peers: a name whose addresses are those of the nodes, such as"
+            description = "In a cluster, instead of --peers: a name whose addresses are those of the nodes, such as"
                     + " that of a headless service in Kubernetes. All nodes listen on the port of --bind.")
     private @Nullable String dns;
 
@@ -48,7 +48,7 @@ final class ClusterOptions {
             names = "--bind",
             paramLabel = "HOST:PORT",
             order = 18,
-            description = "With --cluster: the address of this machine at which other nodes find this one. Default: the"
+            description = "In a cluster: the address of this machine at which other nodes find this one. Default: the"
                     + " first free port from 7800 on, on the loopback address.")
     private @Nullable String bind;
 
@@ -56,7 +56,7 @@ final class ClusterOptions {
             names = "--quorum",
             paramLabel = "N",
             order = 19,
-            description = "With --cluster: how many nodes have to see each other for a command to run: more than half"
+            description = "In a cluster: how many nodes have to see each other for a command to run: more than half"
                     + " of all, 2 of 3. Each process counts as a node. With a quorum, two copies never run at once."
                     + " Default: each side of a split runs one.")
     private @Nullable Integer quorum;
@@ -67,7 +67,7 @@ final class ClusterOptions {
             order = 19,
             converter = OfDetection.class,
             completionCandidates = OfDetection.class,
-            description = "With --cluster: how soon a silent node counts as failed: quick (2 s), normal (5 s) or"
+            description = "In a cluster: how soon a silent node counts as failed: quick (2 s), normal (5 s) or"
                     + " patient (20 s). The lease is as long, unless --lease is given. Default: normal.")
     private Detection detection = Detection.NORMAL;
 
@@ -75,7 +75,7 @@ final class ClusterOptions {
             names = "--secret-file",
             paramLabel = "FILE",
             order = 19,
-            description = "With --cluster: a file with the secret that all nodes share. It encrypts and authenticates"
+            description = "In a cluster: a file with the secret that all nodes share. It encrypts and authenticates"
                     + " their messages.")
     private @Nullable Path secretFile;
 
@@ -83,14 +83,14 @@ final class ClusterOptions {
             names = "--secret",
             paramLabel = "SECRET",
             order = 19,
-            description = "With --cluster: the secret itself, in HIGHLANDER_SECRET or the file of --config. It is"
+            description = "In a cluster: the secret itself, in HIGHLANDER_SECRET or the file of --config. It is"
                     + " refused on the command line, which every user of this machine can read.")
     private @Nullable String secret;
 
     @Option(
             names = "--insecure",
             order = 19,
-            description = "With --cluster: allow unencrypted connections from any node, even on an address that other"
+            description = "In a cluster: allow unencrypted connections from any node, even on an address that other"
                     + " machines can reach.")
     private boolean insecure;
 

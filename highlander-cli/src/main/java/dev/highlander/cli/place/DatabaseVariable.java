@@ -29,7 +29,7 @@ final class DatabaseVariable {
         }
         if (!isSet(environment)) {
             throw FailedException.usage("Nothing says where keys are kept. Give --locks URL, set " + NAME
-                    + " in the environment, or give --local for this machine alone." + hintAtOthers(environment));
+                    + " in the environment, or give --locks file: for this machine alone." + hintAtOthers(environment));
         }
         return environment.getOrDefault(NAME, "");
     }

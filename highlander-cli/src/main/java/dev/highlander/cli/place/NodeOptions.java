@@ -21,9 +21,11 @@ public final class NodeOptions {
             names = "--lease",
             paramLabel = "TIME",
             order = 21,
-            description = "How long a confirmed check of the key is trusted. All nodes need the same lease, except with"
-                    + " --ledger or --jdbc. After a failure, another node usually starts within about 1.5 leases."
-                    + " Default: 10s.")
+            description = {
+                "How long a confirmed check of the key is trusted. Default: 10s.",
+                "All nodes need the same lease, except with --ledger or SQL tables. After a failure, another node usually"
+                        + " starts within about 1.5 leases."
+            })
     private @Nullable Lease lease;
 
     @Option(
@@ -83,7 +85,7 @@ public final class NodeOptions {
             order = 26,
             description =
                     "Obey a drain or pause only if the lock service has stored it, and refuse step-down and move. On"
-                            + " Postgres without --ledger, and with --cluster, this refuses every request.")
+                            + " Postgres without --ledger, and in a cluster, this refuses every request.")
     private boolean storedRequestsOnly;
 
     public boolean storedRequestsOnly() {

@@ -31,10 +31,11 @@ public final class PlaceOptions implements Settings.Aware {
             names = "--locks",
             paramLabel = "URL",
             order = 9,
-            description =
-                    "Keep keys in this lock service: postgres://user@host/database, jdbc:mysql://host/database,"
-                            + " kubernetes:, redis://host?servers=1, cluster://NAME?peers=HOST:PORT, file:///DIR, or the URL of a"
-                            + " lock service in the folder of --drivers. Without --locks or a short form of it, DATABASE_URL names a Postgres.")
+            description = {
+                "The lock service, such as postgres://user@host/database. Default: the Postgres of DATABASE_URL.",
+                "Others are jdbc:mysql://host/database, kubernetes:, redis://host?servers=1,"
+                        + " cluster://NAME?peers=HOST:PORT, file:///DIR, and those in the folder of --drivers."
+            })
     private @Nullable String locks;
 
     @Option(
@@ -55,7 +56,7 @@ public final class PlaceOptions implements Settings.Aware {
             names = "--directory",
             paramLabel = "DIR",
             order = 12,
-            description = "With --local: where the lock files are. Default: a private directory of this user.")
+            description = "Where lock files are. Default: a private directory of this user.")
     private @Nullable Path directory;
 
     @Option(
@@ -69,7 +70,7 @@ public final class PlaceOptions implements Settings.Aware {
             names = "--jdbc-schema",
             paramLabel = "NAME",
             order = 12,
-            description = "With --jdbc: the schema of the tables. Default: where the connection finds them.")
+            description = "With SQL tables: the schema of the tables. Default: where the connection finds them.")
     private @Nullable String jdbcSchema;
 
     @Option(
@@ -83,7 +84,7 @@ public final class PlaceOptions implements Settings.Aware {
     @Option(
             names = "--not-replicated",
             order = 12,
-            description = "With --jdbc: promise that the server is not a replica and has no replicas. Each new node"
+            description = "With SQL tables: promise that the server is not a replica and has no replicas. Each new node"
                     + " then skips its first wait on MySQL, MariaDB and the untested SQL Server. If that is wrong,"
                     + " two copies may run after a failover.")
     private boolean notReplicated;
@@ -194,9 +195,9 @@ public final class PlaceOptions implements Settings.Aware {
      */
     public void refuseLedger(NodeOptions how) {
         if (!is("postgres")) {
-            refuseIf(how.keepsLedger(), "ledger", "the ledger is a table of --postgres");
-            refuseIf(how.quietHeartbeats(), "quiet-heartbeats", "only --postgres announces heartbeats");
-            refuseIf(how.synchronousHeartbeats(), "synchronous-heartbeats", "it is a setting of --postgres");
+            refuseIf(how.keepsLedger(), "ledger", "the ledger is a table for advisory locks");
+            refuseIf(how.quietHeartbeats(), "quiet-heartbeats", "only advisory locks announce heartbeats");
+            refuseIf(how.synchronousHeartbeats(), "synchronous-heartbeats", "it is a setting of advisory locks");
         }
         refuseIf(how.jobRecords().orElse(false) && is("cluster"), "job-records", "a peer cluster stores nothing");
         refuseIf(how.stopsOnOutage() && !takesKeysBack(), "stop-on-outage", "this lock service takes no key back");
@@ -330,19 +331,19 @@ public final class PlaceOptions implements Settings.Aware {
     private void refuseUnrelated() {
         if (directory != null && !isLocal() && !settings.outranks(chosen(), "directory")) {
             throw FailedException.usage(settings.shown("directory")
-                    + " says where the lock files of --local are, but --local is not given. Give both or neither.");
+                    + " says where lock files are. Give --locks file: too, or leave it out.");
         }
         for (String option : is("jdbc") ? List.<String>of() : List.of("jdbc-schema", "drivers", "not-replicated")) {
             boolean findsLockService = option.equals("drivers") && chosen().equals("locks");
             if (settings.origin(option) == Origin.COMMAND_LINE && !findsLockService) {
-                throw FailedException.usage(settings.shown(option)
-                        + " is about the database of --jdbc, but --jdbc is not given. Give both or neither.");
+                throw FailedException.usage(
+                        settings.shown(option) + " is about SQL tables. Give their URL in --locks, or leave it out.");
             }
         }
         for (String option : is("cluster") ? List.<String>of() : ClusterOptions.ABOUT_IT) {
             if (settings.origin(option) == Origin.COMMAND_LINE) {
                 throw FailedException.usage(settings.shown(option)
-                        + " is about a peer cluster, but --cluster is not given. Give both or neither.");
+                        + " is about a peer cluster. Give --locks cluster://NAME too, or leave it out.");
             }
         }
     }

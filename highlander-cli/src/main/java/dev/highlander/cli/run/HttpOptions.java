@@ -18,9 +18,12 @@ public final class HttpOptions {
             paramLabel = "[HOST:]PORT",
             order = 50,
             converter = OfAddress.class,
-            description = "Serve /health (200 or 503; a standby is healthy), /ready (200 while the command runs here),"
-                    + " /state (JSON) and /metrics (for Prometheus) at this address. An agent also serves"
-                    + " its page at /. Without HOST, only this machine can connect.")
+            description = {
+                "Serve /health, /ready, /state, /metrics and an agent's page at this address. Without HOST, only this"
+                        + " machine can connect.",
+                "/health answers 200 or 503, and a standby is healthy. /ready answers 200 while the command runs here."
+                        + " /state is JSON, and /metrics is for Prometheus."
+            })
     private @Nullable InetSocketAddress address;
 
     /** Reads {@code HOST:PORT}, or {@code PORT} alone for the loopback address. */

@@ -34,10 +34,13 @@ public final class JobOptions {
             names = "--once-per",
             paramLabel = "TIME",
             order = 25,
-            description = "End with status 0 without running the command if a run has succeeded on any node, and was"
-                    + " started within this time before this one. The time may equal the period of the cron line. End"
-                    + " with status 75 if the key is paused or this node drained, or after waiting for twice this"
-                    + " time, --time-limit and three leases. Implies --job-records. Not in a peer cluster.")
+            description = {
+                "Skip the command, with status 0, if a run that began within this time before this one has succeeded on"
+                        + " any node.",
+                "The time may equal the period of the cron line. End with status 75 if the key is paused or this node"
+                        + " drained, or after waiting for twice this time, --time-limit and three leases. Implies --job-records. Not"
+                        + " in a peer cluster."
+            })
     private @Nullable Duration oncePer;
 
     @Option(

@@ -107,8 +107,8 @@ public final class Problems {
     }
 
     private static final String ONE_SERVICE =
-            "Give all nodes of a namespace the same lock service: PostgresLocks (--postgres)"
-                    + " or JdbcLocks (--jdbc).";
+            "Give all nodes of a namespace the same lock service: PostgresLocks (--locks postgres://...)"
+                    + " or JdbcLocks (--locks tables:jdbc:...).";
 
     static Problem besideTables(String node) {
         return new Problem(

@@ -87,7 +87,7 @@ public final class LockProblems {
     static SetupException ledgerWithoutPostgres(String dataSource, ApplicationDatabase database) {
         return noLocks(
                 "highlander.postgres.ledger is true, but the data source \"" + dataSource + "\" (" + database
-                        + ") does not lead to a Postgres. The ledger, and catchUp with it, exist only there.",
+                        + ") does not lead to a Postgres. The ledger exists only there.",
                 "Remove highlander.postgres.ledger, or set highlander.postgres.url to a Postgres that all instances reach.",
                 null);
     }
