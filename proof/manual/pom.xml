@@ -11,7 +11,7 @@
   <artifactId>highlander-manual</artifactId>
 
   <name>Highlander manual</name>
-  <description>Checks the examples, links and versions in the README and the manual. Not published.</description>
+  <description>Checks the examples, links and versions in the README and the manual, and generates the reference. Not published.</description>
 
   <properties>
     <!-- A test compiles the examples, so the analysis can't see which libraries they use. -->
@@ -55,6 +55,11 @@
     <dependency>
       <groupId>dev.highlander</groupId>
       <artifactId>highlander-cluster</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.highlander</groupId>
+      <artifactId>highlander-cli</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

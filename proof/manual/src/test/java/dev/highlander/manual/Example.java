@@ -7,28 +7,44 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** A block of Java in the README or the manual, with the number of its first line. */
-record Example(Path page, int line, String code) {
-    private static final Pattern BLOCK = Pattern.compile("(?s)```java\n(.*?)```");
+/** A block of code in the README or the manual, with the number of its first line. */
+record Example(Path page, int line, String language, String code) {
+    private static final Pattern BLOCK = Pattern.compile("(?ms)^( *)```(\\w*)\n(.*?)^ *```");
 
+    /** The examples in Java. */
     static List<Example> all() throws IOException {
-        List<Example> all = new ArrayList<>(on(Checkout.ROOT.resolve("README.md")));
+        return in("java");
+    }
+
+    /** The examples whose language matches the regular expression {@code languages}. */
+    static List<Example> in(String languages) throws IOException {
+        List<Example> all = new ArrayList<>(on(Checkout.ROOT.resolve("README.md"), languages));
         for (Path page : Checkout.files(".md")) {
-            if (page.startsWith(Checkout.ROOT.resolve("docs"))) {
-                all.addAll(on(page));
+            if (page.startsWith(Checkout.ROOT.resolve("docs")) || page.startsWith(Checkout.ROOT.resolve("samples"))) {
+                all.addAll(on(page, languages));
             }
         }
         return all;
     }
 
+    /** The examples in Java on one page. */
     static List<Example> on(Path page) throws IOException {
+        return on(page, "java");
+    }
+
+    private static List<Example> on(Path page, String languages) throws IOException {
         String text = Files.readString(page);
         return BLOCK.matcher(text)
                 .results()
+                .filter(block -> block.group(2).matches(languages))
                 .map(block -> {
                     int linesBefore =
-                            (int) text.substring(0, block.start(1)).lines().count();
-                    return new Example(page, linesBefore + 1, block.group(1));
+                            (int) text.substring(0, block.start(3)).lines().count();
+                    return new Example(
+                            page,
+                            linesBefore + 1,
+                            block.group(2),
+                            block.group(3).indent(-block.group(1).length()));
                 })
                 .toList();
     }

@@ -21,13 +21,12 @@ class LinksTest {
     void no_link_is_broken() throws IOException {
         List<Path> pages = Checkout.files(".md");
 
-        assertThat(pages)
-                .hasSizeGreaterThan(10)
-                .allSatisfy(page -> assertThat(LINK.matcher(text(page))
-                                .results()
-                                .filter(link -> !leadsSomewhere(page, link.group(1), link.group(2)))
-                                .map(link -> link.group()))
-                        .isEmpty());
+        assertThat(pages).hasSizeGreaterThan(10);
+        Findings.assertNone(pages.stream()
+                .flatMap(page -> LINK.matcher(text(page))
+                        .results()
+                        .filter(link -> !leadsSomewhere(page, link.group(1), link.group(2)))
+                        .map(link -> Checkout.ROOT.relativize(page) + ": " + link.group())));
     }
 
     private static boolean leadsSomewhere(Path page, String file, String anchor) {
