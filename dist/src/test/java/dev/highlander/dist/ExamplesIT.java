@@ -104,7 +104,7 @@ class ExamplesIT {
 
     @Test
     void the_crontab_has_the_lines_of_the_guide() throws Exception {
-        String guide = Files.readString(Path.of("..", "docs", "command-line.md"));
+        String guide = Files.readString(Path.of("..", "docs", "run.md"));
 
         assertThat(guide)
                 .contains(find(example("crontab"), "(highlander run .*)"))

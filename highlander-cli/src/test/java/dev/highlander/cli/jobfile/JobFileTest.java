@@ -59,7 +59,9 @@ class JobFileTest {
     }
 
     static String example(String language) throws IOException {
-        return page().split("```" + language + "\n", 2)[1].split("```", 2)[0];
+        String pages =
+                Files.readString(Path.of("../docs/agent.md")) + Files.readString(Path.of("../docs/reference/agent.md"));
+        return pages.split("```" + language + "\n", 2)[1].split("```", 2)[0];
     }
 
     @Test

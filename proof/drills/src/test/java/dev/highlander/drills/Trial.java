@@ -35,7 +35,7 @@ final class Trial {
     private static final long PATIENCE = Duration.ofMinutes(1).toNanos();
     /** The bounds leave out round trips and the start of the children. */
     private static final long ALLOWANCE = Duration.ofSeconds(1).toNanos();
-    /** By docs/moving.md, the others claim a key again so long after the target of its move is gone. */
+    /** By docs/reference/requests.md, the others claim a key again so long after the target of its move is gone. */
     private static final Duration FAILED_MOVE = Duration.ofSeconds(15);
     /** How long a trial goes on beyond its bound, to tell a late recovery from none. */
     private static final long OVERTIME = 3 * SweepSetUp.LEASE.nanos();
