@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
@@ -19,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Each Java example compiles as it stands on its page, or is an excerpt of a sample that has its own build. */
 class ExamplesTest {
-    private static final Set<String> PAGES_OF_EXCERPTS = Set.of("frameworks.md", "lock-services.md");
+    private static final Pattern BEAN = Pattern.compile("@(ApplicationScoped|Singleton)\n");
     private static final Pattern MARKED_PART = Pattern.compile("(?s)// guide\n(.*?)// end");
 
     /** Surrounds an example that has no imports, and declares the names that it takes for granted. */
@@ -105,8 +104,10 @@ class ExamplesTest {
                 : !name.equals("package-info");
     }
 
+    /** A sample's own page shows excerpts. So do beans of CDI and Micronaut, whose libraries only the samples have. */
     private static boolean isExcerpt(Example example) {
-        return PAGES_OF_EXCERPTS.contains(example.page().getFileName().toString());
+        return example.page().startsWith(Checkout.ROOT.resolve("samples"))
+                || BEAN.matcher(example.code()).lookingAt();
     }
 
     /** Keeps the name and the line numbers of the page, so that an error of the compiler points there. */
@@ -136,7 +137,8 @@ class ExamplesTest {
         if (code.startsWith("import ")) {
             return code;
         }
-        return SURROUNDINGS + (code.startsWith("@") ? code : "void example() { " + code + "}") + "}";
+        return SURROUNDINGS
+                + (code.startsWith("@") ? code : "void example() throws InterruptedException { " + code + "}") + "}";
     }
 
     private static List<Path> samples() throws IOException {

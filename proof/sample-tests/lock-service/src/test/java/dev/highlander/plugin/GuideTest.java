@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** The guide shows the sample as it is, and the sample uses only packages that an outsider may use. */
 class GuideTest {
-    private static final Path PAGE = Path.of("../../../docs/lock-services.md");
+    private static final Path PAGE = Path.of("../../../samples/lock-service/README.md");
     private static final Path SOURCES = Path.of("../../../samples/lock-service/src");
 
     @Test

@@ -15,13 +15,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the first programs that a new user copies, each in a JVM of its own. */
 @Tag("thorough")
-class ReadmeTest {
+class FirstProgramsTest {
     @TempDir
     Path directory;
 
     @Test
     void the_first_program_is_the_sample_and_relays_mail_on_postgres() throws IOException {
-        String program = firstProgram("README.md");
+        String program = firstProgram("docs/getting-started.md");
         ProcessBuilder relay = java(program);
         relay.environment().put("DATABASE_URL", PostgresServer.shared(18).url());
 
