@@ -17,8 +17,10 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
+    <gpg.skip>true</gpg.skip>
 
     <cli.jar>${project.basedir}/../highlander-cli/target/highlander.jar</cli.jar>
+    <third.party>${project.basedir}/../highlander-cli/src/main/resources/META-INF/THIRD-PARTY.txt</third.party>
     <generated>${project.build.directory}/generated</generated>
   </properties>
 
@@ -233,6 +235,11 @@
                   <type>file</type>
                   <src>${project.basedir}/src/main/deb/copyright</src>
                   <dst>/usr/share/doc/highlander/copyright</dst>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>${third.party}</src>
+                  <dst>/usr/share/doc/highlander/THIRD-PARTY.txt</dst>
                 </data>
                 <data>
                   <type>file</type>

@@ -36,6 +36,10 @@
       <source>${maven.multiModuleProjectDirectory}/LICENSE</source>
       <fileMode>0644</fileMode>
     </file>
+    <file>
+      <source>${third.party}</source>
+      <fileMode>0644</fileMode>
+    </file>
   </files>
   <fileSets>
     <fileSet>

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -77,6 +78,36 @@ class ArchiveIT {
             assertThat(packaged.home().resolve(file)).isNotEmptyFile();
         }
         assertThat(packaged.launcher()).isExecutable();
+    }
+
+    @Test
+    void lists_the_licence_of_each_library_in_its_jar_and_of_no_other() throws IOException {
+        List<String[]> rows = Files.readAllLines(packaged.home().resolve("THIRD-PARTY.txt")).stream()
+                .map(line -> line.split(" {2,}", -1))
+                .filter(cells -> cells.length == 4)
+                .toList();
+        List<String> listed =
+                rows.stream().map(row -> row[1].replace('.', '/') + "/").toList();
+        List<String> files;
+        try (ZipFile jar =
+                new ZipFile(packaged.home().resolve("lib/highlander.jar").toFile())) {
+            files = jar.stream()
+                    .map(entry -> entry.getName().replaceFirst("^META-INF/versions/\\d+/", ""))
+                    .toList();
+        }
+
+        assertThat(files.stream()
+                        .filter(file -> file.endsWith(".class") && !file.startsWith("dev/highlander/"))
+                        .map(file -> listed.stream()
+                                .filter(file::startsWith)
+                                .findFirst()
+                                .orElse(file))
+                        .distinct())
+                .containsExactlyInAnyOrderElementsOf(listed);
+        assertThat(rows)
+                .map(row -> row[3])
+                .filteredOn(text -> !files.contains(text))
+                .containsOnly("below", "none");
     }
 
     @Test

@@ -38,6 +38,7 @@ class DebianPackageIT {
                     "usr/share/bash-completion/completions/highlander",
                     "usr/share/zsh/vendor-completions/_highlander",
                     "usr/share/doc/highlander/copyright",
+                    "usr/share/doc/highlander/THIRD-PARTY.txt",
                     "usr/share/doc/highlander/changelog.gz",
                     "usr/share/doc/highlander/CHANGELOG.md.gz",
                     "lib/systemd/system/highlander@.service",
