@@ -298,7 +298,7 @@
     </plugins>
   </build>
 
-  <!-- CONTRIBUTING.md and docs/proof.md have the command for each profile. -->
+  <!-- CONTRIBUTING.md and proof/README.md have the command for each profile. -->
   <profiles>
     <profile>
       <id>everything</id>
@@ -329,12 +329,29 @@
     <profile>
       <id>release</id>
       <build>
+        <defaultGoal>deploy</defaultGoal>
         <plugins>
+          <!-- Maven Central asks each jar for Javadoc. A module without public packages supplies a README instead. -->
+          <plugin>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>readme-as-javadoc</id>
+                <goals><goal>jar</goal></goals>
+                <configuration>
+                  <classifier>javadoc</classifier>
+                  <classesDirectory>src/main/javadoc</classesDirectory>
+                  <skipIfEmpty>true</skipIfEmpty>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin><artifactId>maven-source-plugin</artifactId></plugin>
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
             <version>3.12.0</version>
             <configuration>
+              <excludePackageNames>*.internal:*.internal.*:dev.highlander.cli:dev.highlander.cli.*</excludePackageNames>
               <doclint>all,-missing</doclint>
               <failOnWarnings>true</failOnWarnings>
               <notimestamp>true</notimestamp>

@@ -10,7 +10,7 @@
 
   <name>Highlander BOM</name>
   <description>One version for all published modules of Highlander.</description>
-  <url>https://highlander.dev</url>
+  <url>https://highlander.invalid</url>
 
   <licenses>
     <license>
@@ -23,13 +23,13 @@
   <developers>
     <developer>
       <name>The Highlander team</name>
-      <url>https://highlander.dev</url>
+      <url>https://highlander.invalid</url>
     </developer>
   </developers>
 
   <scm>
-    <connection>scm:git:https://highlander.dev/highlander.git</connection>
-    <url>https://highlander.dev/highlander</url>
+    <connection>scm:git:https://highlander.invalid/highlander.git</connection>
+    <url>https://highlander.invalid/highlander</url>
   </scm>
 
   <dependencyManagement>
@@ -127,4 +127,36 @@
       </plugin>
     </plugins>
   </build>
+
+  <!-- These repeat two profiles of .mvn/checks, because this pom has no parent. -->
+  <profiles>
+    <profile>
+      <id>release</id>
+      <properties>
+        <maven.install.skip>true</maven.install.skip>
+        <altDeploymentRepository>bundle::file:${maven.multiModuleProjectDirectory}/target/central</altDeploymentRepository>
+      </properties>
+    </profile>
+
+    <profile>
+      <id>signed</id>
+      <activation>
+        <property><name>gpg.keyname</name></property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-gpg-plugin</artifactId>
+            <version>3.2.8</version>
+            <executions>
+              <execution>
+                <id>sign</id>
+                <goals><goal>sign</goal></goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -25,6 +25,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
+    <gpg.skip>true</gpg.skip>
   </properties>
 
   <dependencyManagement>
@@ -37,7 +38,7 @@
     </dependencies>
   </dependencyManagement>
 
-  <!-- docs/proof.md has the command for each profile. -->
+  <!-- proof/README.md has the command for each profile. -->
   <profiles>
     <profile>
       <id>everything</id>

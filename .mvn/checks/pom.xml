@@ -9,8 +9,8 @@
 
   <name>Highlander checks</name>
   <description>How all modules are compiled, and the checks of their format, code and dependencies.</description>
-  <!-- Maven Central asks for an address and accepts the domain of the group id. It has to exist before the first upload. -->
-  <url>https://highlander.dev</url>
+  <!-- The addresses in this file are placeholders. RELEASING.md lists what an owner has to fill in. -->
+  <url>https://highlander.invalid</url>
 
   <licenses>
     <license>
@@ -23,13 +23,13 @@
   <developers>
     <developer>
       <name>The Highlander team</name>
-      <url>https://highlander.dev</url>
+      <url>https://highlander.invalid</url>
     </developer>
   </developers>
 
   <scm child.scm.connection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
-    <connection>scm:git:https://highlander.dev/highlander.git</connection>
-    <url>https://highlander.dev/highlander</url>
+    <connection>scm:git:https://highlander.invalid/highlander.git</connection>
+    <url>https://highlander.invalid/highlander</url>
   </scm>
 
   <properties>
@@ -267,6 +267,36 @@
         <errorprone.main>${errorprone.none}</errorprone.main>
         <errorprone.test>${errorprone.none}</errorprone.test>
       </properties>
+    </profile>
+
+    <!-- "deploy" writes the files for Maven Central into a folder, and uploads nothing. -->
+    <profile>
+      <id>release</id>
+      <properties>
+        <maven.install.skip>true</maven.install.skip>
+        <altDeploymentRepository>bundle::file:${maven.multiModuleProjectDirectory}/target/central</altDeploymentRepository>
+      </properties>
+    </profile>
+
+    <profile>
+      <id>signed</id>
+      <activation>
+        <property><name>gpg.keyname</name></property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-gpg-plugin</artifactId>
+            <version>3.2.8</version>
+            <executions>
+              <execution>
+                <id>sign</id>
+                <goals><goal>sign</goal></goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>
