@@ -59,7 +59,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * A frozen server once halted the JVM wherever an abort did not end a task's wait. Each test freezes a server under one task for each
- * data source and each place. The table in docs/connections.md shows the results.
+ * data source and each place. The table in docs/reference/connections.md shows the results.
  */
 @Tag("thorough")
 @EnabledOnOs(OS.LINUX)

@@ -47,11 +47,11 @@ class GuideTest extends Scene {
     @Test
     void the_example_is_accepted_and_the_role_that_schema_prints_is_sufficient() throws Exception {
         String role = yaml("kind: RoleBinding");
-        assertThat(role).isEqualTo(KubernetesSchema.role(List.of("mail-relay")));
+        assertThat(role).isEqualTo(KubernetesSchema.role(List.of("reports")));
         Tenant tenant = server.newTenant(List.of());
         apply(tenant, role + "---\n" + yaml("kind: Deployment"));
         String issued =
-                server.create("/api/v1/namespaces/" + tenant.namespace() + "/serviceaccounts/mail-relay/token", "{}");
+                server.create("/api/v1/namespaces/" + tenant.namespace() + "/serviceaccounts/reports/token", "{}");
         Files.writeString(tenant.tokenFile(), Json.parse(issued).text("status", "token"));
 
         Highlander first = node("a", tenant.url());

@@ -21,12 +21,12 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
 
-/** The settings of docs/production.md. */
-class ProductionGuideTest {
+/** The settings of docs/checklist.md. */
+class ChecklistGuideTest {
     @Test
     void they_exist() throws Exception {
         Matcher yaml =
-                Pattern.compile("(?s)```yaml\n(.*?)```").matcher(Files.readString(Path.of("../../docs/production.md")));
+                Pattern.compile("(?s)```yaml\n(.*?)```").matcher(Files.readString(Path.of("../../docs/checklist.md")));
         assertThat(yaml.find()).isTrue();
         PropertySource<?> page = new YamlPropertySourceLoader()
                 .load("page", new ByteArrayResource(yaml.group(1).getBytes(StandardCharsets.UTF_8)))
