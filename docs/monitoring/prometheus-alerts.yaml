@@ -1,4 +1,5 @@
 # Alerts on the metrics of highlander-micrometer. They count by job, because several applications may use the same key.
+# Wake a person only for the severity "critical". Keep the rules in one group and in this order, because later ones read earlier ones.
 groups:
   - name: highlander
     rules:
@@ -6,6 +7,48 @@ groups:
       - record: highlander:transitions:increase15m
         expr: (highlander_transitions_total unless last_over_time(highlander_transitions_total[1h] offset 15m)
           or increase(highlander_transitions_total[15m])) > 0
+
+      # When a node last wanted a key, or 0 once that is of no interest. Dead nodes have no metrics, so this rule reads its own result.
+      # The hour bridges a restart of Prometheus. The first line that matches counts.
+      - record: highlander:wanted:timestamp
+        expr: |
+          # The node has the key, and it is not paused.
+          time() * group by (namespace, job, instance, key) (highlander_state{state="running"})
+            unless on (namespace, job, key) highlander_paused == 1
+          # The key is paused, or another node has it.
+          or 0 * (last_over_time(highlander:wanted:timestamp[1h]) > 0) and on (namespace, job, key) highlander_state{state="running"}
+          # The node is down, or its whole application is.
+          or last_over_time(highlander:wanted:timestamp[1h]) > 0 and on (namespace, job, instance) up == 0
+          or last_over_time(highlander:wanted:timestamp[1h]) > 0 unless on (namespace, job) up == 1
+          # The application goes on without the key, so a reload or a deploy has removed it.
+          or 0 * (last_over_time(highlander:wanted:timestamp[1h]) > 0)
+
+      # The causes of HighlanderNodeProblem. A cluster of one node is ALONE and a rare database is UNTESTED for good, and both work.
+      - record: highlander:node_problem
+        expr: highlander_problem{code!~"ALONE|UNTESTED"} == 1 and ignoring (code) highlander_ready == 1
+      - record: highlander:node_problem
+        labels: {code: NOT_READY}
+        expr: highlander_ready == 0
+      - record: highlander:node_problem
+        labels: {code: LEASE_NEARLY_USED_UP}
+        expr: highlander_lease_used_max > 0.45
+      - record: highlander:node_problem
+        labels: {code: CONFLICT}
+        expr: increase(highlander_conflicts_total[15m]) > 0
+          or highlander_conflicts_total > 0 unless last_over_time(highlander_conflicts_total[1h] offset 15m)
+      - record: highlander:node_problem
+        labels: {code: FILE_REFUSED}
+        expr: highlander_agent_file_errors > 0
+      - record: highlander:node_problem
+        labels: {code: JOB_UNFIT}
+        expr: highlander_agent_unfit_jobs > 0
+      - record: highlander:node_problem
+        labels: {code: OUTPUT_FAILING}
+        expr: highlander_agent_output_failing == 1
+      - record: highlander:node_problem
+        labels: {code: PINGS_FAILING}
+        expr: increase(highlander_agent_failed_pings_total[1h]) > 0
+
       - alert: HighlanderNobodyRuns
         expr: sum by (namespace, job, key) (highlander_state{state="running"}) == 0
           unless on (namespace, job, key) highlander_paused == 1
@@ -14,15 +57,17 @@ groups:
           severity: critical
         annotations:
           summary: "No node runs {{ $labels.key }} of {{ $labels.job }}."
-          description: "This has lasted for two minutes, longer than a settle with the default lease. The key is not paused. Check that the lock service can be reached and that not all nodes are drained, then read the log of each node."
+          description: "No copy is running. This has lasted longer than a takeover with the default lease, and the key is not paused. Check that the lock service can be reached and that not all nodes are drained, then read the log of each node."
       - alert: HighlanderNobodyReports
-        expr: max by (namespace, job, key) (max_over_time(highlander_state{state="running"}[1h])) unless max by (namespace, job, key) (highlander_state{state="running"})
+        expr: max by (namespace, job, key) (highlander:wanted:timestamp) > 0
+          unless on (namespace, job, key) highlander_state{state="running"}
+          and on (namespace, job) up == 0
         for: 2m
         labels:
           severity: critical
         annotations:
-          summary: "All nodes of {{ $labels.job }} that wanted {{ $labels.key }} are gone."
-          description: "Within the last hour there was one. Start a node. If you removed the singleton on purpose, silence this alert for an hour."
+          summary: "All nodes of {{ $labels.job }} that wanted {{ $labels.key }} are down."
+          description: "Start a node. If you have retired these nodes, remove them from the targets of Prometheus. Before a planned stop of all nodes, pause the key."
       - alert: HighlanderTwoRun
         expr: sum by (namespace, job, key) (highlander_state{state="running"}) > 1
         for: 2m
@@ -30,7 +75,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $value }} nodes run {{ $labels.key }} of {{ $labels.job }}."
-          description: "This has lasted for two minutes. In a peer cluster without a quorum, the network may be split. Otherwise look for nodes with different namespaces, databases or lock services."
+          description: "Several nodes hold the key. In a peer cluster without a quorum, the network may be split. Otherwise look for nodes with different namespaces, databases or lock services."
       - alert: HighlanderStuck
         expr: highlander_state{state="stuck"} == 1
         for: 30s
@@ -39,47 +84,27 @@ groups:
         annotations:
           summary: "The child of {{ $labels.key }} on {{ $labels.instance }} ignores its stop."
           description: "Its key is kept until it ends, so no other node runs it. For a Java child, take a thread dump, restart that process, and make the child end when it is interrupted. A command is stuck in the kernel: check its disks and mounts."
-      # min() takes the node that knows the most. Raise the hour for a job that takes longer.
+      # min() takes the node that knows the most. The second line is for nodes of 0.3.0, which do not judge their jobs.
+      # A pause may cut a run short, so a job has a new hour after its resume.
       - alert: HighlanderJobNotSucceeded
-        expr: min by (namespace, job, key, name) (highlander_job_unsuccessful_seconds) > 3600
-          unless on (namespace, job, key) highlander_paused == 1
+        expr: (min by (namespace, job, key, name) (highlander_job_stalled)
+          or min by (namespace, job, key, name) (highlander_job_unsuccessful_seconds) > bool 3600) == 1
+          unless on (namespace, job, key) max_over_time(highlander_paused[1h]) == 1
         labels:
           severity: critical
         annotations:
           summary: "The job {{ $labels.name }} of {{ $labels.job }} has not succeeded in time."
-          description: "It was due {{ $value | humanizeDuration }} ago, and no run has succeeded since. highlander history shows whether it failed, hangs or missed its tick. highlander start runs it now."
+          description: "A run hangs, or no run has succeeded for over an hour. highlander history shows which, and highlander start runs the job now. If a run rightly takes this long, give the job a time limit."
+
       - alert: HighlanderJobOverdue
         expr: min by (namespace, job, key, name) (highlander_job_overdue) == 1
+          unless on (namespace, job, key) highlander_paused == 1
         for: 5m
         labels:
           severity: warning
         annotations:
           summary: "A tick of the job {{ $labels.name }} of {{ $labels.job }} is overdue."
           description: "An earlier run has not ended, or no node runs the job. The log of each node says which. Give a job that can hang a time limit."
-      - alert: HighlanderLockServiceNotReady
-        expr: highlander_ready == 0
-        for: 1m
-        labels:
-          severity: warning
-        annotations:
-          summary: "{{ $labels.instance }} can't reach its lock service, or is refused by it."
-          description: "It runs no singleton and takes none over. Its log and its health say what is wrong and what to do."
-      # A cluster of one node is ALONE and a rare database is UNTESTED for good, and both work.
-      - alert: HighlanderLockServiceProblem
-        expr: highlander_problem{code!~"ALONE|UNTESTED"} == 1 and ignoring (code) highlander_ready == 1
-        for: 1m
-        labels:
-          severity: warning
-        annotations:
-          summary: "The lock service of {{ $labels.instance }} has the problem {{ $labels.code }}."
-          description: "The node is connected, and its singletons go on. Its log and its health say what is wrong and what to do."
-      - alert: HighlanderLeaseNearlyUsedUp
-        expr: highlander_lease_used_max > 0.45
-        labels:
-          severity: warning
-        annotations:
-          summary: "A check on {{ $labels.instance }} was confirmed after {{ $value | humanizePercentage }} of the lease."
-          description: "At 60 % the child is stopped. Look for long garbage collections, a machine without spare CPU or a slow database, or set a longer lease on all nodes."
       # Ends count across all nodes, because another node may take over after each. The alert names each node that had one.
       - alert: HighlanderCrashLoop
         expr: sum without (to, reason) (highlander:transitions:increase15m{reason=~"crash_loop|failed|start_failed|completed"})
@@ -92,59 +117,33 @@ groups:
         annotations:
           summary: "The child of {{ $labels.key }} keeps ending on {{ $labels.instance }}."
           description: "The log of that node says how the child ended. The alert ends within 15 minutes of the last end."
-      - alert: HighlanderConflict
-        expr: increase(highlander_conflicts_total[15m]) > 0
-          or highlander_conflicts_total > 0 unless last_over_time(highlander_conflicts_total[1h] offset 15m)
+      - alert: HighlanderKeyGone
+        expr: max by (namespace, job, key) (
+            highlander:wanted:timestamp > time() - 86400 unless on (namespace, job) up
+            or max_over_time(highlander:transitions:increase15m{to="closed", reason=~"crash_loop|failed|start_failed|no_progress"}[1d]))
+          unless on (namespace, job, key) highlander_state{state="running"}
+        for: 2m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} lost {{ $labels.key }} in a conflict: two nodes held it."
-          description: "This happens after a split of a peer cluster without a quorum. Check the work that both sides did meanwhile."
-      - alert: HighlanderAgentFileRefused
-        expr: highlander_agent_file_errors > 0
-        for: 5m
+          summary: "No node of {{ $labels.job }} wants {{ $labels.key }} any more."
+          description: "Its child has failed and is not restarted, or the whole application has left the targets of Prometheus. If it should run, start or restart a node. Otherwise the alert ends after a day."
+      - alert: HighlanderNodeProblem
+        expr: highlander:node_problem
+        for: 1m
         labels:
           severity: warning
         annotations:
-          summary: "The agent on {{ $labels.instance }} has refused its job file."
-          description: "Its old jobs go on, but it would not start again with this file. highlander agent --check prints the errors. Correct them, and reload."
-      - alert: HighlanderAgentJobUnfit
-        expr: highlander_agent_unfit_jobs > 0
-        for: 5m
-        labels:
-          severity: warning
-        annotations:
-          summary: "The agent on {{ $labels.instance }} can't run {{ $value }} of its jobs."
-          description: "If no other machine can, they run in an earlier version, or nowhere. highlander agent --check names the missing program, user, directory or file. Add it, or correct the job file and reload."
-      - alert: HighlanderAgentOutputFailing
-        expr: highlander_agent_output_failing == 1
-        for: 5m
-        labels:
-          severity: warning
-        annotations:
-          summary: "The agent on {{ $labels.instance }} can't keep the output of its jobs."
-          description: "The jobs go on, but highlander logs may show an older run. The log and the health of the agent say why."
-      - alert: HighlanderAgentPingsFailing
-        expr: increase(highlander_agent_failed_pings_total[1h]) > 0
-        labels:
-          severity: warning
-        annotations:
-          summary: "A ping of the agent on {{ $labels.instance }} has not reached its monitor."
-          description: "The monitor may report a good run as missing, or miss a failure. The log of the agent names the job and the error."
-      # max_over_time() bridges a failed scrape or a restart, which would otherwise begin the day again.
-      - alert: HighlanderLongPause
-        expr: max by (namespace, job, key) (max_over_time(highlander_paused[15m])) == 1
+          summary: "{{ $labels.instance }} has the problem {{ $labels.code }}."
+          description: "The log and the health of the node say what to do. NOT_READY means that it can't reach its lock service, or is refused. For FILE_REFUSED and JOB_UNFIT, run highlander agent --check. OUTPUT_FAILING means that an agent can't keep output, and PINGS_FAILING that a ping of the last hour was lost. For LEASE_NEARLY_USED_UP, look for long garbage collections, a busy machine or a slow database. After a CONFLICT, two nodes have held the key, so check the work of both. All other codes are those of the lock service."
+
+      # last_over_time() bridges a failed scrape or a restart, which would otherwise begin the day again.
+      - alert: HighlanderLongPauseOrDrain
+        expr: max by (namespace, job, key) (last_over_time(highlander_paused[15m])) == 1
+          or max without (key) (last_over_time(highlander_drained[15m])) == 1
         for: 1d
         labels:
           severity: info
         annotations:
-          summary: "{{ $labels.key }} of {{ $labels.job }} has been paused for a day."
-          description: "No node runs it. highlander status shows who paused it, and highlander resume ends the pause."
-      - alert: HighlanderLongDrain
-        expr: max without (key) (max_over_time(highlander_drained[15m])) == 1
-        for: 1d
-        labels:
-          severity: info
-        annotations:
-          summary: "{{ $labels.instance }} has been drained for a day."
-          description: "It takes over no singleton. highlander status shows who drained it, and highlander undrain ends the drain."
+          summary: "A key of {{ $labels.job }} has been paused for a day, or a node drained."
+          description: "The label key or instance says which, and highlander status shows who asked for it. End it with highlander resume or highlander undrain."

@@ -20,6 +20,9 @@ module dev.highlander.core {
             dev.highlander.postgres,
             dev.highlander.redis,
             dev.highlander.store;
+    exports dev.highlander.internal.health to
+            dev.highlander.micrometer,
+            dev.highlander.spring;
     exports dev.highlander.internal.job to
             dev.highlander.spring;
     exports dev.highlander.internal.job.record to

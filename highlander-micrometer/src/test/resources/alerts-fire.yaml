@@ -41,27 +41,101 @@ tests:
           - labels: ALERTS{alertname="HighlanderNobodyRuns", alertstate="firing", job="a", key="k", severity="critical"}
             value: 1
 
-  - name: All nodes are gone, and are forgotten after an hour
-    interval: 30s
+  - name: The only node of a key is down until its target is removed, and a key that it had dropped before stays quiet
+    interval: 1m
     input_series:
+      - series: up{job="a", instance="x"}
+        values: 1x9 0x80 stale
+      - series: up{job="a", instance="y"}
+        values: 1x100
       - series: highlander_state{job="a", instance="x", key="k", state="running"}
-        values: 1x10 stale
-      - series: highlander_state{job="a", instance="y", key="k", state="running"}
-        values: 0x10 stale
-      - series: highlander_state{job="a", instance="x", key="one node is left", state="running"}
-        values: 1x10 stale
-      - series: highlander_state{job="a", instance="y", key="one node is left", state="running"}
-        values: 0x10 1x200
+        values: 1x9 stale
+      - series: highlander_state{job="a", instance="x", key="removed", state="running"}
+        values: 1x3 stale
     promql_expr_test:
-      - expr: count(ALERTS{alertstate="firing"})
-        eval_time: 6m
-      - expr: ALERTS{alertstate="firing"}
-        eval_time: 8m
+      - expr: group by (alertname, key) (ALERTS{alertstate="firing"})
+        eval_time: 9m
+      - expr: group by (alertname, key) (ALERTS{alertstate="firing"})
+        eval_time: 13m
         exp_samples:
-          - labels: ALERTS{alertname="HighlanderNobodyReports", alertstate="firing", job="a", key="k", severity="critical"}
+          - labels: '{alertname="HighlanderNobodyReports", key="k"}'
             value: 1
-      - expr: count(ALERTS{alertstate="firing"})
-        eval_time: 70m
+      - expr: group by (alertname, key) (ALERTS{alertstate="firing"})
+        eval_time: 90m
+        exp_samples:
+          - labels: '{alertname="HighlanderNobodyReports", key="k"}'
+            value: 1
+      - expr: group by (alertname, key) (ALERTS{alertstate="firing"})
+        eval_time: 91m
+
+  - name: A key is removed while a former standby is down
+    interval: 1m
+    input_series:
+      - series: up{job="a", instance="x"}
+        values: 1x20
+      - series: up{job="a", instance="y"}
+        values: 1x3 0x20
+      - series: highlander_state{job="a", instance="x", key="k", state="running"}
+        values: 1x9 stale
+      - series: highlander_state{job="a", instance="y", key="k", state="running"}
+        values: 0x3 stale
+    promql_expr_test:
+      - expr: group by (alertname, key) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+
+  - name: A deploy replaces the pod with one that does not start, and then with one that lacks the key
+    interval: 1m
+    input_series:
+      - series: up{job="a", instance="x"}
+        values: 1x3 stale
+      - series: up{job="a", instance="y"}
+        values: _x5 0x5 1x10
+      - series: highlander_state{job="a", instance="x", key="k", state="running"}
+        values: 1x3 stale
+    promql_expr_test:
+      - expr: group by (alertname, key) (ALERTS{alertstate="firing"})
+        eval_time: 9m
+        exp_samples:
+          - labels: '{alertname="HighlanderNobodyReports", key="k"}'
+            value: 1
+      - expr: group by (alertname, key) (ALERTS{alertstate="firing"})
+        eval_time: 11m
+      - expr: group by (alertname, key) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+
+  - name: A node judges its own long run, and the hour counts for a node of 0.3.0
+    interval: 1m
+    input_series:
+      - series: highlander_job_unsuccessful_seconds{job="a", instance="x", key="new", name="n"}
+        values: 9000x5
+      - series: highlander_job_stalled{job="a", instance="x", key="new", name="n"}
+        values: 0x5
+      - series: highlander_job_unsuccessful_seconds{job="a", instance="x", key="old", name="n"}
+        values: 9000x3 0
+    promql_expr_test:
+      - expr: group by (alertname, key) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples:
+          - labels: '{alertname="HighlanderJobNotSucceeded", key="old"}'
+            value: 1
+      - expr: group by (alertname, key) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+
+  - name: A job whose run was cut short by a pause has an hour after the resume
+    interval: 1m
+    input_series:
+      - series: highlander_paused{job="a", instance="x", key="k"}
+        values: 1x4 0x70
+      - series: highlander_job_stalled{job="a", instance="x", key="k", name="n"}
+        values: 0x4 1x70
+    promql_expr_test:
+      - expr: group by (alertname, key) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+      - expr: group by (alertname, key) (ALERTS{alertstate="firing"})
+        eval_time: 66m
+        exp_samples:
+          - labels: '{alertname="HighlanderJobNotSucceeded", key="k"}'
+            value: 1
 
   - name: Two run, but not of two applications with like keys, nor in two namespaces of Kubernetes
     interval: 30s
@@ -112,7 +186,7 @@ tests:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 3m
         exp_samples:
-          - labels: ALERTS{alertname="HighlanderLockServiceProblem", alertstate="firing", job="a", instance="x", code="WARNED", severity="warning"}
+          - labels: ALERTS{alertname="HighlanderNodeProblem", alertstate="firing", job="a", instance="x", code="WARNED", severity="warning"}
             value: 1
 
   - name: Failures add up across nodes, and ends that are planned or rare are no crash loop

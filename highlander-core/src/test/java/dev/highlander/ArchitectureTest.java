@@ -53,6 +53,7 @@ class ArchitectureTest {
 
     /** The packages above the locks, from the top down. */
     private static final List<String> FLOORS = List.of(
+            TOP + ".internal.health",
             SINGLETON,
             JOB + ".request",
             JOB,
@@ -68,7 +69,7 @@ class ArchitectureTest {
             + "internal\\.singleton\\.(SingletonMachine|ProgressWatch|HaltReprieve|LeaseDisturbances)"
             + "|internal\\.\\w+\\.((Location|Move|Placement|Request|Standstill)Machine|StandstillRecords|PauseCopy|RollCall|Balance|Mobility)"
             + "|internal\\.shared\\.Gossip"
-            + "|internal\\.job\\.\\w+\\.(Job(Machine|Term|Record|Action)|Takeover|Backlog|Turn|ByHand|Ticks|Entries|BackgroundWork)"
+            + "|internal\\.job\\.\\w+\\.(Job(Machine|Term|Record|Action)|Takeover|Backlog|Turn|ByHand|Ticks|Entries|Stall|BackgroundWork)"
             + "|supervisor\\.(SupervisorMachine|ChildStates?|RestartWindow|Refusals)"
             + ")(\\$.*)?";
 
@@ -364,6 +365,7 @@ class ArchitectureTest {
                     || type.getPackageName().equals("java.lang.invoke")
                     || type.getPackageName().equals("java.util")
                     || type.getPackageName().equals("java.util.function")
+                    || type.getPackageName().equals("java.util.regex")
                     || type.getPackageName().equals("java.util.stream");
         });
     }

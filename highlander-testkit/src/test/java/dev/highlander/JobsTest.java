@@ -288,6 +288,23 @@ class JobsTest {
     }
 
     @Test
+    void a_job_that_cannot_go_on_after_a_pause_is_late_from_the_resume() {
+        Highlander a = node("a", hourly);
+        time.advance(ofSeconds(5));
+        a.locks().messages().orElseThrow().send("standstill key report 5000 passing anna");
+        until(ofMinutes(130));
+        assertThat(status(a).unsuccessfulSince()).isEmpty();
+
+        shared.store.storeJobRecords(false);
+        Instant resumed = time.instant();
+        a.locks().messages().orElseThrow().send("go key report 6000 anna");
+        until(ofMinutes(140));
+
+        assertThat(status(a).unsuccessfulSince().orElseThrow()).isBetween(resumed, resumed.plusSeconds(5));
+        assertThat(status(a).overdue()).isTrue();
+    }
+
+    @Test
     void a_failed_run_is_retried_with_its_tick() {
         List<Throwable> errors = new ArrayList<>();
         JobSpec failing = JobSpec.of("report", Schedule.cron("@hourly"), run -> {

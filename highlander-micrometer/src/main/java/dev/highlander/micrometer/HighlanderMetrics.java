@@ -53,6 +53,8 @@ import java.util.concurrent.TimeUnit;
  * <ul>
  *   <li>{@code highlander.job.last.success}, {@code highlander.job.next.tick}: times since 1970, or NaN if there is none
  *   <li>{@code highlander.job.unsuccessful}: the age of the earliest tick since the last success, or 0
+ *   <li>{@code highlander.job.stalled}: 1 while that age is over an hour, or a run hangs. A run may take an hour, its time limit, or
+ *       twice as long as a success in its history, whichever is longest
  *   <li>{@code highlander.job.overdue}, {@code highlander.job.running}, {@code highlander.job.problem}: 1 or 0, as in
  *       {@link dev.highlander.job.JobStatus}
  *   <li>{@code highlander.job.ticks}, tagged {@code outcome}: the ticks and retries that this node has accounted for

@@ -1,6 +1,7 @@
 package dev.highlander.micrometer;
 
 import dev.highlander.Singleton;
+import dev.highlander.internal.health.NodeHealth;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.time.Time;
@@ -43,6 +44,10 @@ final class JobMeters {
                 "The age of the earliest tick since the last success",
                 job -> Duration.between(job.unsuccessfulSince().orElseGet(time::instant), time.instant())
                         .toMillis());
+        flag(
+                "stalled",
+                "Whether a run hangs, or no run has succeeded for over an hour after a tick; 0 during a pause",
+                job -> NodeHealth.stallOf(singleton, job, time.instant()).isPresent());
         flag("overdue", "Whether a tick should have begun and has not", JobStatus::overdue);
         flag(
                 "running",

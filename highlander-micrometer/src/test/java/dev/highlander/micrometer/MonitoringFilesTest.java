@@ -95,6 +95,7 @@ class MonitoringFilesTest {
         String scraped = scrape();
         List<String> asked = new ArrayList<>(expressionsOfTheDashboard());
         asked.addAll(expressionsOfTheAlerts());
+        asked.removeIf(expression -> expression.startsWith("ALERTS{")); // Prometheus makes this one
         assertThat(asked).hasSizeGreaterThan(15);
 
         Set<String> names = new TreeSet<>();
@@ -159,7 +160,7 @@ class MonitoringFilesTest {
 
         assertThat(Files.readString(test))
                 .contains(alerts().stream()
-                        .map(rule -> ".fires(\"" + rule.get("alert") + "\"")
+                        .map(rule -> ".fires(\"" + rule.get("alert"))
                         .toList());
     }
 
@@ -218,6 +219,7 @@ class MonitoringFilesTest {
         return rules().stream()
                 .map(rule -> (String) rule.get("expr"))
                 .map(asked -> asked.replace("highlander:transitions:increase15m", "highlander_transitions_total"))
+                .map(asked -> asked.replace("highlander:node_problem", "highlander_problem"))
                 .toList();
     }
 

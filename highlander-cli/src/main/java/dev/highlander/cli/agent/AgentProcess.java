@@ -95,8 +95,8 @@ public final class AgentProcess {
         MetricsPage metrics = port.isEmpty() ? null : new MetricsPage(locks);
         Agent agent = new Agent(
                 parts, metrics == null ? highlander : highlander.listener(metrics.listener()), account, first);
-        AgentPage page = new AgentPage(agent, parts);
         if (metrics != null) {
+            AgentPage page = new AgentPage(agent, parts);
             page.addTo(metrics);
             serve(port.orElseThrow(), highlander, page, metrics);
         }
@@ -116,7 +116,7 @@ public final class AgentProcess {
         Signals.handle("TERM", signal -> ends.complete(ExitStatus.OK));
         Signals.handle("INT", signal -> ends.complete(ExitStatus.OK));
         parts.place().tellWait(locks, parts.narrator());
-        follow(page, new FirstConnection(how.connectTimeout(parts.place())));
+        follow(new FirstConnection(how.connectTimeout(parts.place())));
 
         int status = ends.join();
         parts.narrator().mention("stopping all jobs");
@@ -160,9 +160,9 @@ public final class AgentProcess {
         }
     }
 
-    private void follow(AgentPage page, FirstConnection first) {
+    private void follow(FirstConnection first) {
         ServiceManager manager = new ServiceManager(parts.environment(), parts.narrator());
-        new ConnectionWatch(parts.narrator(), page::condition, manager, ends::isDone).follow(parts.locks(), first);
+        new ConnectionWatch(parts.narrator(), manager, ends::isDone).follow(parts.locks(), first);
         first.decided()
                 .thenAccept(verdict -> verdict.ifPresent(givenUp -> {
                     givenUp.tell(parts.narrator());

@@ -4,24 +4,20 @@ import dev.highlander.cli.log.Narrator;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Locks;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 /**
- * Follows the connection of a run or an agent to its lock service. Each condition goes to the log, the page of {@code --http},
+ * Follows the connection of a run or an agent to its lock service. Each condition goes to the log,
  * systemd and the {@link FirstConnection}. This object's monitor keeps the conditions in order. It guards nothing else, because a
  * signal must not wait for a listener.
  */
 public final class ConnectionWatch {
     private final ConditionNarrator log;
-    private final Consumer<Condition> page;
     private final ServiceManager manager;
     private final BooleanSupplier isEnding;
 
     /** Once the process {@code isEnding}, nothing more is logged, because a cancelled attempt may still report its failure. */
-    public ConnectionWatch(
-            Narrator narrator, Consumer<Condition> page, ServiceManager manager, BooleanSupplier isEnding) {
+    public ConnectionWatch(Narrator narrator, ServiceManager manager, BooleanSupplier isEnding) {
         this.log = new ConditionNarrator(narrator);
-        this.page = page;
         this.manager = manager;
         this.isEnding = isEnding;
     }
@@ -38,7 +34,6 @@ public final class ConnectionWatch {
             log.condition(condition);
             log.warnings(locks.problems().stream().skip(1).toList());
         }
-        page.accept(condition);
         manager.condition(condition);
         first.condition(condition, condition.problem().filter(locks::mayPass).isPresent());
     }

@@ -1,71 +1,32 @@
 package dev.highlander.cli.run;
 
-import dev.highlander.State;
+import dev.highlander.Singleton;
+import dev.highlander.internal.health.NodeHealth;
 import dev.highlander.lock.Condition;
-import dev.highlander.lock.Condition.Phase;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Lease;
+import dev.highlander.lock.Locks;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Decides whether a node is healthy: it runs its command, or could. A node is unhealthy if its command is stuck, or if its lock
- * service refuses it or has been unreachable for too long. Times are nanoseconds of one clock. Not thread-safe.
- */
-public final class Health {
-    private static final long LEASES_APART = 3;
-
-    private final long patienceNanos;
-    private Condition present = Condition.connecting();
-    private boolean refused;
-    private boolean reached;
-    private long apartSinceNanos;
-
-    /** {@code patienceNanos} is how long the lock service may be unreachable. */
-    Health(long patienceNanos, long now) {
-        this.patienceNanos = patienceNanos;
-        this.apartSinceNanos = now;
+/** The health of a run or an agent, as the fields of its JSON. The lock service may be unreachable for three leases. */
+public final class Health extends NodeHealth {
+    public Health(Locks locks) {
+        super(locks, locks.guarantee().lease().orElse(Lease.DEFAULT).length().multipliedBy(3));
     }
 
-    public static Health of(Lease lease, long now) {
-        return new Health(LEASES_APART * lease.nanos(), now);
-    }
-
-    public void condition(Condition next, long now) {
-        present = next;
-        if (reached && !next.isReached()) {
-            apartSinceNanos = now;
-        }
-        reached = next.isReached();
-        // A refusal lasts until the service is reached, although the phase changes with each attempt.
-        refused = !reached && (refused || next.phase() == Phase.REFUSED);
-    }
-
-    Condition present() {
-        return present;
-    }
-
-    /** The reason why the node is unhealthy; empty if it is healthy. */
-    public Optional<String> complaint(State state, long now) {
-        if (state == State.STUCK) {
-            return Optional.of("the command has not ended although it was killed");
-        }
-        if (refused) {
-            return Optional.of("the lock service refuses this node");
-        }
-        return !reached && now - apartSinceNanos > patienceNanos
-                ? Optional.of(
-                        "the lock service has been out of reach for " + (now - apartSinceNanos) / 1_000_000_000L + " s")
-                : Optional.empty();
-    }
-
-    /** The JSON fields for the result of {@link #complaint}. */
-    public static Map<String, @Nullable Object> fields(Optional<String> complaint) {
+    /** {@code more} are the problems that only the caller knows. */
+    public Map<String, @Nullable Object> fields(List<Singleton> singletons, List<String> more) {
+        Optional<String> complaint = complaint(singletons);
+        Stream<String> problems = Stream.concat(more.stream(), problems(singletons).stream());
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("healthy", complaint.isEmpty());
         fields.put("complaint", complaint.orElse(null));
+        fields.put("problems", problems.toList());
         return fields;
     }
 

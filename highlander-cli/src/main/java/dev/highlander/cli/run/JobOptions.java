@@ -100,6 +100,11 @@ public final class JobOptions {
                                 .orElse(Duration.ZERO)));
     }
 
+    /** Zero stands for no limit. */
+    Duration timeLimit() {
+        return timeLimit;
+    }
+
     /** Wraps {@code start} so that the command is stopped at its time limit. */
     public TermStart limited(TermStart start, ChildOptions child, String program, Narrator narrator) {
         if (timeLimit.isZero()) {

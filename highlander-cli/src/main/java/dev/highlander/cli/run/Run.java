@@ -19,7 +19,6 @@ import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.Exit.Kind;
 import java.net.URI;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -96,19 +95,9 @@ public final class Run {
 
     /** Makes {@code server} show the state of this run. */
     public void answerAt(StatusServer server, Namespace namespace) {
-        StatusPage shown = new StatusPage(
-                new StatusPage.Facts(
-                        key.toString(),
-                        namespace.name(),
-                        locks.node().name(),
-                        launch.program(),
-                        locks.guarantee().lease()),
-                System::nanoTime,
-                Instant.now());
-        MetricsPage counted = new MetricsPage(locks);
-        server.show(shown, counted);
-        page = shown;
-        metrics = counted;
+        page = new StatusPage(new StatusPage.Facts(key.toString(), namespace.name(), launch.program()), locks);
+        metrics = new MetricsPage(locks);
+        server.show(page, metrics);
     }
 
     /**
@@ -179,14 +168,8 @@ public final class Run {
         Singleton started = highlander.start(key, options.child.spec(highlander, key, ifFree.around(start)));
         singleton = started;
         account.settlesBy(started::settling);
-        if (page != null) {
-            page.standstill(started::standstill);
-            page.labelProblem(started::labelProblem);
-            page.interrupted(started::isHoldInterrupted);
-        }
         account.begin();
-        new ConnectionWatch(narrator, page == null ? condition -> {} : page::condition, options.manager, () -> gaveUp)
-                .follow(locks, firstConnection);
+        new ConnectionWatch(narrator, options.manager, () -> gaveUp).follow(locks, firstConnection);
         if (options.job.isGiven()) {
             options.job.longestWait(locks).ifPresent(time -> ifFree.watch(locks, key, started, time));
         }

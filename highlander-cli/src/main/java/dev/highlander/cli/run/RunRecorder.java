@@ -167,7 +167,7 @@ public final class RunRecorder {
                         .filter(why -> !why.code().equals(NOT_ASKED_FOR))
                         .ifPresent(why -> narrator.say("the run of " + program + " is not recorded. " + why));
             }
-            runs(term).ifPresent(runs -> runs.begin(term, tick, began));
+            runs(term).ifPresent(runs -> runs.begin(term, tick, began, Optional.of(job.timeLimit())));
         }
 
         /** A job keeps its key until its outcome is written. The next holder would count the run as lost, and run it again. */

@@ -1,50 +1,46 @@
 package dev.highlander.cli.run;
 
+import dev.highlander.Singleton;
 import dev.highlander.SingletonListener;
-import dev.highlander.Standstill;
 import dev.highlander.State;
 import dev.highlander.Transition;
-import dev.highlander.cli.log.JsonLine;
-import dev.highlander.lock.Condition;
-import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Lease;
+import dev.highlander.lock.Locks;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The state of a run, as JSON. It is built from events, and needs no I/O. */
 final class StatusPage implements SingletonListener, StatusServer.Page {
-    /**
-     * The facts of a run that never change.
-     *
-     * @param lease the lease of the lock service; empty if a key can't be lost
-     */
-    record Facts(String key, String namespace, String node, String program, Optional<Lease> lease) {}
+    /** The facts of a run that never change. */
+    record Facts(String key, String namespace, String program) {}
 
     private final Facts facts;
-    private final LongSupplier clock;
+    private final Locks locks;
     private final Health health;
+    private volatile Optional<Singleton> singleton = Optional.empty();
     private State state = State.STANDBY;
     private Instant since;
     private OptionalLong token = OptionalLong.empty();
     private long starts;
-    private Supplier<Optional<Standstill>> standstill = Optional::empty;
-    private Supplier<Optional<Problem>> labelProblem = Optional::empty;
-    private BooleanSupplier interrupted = () -> false;
 
-    /** {@code clock} is {@link System#nanoTime()}, or a substitute in tests. */
-    StatusPage(Facts facts, LongSupplier clock, Instant now) {
+    StatusPage(Facts facts, Locks locks) {
         this.facts = facts;
-        this.clock = clock;
-        this.since = now;
-        this.health = Health.of(facts.lease.orElse(Lease.DEFAULT), clock.getAsLong());
+        this.locks = locks;
+        this.since = locks.time().instant();
+        this.health = new Health(locks);
+    }
+
+    @Override
+    public void opened(Singleton opened) {
+        singleton = Optional.of(opened);
     }
 
     @Override
@@ -57,73 +53,36 @@ final class StatusPage implements SingletonListener, StatusServer.Page {
         }
     }
 
-    /** {@code of} supplies the standstill that keeps this node from running the command. */
-    synchronized void standstill(Supplier<Optional<Standstill>> of) {
-        standstill = of;
+    @Override
+    public Map<String, @Nullable Object> health() {
+        return health.fields(singleton.stream().toList(), List.of());
     }
 
-    synchronized void labelProblem(Supplier<Optional<Problem>> of) {
-        labelProblem = of;
-    }
-
-    synchronized void interrupted(BooleanSupplier of) {
-        interrupted = of;
-    }
-
-    synchronized void condition(Condition condition) {
-        health.condition(condition, clock.getAsLong());
+    /** A run is ready when its command runs here. */
+    @Override
+    public synchronized Map<String, Object> readiness() {
+        return new TreeMap<>(Map.of("ready", state == State.RUNNING, "state", state));
     }
 
     @Override
-    public synchronized boolean isHealthy() {
-        return health.complaint(state, clock.getAsLong()).isEmpty();
-    }
-
-    /** The command runs here, and is ready. */
-    @Override
-    public synchronized boolean isReady() {
-        return state == State.RUNNING;
-    }
-
-    @Override
-    public synchronized String health() {
-        return JsonLine.of(healthFields());
-    }
-
-    @Override
-    public synchronized String readiness() {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("ready", isReady());
-        fields.put("state", state);
-        return JsonLine.of(fields);
-    }
-
-    @Override
-    public synchronized String state() {
+    public synchronized Map<String, @Nullable Object> state() {
+        Optional<Duration> lease = locks.guarantee().lease().map(Lease::length);
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("key", facts.key);
         fields.put("namespace", facts.namespace);
-        fields.put("node", facts.node);
+        fields.put("node", locks.node().name());
         fields.put("command", facts.program);
         fields.put("state", state);
         fields.put("since", since.truncatedTo(ChronoUnit.MILLIS));
-        fields.put("ready", isReady());
+        fields.put("ready", state == State.RUNNING);
         fields.put("token", token.isPresent() ? (Long) token.getAsLong() : null);
         fields.put("starts", starts);
-        fields.put(
-                "leaseMillis",
-                facts.lease.map(lease -> lease.length().toMillis()).orElse(null));
-        fields.put("standstill", standstill.get().orElse(null));
-        labelProblem.get().ifPresent(problem -> fields.put("labelProblem", Health.fields(problem)));
-        if (interrupted.getAsBoolean()) {
-            fields.put("interrupted", true);
-        }
-        fields.put("health", healthFields());
-        fields.put("lockService", Health.fields(health.present()));
-        return JsonLine.of(fields);
-    }
-
-    private Map<String, @Nullable Object> healthFields() {
-        return Health.fields(health.complaint(state, clock.getAsLong()));
+        fields.put("leaseMillis", lease.map(Duration::toMillis).orElse(null));
+        fields.put("standstill", singleton.flatMap(Singleton::standstill).orElse(null));
+        singleton.flatMap(Singleton::labelProblem).ifPresent(why -> fields.put("labelProblem", Health.fields(why)));
+        singleton.filter(Singleton::isHoldInterrupted).ifPresent(any -> fields.put("interrupted", true));
+        fields.put("health", health());
+        fields.put("lockService", Health.fields(locks.condition()));
+        return fields;
     }
 }

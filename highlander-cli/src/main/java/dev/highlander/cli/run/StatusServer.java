@@ -1,5 +1,6 @@
 package dev.highlander.cli.run;
 
+import dev.highlander.cli.log.JsonLine;
 import dev.highlander.page.internal.Page.Reply;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -42,17 +43,15 @@ public final class StatusServer {
         Optional<CompletableFuture<Reply>> answer(IncomingRequest request);
     }
 
-    /** The state of a run or an agent. Each text is JSON. No method may wait for the lock service. */
+    /** The state of a run or an agent, as the fields of JSON objects. No method may wait for the lock service. */
     public interface Page {
-        boolean isHealthy();
+        /** The field {@code healthy} decides the status of the answer. */
+        Map<String, @Nullable Object> health();
 
-        boolean isReady();
+        /** The field {@code ready} decides the status of the answer. */
+        Map<String, Object> readiness();
 
-        String health();
-
-        String readiness();
-
-        String state();
+        Map<String, @Nullable Object> state();
     }
 
     /** The pages from which requests are answered. */
@@ -115,8 +114,12 @@ public final class StatusServer {
         return request.method().equals("HEAD") ? List.of(first) : List.of(first, ByteBuffer.wrap(reply.body()));
     }
 
-    private static Reply json(int status, String json) {
-        return new Reply(status, "application/json", (json + "\n").getBytes(StandardCharsets.UTF_8));
+    private static Reply probe(Map<String, ? extends @Nullable Object> fields, String decisive) {
+        return json(Boolean.TRUE.equals(fields.get(decisive)) ? OK : UNAVAILABLE, fields);
+    }
+
+    private static Reply json(int status, Map<String, ? extends @Nullable Object> fields) {
+        return new Reply(status, "application/json", (JsonLine.of(fields) + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     private Reply answer(IncomingRequest request) {
@@ -137,8 +140,8 @@ public final class StatusServer {
     private static Reply answer(String path, Pages pages) {
         Page page = pages.status;
         return switch (path) {
-            case "/health" -> json(page.isHealthy() ? OK : UNAVAILABLE, page.health());
-            case "/ready" -> json(page.isReady() ? OK : UNAVAILABLE, page.readiness());
+            case "/health" -> probe(page.health(), "healthy");
+            case "/ready" -> probe(page.readiness(), "ready");
             case "/", "/state" -> json(OK, page.state());
             case "/metrics" ->
                 new Reply(OK, MetricsPage.TYPE, pages.metrics.text().getBytes(StandardCharsets.UTF_8));

@@ -2,6 +2,7 @@ package dev.highlander.cli.alerts;
 
 import dev.highlander.cli.Wrapper;
 import dev.highlander.embedded.Ports;
+import dev.highlander.embedded.Scrape;
 import dev.highlander.lock.LockSettings;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,6 +2,7 @@ package dev.highlander.cli.alerts;
 
 import dev.highlander.Highlander;
 import dev.highlander.WhenStuck;
+import dev.highlander.embedded.Scrape;
 import dev.highlander.lock.StuckChildException;
 import dev.highlander.micrometer.HighlanderMetrics;
 import dev.highlander.supervisor.Backoff;

@@ -1,5 +1,6 @@
 package dev.highlander.cli.alerts;
 
+import dev.highlander.embedded.Scrape;
 import java.time.Duration;
 import java.util.function.Predicate;
 import org.awaitility.Awaitility;

@@ -1,6 +1,7 @@
 package dev.highlander.cli.alerts;
 
 import static dev.highlander.cli.alerts.ScrapedNode.KEY;
+import static dev.highlander.embedded.Scrape.withoutLease;
 import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
@@ -12,8 +13,10 @@ import dev.highlander.Highlander;
 import dev.highlander.Request;
 import dev.highlander.cluster.ClusterLocks;
 import dev.highlander.cluster.Detection;
+import dev.highlander.embedded.AlertTimeline;
 import dev.highlander.embedded.Ports;
 import dev.highlander.embedded.PostgresServer;
+import dev.highlander.embedded.Scrape;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LockSettings;
@@ -54,7 +57,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Alerts were tested with invented samples only. So one could not fire for a command, and another fired for a planned pause.
  *
- * <p>Each test brings real nodes into a situation, and puts their scrapes on a {@link Timeline}. Only the named alerts may fire.
+ * <p>Each test brings real nodes into a situation, and puts their scrapes on a {@link AlertTimeline}. Only the named alerts may fire.
  */
 @Tag("thorough")
 @EnabledOnOs(OS.LINUX)
@@ -62,7 +65,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class UnseenAlertsTest {
     private static final String ENDS = "reason=completed|failed|start_failed|crash_loop";
 
-    private final Timeline timeline = new Timeline();
+    private final AlertTimeline timeline = new AlertTimeline();
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
     @TempDir
@@ -82,7 +85,8 @@ class UnseenAlertsTest {
 
     @BeforeAll
     static void needPromtool() throws InterruptedException {
-        assumeTrue(Timeline.hasPromtool(), "There is no promtool on the PATH (Debian's package prometheus has it).");
+        assumeTrue(
+                AlertTimeline.hasPromtool(), "There is no promtool on the PATH (Debian's package prometheus has it).");
     }
 
     @AfterEach
@@ -93,7 +97,7 @@ class UnseenAlertsTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("commandOnlyInDrills")
     void a_healthy_pair_and_its_handover_are_quiet_until_the_last_node_is_gone(FrontEnd front) throws Exception {
         ScrapedNode a = start(front, "a", files());
         Scrape holder = a.await("running");
@@ -103,10 +107,14 @@ class UnseenAlertsTest {
 
         a.stop();
         timeline.then(ofSeconds(30), standby);
-        timeline.then(ofHours(1), b.await("running"));
+        Scrape successor = b.await("running");
+        timeline.then(ofMinutes(10), Scrape.down("a"), successor);
 
-        timeline.then(ofMinutes(2));
-        timeline.then(ofMinutes(10)).fires("HighlanderNobodyReports");
+        timeline.then(ofMinutes(2), Scrape.down("b"));
+        timeline.then(ofMinutes(70), Scrape.down("b")).fires("HighlanderNobodyReports");
+        timeline.then(ofMinutes(1), Scrape.down("b")).fires("HighlanderNobodyReports");
+        timeline.then(ofMinutes(10)).fires("HighlanderKeyGone");
+        timeline.then(ofMinutes(10), successor);
         timeline.verify(directory);
     }
 
@@ -125,18 +133,16 @@ class UnseenAlertsTest {
         timeline.then(ofHours(12), paused);
         timeline.then(ofMinutes(5), paused[0]); // a failed scrape
         timeline.then(ofHours(11), paused);
-        timeline.then(ofHours(2), paused).fires("HighlanderLongPause");
+        timeline.then(ofHours(2), paused).fires("HighlanderLongPauseOrDrain");
 
         operator.request(Request.drain("a").force());
         operator.request(Request.resume(KEY).force());
         Scrape[] drained = {awaitIdle(a, "highlander_drained"), b.await("running")};
-        timeline.then(ofMinutes(20), drained).fires("HighlanderLongPause"); // it ends a little later
         timeline.then(ofHours(23), drained);
-        timeline.then(ofHours(2), drained).fires("HighlanderLongDrain");
+        timeline.then(ofHours(2), drained).fires("HighlanderLongPauseOrDrain");
 
         operator.request(Request.undrain("a").force());
         Scrape[] healthy = {a.await(scrape -> scrape.sum("highlander_drained") == 0), drained[1]};
-        timeline.then(ofMinutes(20), healthy).fires("HighlanderLongDrain");
         timeline.then(ofMinutes(20), healthy);
 
         operator.request(Request.drain("b").force());
@@ -146,6 +152,7 @@ class UnseenAlertsTest {
 
         operator.request(Request.pause(KEY).force());
         timeline.then(ofMinutes(10), awaitIdle(a, "highlander_paused"), awaitIdle(b, "highlander_paused"));
+        timeline.then(ofHours(1), Scrape.down("a"), Scrape.down("b")); // a planned stop of all nodes
         timeline.verify(directory);
     }
 
@@ -179,12 +186,12 @@ class UnseenAlertsTest {
 
         timeline.then(ofMinutes(2), split);
         timeline.then(ofMinutes(10), split).fires("HighlanderTwoRun");
-        timeline.then(ofMinutes(16), healed).fires("HighlanderConflict");
+        timeline.then(ofMinutes(16), healed).fires("HighlanderNodeProblem CONFLICT");
         timeline.then(ofMinutes(10), healed);
         timeline.verify(directory);
 
-        Timeline scrapedLate = new Timeline();
-        scrapedLate.then(ofMinutes(16), healed).fires("HighlanderConflict");
+        AlertTimeline scrapedLate = new AlertTimeline();
+        scrapedLate.then(ofMinutes(16), healed).fires("HighlanderNodeProblem CONFLICT");
         scrapedLate.then(ofMinutes(10), healed);
         scrapedLate.verify(directory);
     }
@@ -200,14 +207,6 @@ class UnseenAlertsTest {
         return discardLater(new JavaNode(Highlander.with(locks), false, Highlander::start));
     }
 
-    /** A stall of the machine nearly uses up a lease, which would fire an alert that the test does not expect. */
-    private static Scrape[] withoutLease(Scrape... scrapes) {
-        for (Scrape scrape : scrapes) {
-            scrape.samples().keySet().removeIf(series -> series.startsWith("highlander_lease_used"));
-        }
-        return scrapes;
-    }
-
     @ParameterizedTest
     @MethodSource("commandOnlyInDrills")
     void a_child_that_outlasts_its_kill_by_half_a_minute_is_stuck(FrontEnd front) throws Exception {
@@ -220,11 +219,12 @@ class UnseenAlertsTest {
         timeline.then(ofSeconds(30), stuck);
         timeline.then(ofSeconds(90), stuck).fires("HighlanderStuck");
         timeline.then(ofMinutes(10), stuck).fires("HighlanderStuck", "HighlanderNobodyRuns");
+        timeline.then(ofMinutes(1), running);
         timeline.verify(directory);
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("commandOnlyInDrills")
     void an_outage_and_unreadable_notes_have_an_alert_each(FrontEnd front) throws Exception {
         String database = postgres().newDatabase();
         ScrapedNode a = start(front, "a", database(database, postgres().port()).set("ledger", "true"));
@@ -236,7 +236,7 @@ class UnseenAlertsTest {
         wire.close();
         Scrape cutOff = b.await(scrape -> scrape.sum("highlander_ready") == 0 && scrape.sum("highlander_problem") == 1);
         timeline.then(ofMinutes(1), withoutLease(holder, cutOff));
-        timeline.then(ofMinutes(10), withoutLease(holder, cutOff)).fires("HighlanderLockServiceNotReady");
+        timeline.then(ofMinutes(10), withoutLease(holder, cutOff)).fires("HighlanderNodeProblem NOT_READY");
 
         Connection administrator = postgres().connect(database);
         opened.push(administrator);
@@ -244,7 +244,8 @@ class UnseenAlertsTest {
         administrator.createStatement().execute("lock table highlander_notes");
         Scrape blind = a.await(scrape -> scrape.sum("highlander_problem", "code=LEDGER_LOCKED") == 1);
         timeline.then(ofMinutes(1), withoutLease(blind));
-        timeline.then(ofMinutes(10), withoutLease(blind)).fires("HighlanderLockServiceProblem");
+        timeline.then(ofMinutes(10), withoutLease(blind)).fires("HighlanderNodeProblem LEDGER_LOCKED");
+        timeline.then(ofMinutes(1), holder);
         timeline.verify(directory);
     }
 
@@ -254,6 +255,7 @@ class UnseenAlertsTest {
         Wire wire = wire();
         ScrapedNode a = start(
                 front, "a", database(postgres().newDatabase(), wire.port()).lease(Lease.of(ofSeconds(8))));
+        Scrape[] quick = withoutLease(a.await("running"));
         Scrape slow;
         do { // A busy machine adds to the delay, and may cost the node its key.
             a.await("running");
@@ -262,7 +264,8 @@ class UnseenAlertsTest {
             wire.delayReplies(ofMillis(0));
         } while (!slow.isIn("running") || slow.sum("highlander_ready") == 0);
 
-        timeline.then(ofMinutes(2), slow).fires("HighlanderLeaseNearlyUsedUp");
+        timeline.then(ofMinutes(2), slow).fires("HighlanderNodeProblem LEASE_NEARLY_USED_UP");
+        timeline.then(ofMinutes(1), quick);
         timeline.verify(directory);
     }
 
@@ -273,20 +276,17 @@ class UnseenAlertsTest {
         timeline.then(ofMinutes(20), a.await("running"));
         timeline.then(ofMinutes(5), afterEnds(a, 3, 1));
 
-        Scrape looped = afterEnds(a, 1, 1);
-        timeline.then(ofMinutes(16), looped).fires("HighlanderCrashLoop");
-        timeline.then(ofMinutes(10), looped);
-
-        timeline.then(ofMinutes(5), afterEnds(a, 4, 1)).fires("HighlanderCrashLoop");
+        thenLoopsAndRecovers(timeline, afterEnds(a, 1, 1));
+        thenLoopsAndRecovers(timeline, afterEnds(a, 4, 1));
         timeline.verify(directory);
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("commandOnlyInDrills")
     void a_child_that_keeps_ending_without_an_error_is_in_a_crash_loop(FrontEnd front) throws Exception {
         ScrapedNode a = start(front, "a", files());
         timeline.then(ofMinutes(20), a.await("running"));
-        timeline.then(ofMinutes(5), afterEnds(a, 15, 0)).fires("HighlanderCrashLoop");
+        thenLoopsAndRecovers(timeline, afterEnds(a, 15, 0));
         timeline.verify(directory);
     }
 
@@ -299,9 +299,9 @@ class UnseenAlertsTest {
                 (highlander, child) -> supervise(highlander, child, 10));
         for (var start : starts) {
             ScrapedNode a = startJava(start);
-            Timeline own = new Timeline();
+            AlertTimeline own = new AlertTimeline();
             own.then(ofMinutes(20), a.await("running"));
-            own.then(ofMinutes(5), afterEnds(a, 4, 1)).fires("HighlanderCrashLoop");
+            thenLoopsAndRecovers(own, afterEnds(a, 4, 1));
             own.verify(directory);
             a.stop();
         }
@@ -320,8 +320,9 @@ class UnseenAlertsTest {
                                 .expectProgress(ofMillis(100))));
         for (var start : starts) {
             ScrapedNode a = startJava(start);
-            Timeline own = new Timeline();
+            AlertTimeline own = new AlertTimeline();
             own.then(ofMinutes(1), a.await(scrape -> ends(scrape) >= 4)).fires("HighlanderCrashLoop");
+            own.then(ofMinutes(15), Scrape.of("a", "")); // restarted without that child
             own.verify(directory);
             a.stop();
         }
@@ -335,7 +336,8 @@ class UnseenAlertsTest {
         a.endChild(1);
         Scrape over = a.await(scrape -> ends(scrape) == 1 && scrape.sum("highlander_state") == 0);
 
-        timeline.then(ofMinutes(16), over).fires("HighlanderCrashLoop");
+        timeline.then(ofMinutes(20), over).fires("HighlanderCrashLoop", "HighlanderKeyGone");
+        timeline.then(ofHours(24), over).fires("HighlanderKeyGone");
         timeline.then(ofMinutes(10), over);
         timeline.verify(directory);
     }
@@ -367,7 +369,7 @@ class UnseenAlertsTest {
 
         succeeds.add(true);
         time.advance(ofMinutes(59));
-        timeline.then(ofMinutes(10), a.await(scrape -> scrape.sum("highlander_job_unsuccessful_seconds") == 0));
+        timeline.then(ofMinutes(10), a.await(scrape -> scrape.sum("highlander_job_stalled") == 0));
 
         time.advance(ofHours(2));
         a.await(scrape -> scrape.sum("highlander_job_running") == 1);
@@ -376,6 +378,9 @@ class UnseenAlertsTest {
         succeeds.add(true);
         timeline.then(ofMinutes(5), hung).fires("HighlanderJobNotSucceeded");
         timeline.then(ofMinutes(5), hung).fires("HighlanderJobOverdue", "HighlanderJobNotSucceeded");
+        timeline.then(
+                ofMinutes(5),
+                a.await(scrape -> scrape.sum("highlander_job_stalled") + scrape.sum("highlander_job_overdue") == 0));
 
         timeline.verify(directory);
     }
@@ -388,18 +393,19 @@ class UnseenAlertsTest {
         Files.setPosixFilePermissions(jobs, PosixFilePermissions.fromString("rw-------"));
         CommandNode agent = new CommandNode(files(), jobs, jobs.resolve("not-a-directory"));
         discardLater(agent);
-        timeline.then(ofMinutes(10), agent.await("running"));
+        Scrape healthy = agent.await("running");
+        timeline.then(ofMinutes(10), healthy);
 
         Files.writeString(jobs, good + "  typo: {shel: x}\n");
         agent.reload();
         Scrape refused = agent.await(scrape -> scrape.sum("highlander_agent_file_errors") > 0);
-        timeline.then(ofMinutes(4), refused);
-        timeline.then(ofMinutes(10), refused).fires("HighlanderAgentFileRefused");
+        timeline.then(ofMinutes(1), refused);
+        timeline.then(ofMinutes(10), refused).fires("HighlanderNodeProblem FILE_REFUSED");
 
         Files.writeString(jobs, good + "  absent: {command: no-such-program}\n");
         agent.reload();
         timeline.then(ofMinutes(10), agent.await(scrape -> scrape.sum("highlander_agent_unfit_jobs") == 1))
-                .fires("HighlanderAgentJobUnfit");
+                .fires("HighlanderNodeProblem JOB_UNFIT");
 
         good += "  report: {shell: echo done, schedule: '0 0 29 2 *', ping: 'http://127.0.0.1:" + Ports.take() + "'}\n";
         Files.writeString(jobs, good);
@@ -412,9 +418,10 @@ class UnseenAlertsTest {
                         operator.request(Request.runNow("report", "report")).succeeded());
         Scrape failing = agent.await(scrape -> scrape.sum("highlander_agent_output_failing") == 1
                 && scrape.sum("highlander_agent_failed_pings_total") > 0);
-        timeline.then(ofMinutes(4), failing).fires("HighlanderAgentPingsFailing");
-        timeline.then(ofHours(1), failing).fires("HighlanderAgentOutputFailing", "HighlanderAgentPingsFailing");
-        timeline.then(ofMinutes(10), failing).fires("HighlanderAgentOutputFailing");
+        timeline.then(ofMinutes(61), failing)
+                .fires("HighlanderNodeProblem OUTPUT_FAILING", "HighlanderNodeProblem PINGS_FAILING");
+        timeline.then(ofMinutes(10), failing).fires("HighlanderNodeProblem OUTPUT_FAILING");
+        timeline.then(ofMinutes(10), healthy);
         timeline.verify(directory);
     }
 
@@ -424,6 +431,11 @@ class UnseenAlertsTest {
                 .maxRestarts(restarts, ofMinutes(1))
                 .withoutShutdownHook()
                 .start();
+    }
+
+    private static void thenLoopsAndRecovers(AlertTimeline timeline, Scrape looped) {
+        timeline.then(ofMinutes(16), looped).fires("HighlanderCrashLoop");
+        timeline.then(ofMinutes(1), looped);
     }
 
     /** Ends the child {@code count} times, and returns a scrape of its next run. */

@@ -11,8 +11,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.util.Optional;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,9 +22,9 @@ class CheckByOptionsTest {
     void a_standby_gives_each_method_of_a_check_the_same_status(String path, int status, @TempDir Path directory)
             throws IOException {
         StatusServer server = StatusServer.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-        StatusPage.Facts facts = new StatusPage.Facts("web", "default", "a", "sh", Optional.empty());
+        StatusPage.Facts facts = new StatusPage.Facts("web", "default", "sh");
         try (Locks locks = LocalLocks.open(directory.resolve("locks"))) {
-            server.show(new StatusPage(facts, () -> 0, Instant.EPOCH), new MetricsPage(locks));
+            server.show(new StatusPage(facts, locks), new MetricsPage(locks));
 
             for (String method : new String[] {"GET", "HEAD", "OPTIONS"}) {
                 assertThat(answer(server, method + " " + path)).as(method).startsWith("HTTP/1.1 " + status);

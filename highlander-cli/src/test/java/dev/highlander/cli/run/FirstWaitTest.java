@@ -3,7 +3,6 @@ package dev.highlander.cli.run;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.State;
 import dev.highlander.cli.log.LogFormat;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.lock.Condition;
@@ -17,19 +16,6 @@ import org.junit.jupiter.api.Test;
 class FirstWaitTest {
     private static final Problem WAITS = new Problem("FIRST_WAIT", "This node takes no key for 1 min 15 s.", "Wait.");
     private static final Problem DOWN = new Problem("UNREACHABLE", "The database is down.", "Start it.");
-    private static final long SECOND = 1_000_000_000L;
-
-    @Test
-    void is_no_outage_and_one_that_follows_counts_from_its_own_beginning() {
-        Health health = new Health(30 * SECOND, 0);
-
-        health.condition(Condition.connecting(WAITS), SECOND);
-        assertThat(health.complaint(State.STANDBY, 70 * SECOND)).isEmpty();
-
-        health.condition(Condition.connecting(DOWN), 70 * SECOND);
-        assertThat(health.complaint(State.STANDBY, 100 * SECOND)).isEmpty();
-        assertThat(health.complaint(State.STANDBY, 101 * SECOND)).isPresent();
-    }
 
     /** systemd once restarted such a node before its wait was over, again and again. */
     @Test

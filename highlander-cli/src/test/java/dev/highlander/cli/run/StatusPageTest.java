@@ -5,12 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.Reason;
 import dev.highlander.State;
 import dev.highlander.Transition;
+import dev.highlander.cli.log.JsonLine;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
+import dev.highlander.lock.Locks;
+import dev.highlander.testkit.FakeLocks;
+import dev.highlander.testkit.ManualTime;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -19,14 +27,13 @@ import tools.jackson.databind.json.JsonMapper;
 
 class StatusPageTest {
     private static final Instant BEGIN = Instant.parse("2026-01-02T03:04:05.678901Z");
-    private static final long SECOND = 1_000_000_000L;
 
-    private long now;
-    private final StatusPage page = page(Optional.of(Lease.of(Duration.ofSeconds(2))));
+    private final ManualTime time = ManualTime.create();
+    private final FakeLocks locks = FakeLocks.withLease(time, Lease.of(Duration.ofSeconds(2)));
+    private final StatusPage page = page(locks);
 
-    private StatusPage page(Optional<Lease> lease) {
-        return new StatusPage(
-                new StatusPage.Facts("job \"x\"", "default", "node-a", "./relay.sh", lease), () -> now, BEGIN);
+    private static StatusPage page(Locks locks) {
+        return new StatusPage(new StatusPage.Facts("job \"x\"", "default", "./relay.sh"), locks);
     }
 
     private void change(State from, State to) {
@@ -42,28 +49,28 @@ class StatusPageTest {
                 Optional.empty()));
     }
 
-    private static JsonNode read(String json) {
+    private static JsonNode read(Map<String, ?> fields) {
+        String json = JsonLine.of(fields);
         assertThat(json.lines()).hasSize(1);
         return JsonMapper.shared().readTree(json);
     }
 
     @Test
     void a_standby_has_every_field() {
-        page.condition(Condition.ready());
 
-        assertThat(page.state())
-                .isEqualTo("{\"key\":\"job \\\"x\\\"\",\"namespace\":\"default\",\"node\":\"node-a\","
-                        + "\"command\":\"./relay.sh\",\"state\":\"STANDBY\",\"since\":\"2026-01-02T03:04:05.678Z\","
+        assertThat(JsonLine.of(page.state()))
+                .isEqualTo("{\"key\":\"job \\\"x\\\"\",\"namespace\":\"default\",\"node\":\""
+                        + locks.node().name() + "\","
+                        + "\"command\":\"./relay.sh\",\"state\":\"STANDBY\",\"since\":\"" + time.instant() + "\","
                         + "\"ready\":false,\"token\":null,\"starts\":0,\"leaseMillis\":2000,\"standstill\":null,"
-                        + "\"health\":{\"healthy\":true,\"complaint\":null},"
+                        + "\"health\":{\"healthy\":true,\"complaint\":null,\"problems\":[]},"
                         + "\"lockService\":{\"phase\":\"READY\",\"problem\":null}}");
-        assertThat(page.isHealthy()).isTrue();
-        assertThat(page.isReady()).isFalse();
+        assertThat(page.health()).containsEntry("healthy", true);
+        assertThat(page.readiness()).containsEntry("ready", false);
     }
 
     @Test
     void the_term_is_shown_while_there_is_a_command() {
-        page.condition(Condition.ready());
         change(State.SETTLING, State.STARTING);
         assertThat(read(page.state()).get("token").asLong()).isEqualTo(42);
         assertThat(read(page.readiness()).get("ready").asBoolean()).isFalse();
@@ -77,20 +84,18 @@ class StatusPageTest {
 
         change(State.STOPPING, State.STANDBY);
         assertThat(read(page.state()).get("token").isNull()).isTrue();
-        assertThat(page.isReady()).isFalse();
+        assertThat(page.readiness()).containsEntry("ready", false);
     }
 
     @Test
     void what_stands_in_the_way_is_shown_and_makes_it_unwell_after_three_leases() {
-        page.condition(Condition.ready());
-        page.condition(Condition.connecting(new Problem("UNREACHABLE", "Nobody there.", "Start it.")));
-        now = 6 * SECOND;
-        assertThat(page.isHealthy()).isTrue();
+        locks.condition(Condition.connecting(new Problem("UNREACHABLE", "Nobody there.", "Start it.")));
+        time.advance(Duration.ofSeconds(5));
+        assertThat(page.health()).containsEntry("healthy", true);
 
-        now = 7 * SECOND;
-        assertThat(page.isHealthy()).isFalse();
-        assertThat(read(page.health()).get("complaint").asString())
-                .isEqualTo("the lock service has been out of reach for 7 s");
+        time.advance(Duration.ofSeconds(2));
+        assertThat(page.health()).containsEntry("healthy", false);
+        assertThat(read(page.health()).get("complaint").asString()).contains("7 s");
         JsonNode service = read(page.state()).get("lockService");
         assertThat(service.get("phase").asString()).isEqualTo("CONNECTING");
         assertThat(service.get("problem").get("code").asString()).isEqualTo("UNREACHABLE");
@@ -98,8 +103,23 @@ class StatusPageTest {
     }
 
     @Test
+    void every_warning_is_listed_and_none_makes_it_unwell() {
+        List<Problem> both = List.of(new Problem("ONE", "", ""), new Problem("TWO", "", ""));
+        InvocationHandler warns =
+                (proxy, method, args) -> method.getName().equals("problems") ? both : method.invoke(locks, args);
+        Locks warned = (Locks) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Locks.class}, warns);
+
+        JsonNode health = read(page(warned).state()).get("health");
+
+        assertThat(health.get("healthy").asBoolean()).isTrue();
+        assertThat(health.get("problems").toString()).contains("[ONE]", "[TWO]");
+    }
+
+    @Test
     void lock_files_have_no_lease() {
-        assertThat(read(page(Optional.empty()).state()).get("leaseMillis").isNull())
+        assertThat(read(page(FakeLocks.withoutLease(time)).state())
+                        .get("leaseMillis")
+                        .isNull())
                 .isTrue();
     }
 }

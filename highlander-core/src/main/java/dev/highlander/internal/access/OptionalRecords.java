@@ -1,7 +1,9 @@
 package dev.highlander.internal.access;
 
+import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Locks;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -18,6 +20,9 @@ public interface OptionalRecords {
 
     /** The place for the copy of the pauses. It exists if the records do, but no reader of jobs sees it. */
     JobRecords pauses();
+
+    /** Replaces the problems of that copy among the {@linkplain Locks#problems problems of the node}. */
+    void warnOfPauses(List<Problem> problems);
 
     /** Makes this node use existing tables in spite of a connection limit, because agents of 0.3.0 have done so. */
     void belongToAgent();

@@ -219,8 +219,19 @@ public final class OpenJob {
     public JobStatus status() {
         JobRecord record = shown;
         long slack = Math.min(lateMillis(), NodeJobs.LONGEST_SLACK_MILLIS) + 2 * NodeJobs.WATCH_MILLIS;
-        return (isPaused() ? record.by(record.term(), JobRecord.Ending.PAUSED, record.schedule()) : record)
+        return withPresentPause(record)
                 .status(now(), slack, storage.isStored(), storage.problem().or(() -> problemOf(record)), counts);
+    }
+
+    /** A record says "paused" until the next term replaces it. If no term can, the job is late from its resume on. */
+    private JobRecord withPresentPause(JobRecord record) {
+        if (isPaused()) {
+            return record.by(record.term(), JobRecord.Ending.PAUSED, record.schedule());
+        }
+        long resumed = Math.min(pause.until(), now());
+        JobRecord stopped = record.by(record.term(), JobRecord.Ending.STOPPED, record.schedule());
+        boolean isOutdated = record.ending() == JobRecord.Ending.PAUSED && resumed > 0;
+        return isOutdated ? stopped.withDue(Math.max(record.due(), resumed)) : record;
     }
 
     private Optional<String> problemOf(JobRecord record) {

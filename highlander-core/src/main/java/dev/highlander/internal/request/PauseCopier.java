@@ -1,8 +1,10 @@
 package dev.highlander.internal.request;
 
+import dev.highlander.internal.access.OptionalRecords;
 import dev.highlander.internal.request.PauseCopy.Result;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.StoredRequests;
+import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;
@@ -12,13 +14,15 @@ import java.util.function.BiConsumer;
 
 /** Carries out the comparisons of {@link PauseCopy}, one at a time, each on a thread of its own. */
 final class PauseCopier {
+    private final OptionalRecords records;
     private final JobRecords store;
     private final Time time;
     private volatile boolean hasStore;
     private volatile boolean hasWarned;
 
-    PauseCopier(JobRecords store, Time time) {
-        this.store = store;
+    PauseCopier(OptionalRecords records, Time time) {
+        this.records = records;
+        this.store = records.pauses();
         this.time = time;
     }
 
@@ -42,8 +46,9 @@ final class PauseCopier {
                     write(each, stored.getOrDefault(each.name(), ""));
                 }
                 result = Result.COPIED;
-                hasWarned = false;
             }
+            hasWarned = false;
+            records.warnOfPauses(List.of());
         } catch (RuntimeException | Error e) {
             result = failed(e);
         }
@@ -61,11 +66,12 @@ final class PauseCopier {
     private Result failed(Throwable why) {
         if (!hasWarned) {
             hasWarned = true;
-            MoveHandler.LOG.log(
-                    Level.WARNING,
-                    "The stored copy of the pauses can't be used, so a restart of all nodes may undo a pause"
-                            + " or a resume. This node takes keys anyway, and tries again. "
-                            + StoredRequests.describe(why));
+            Problem problem = new Problem(
+                    "PAUSES_NOT_STORED",
+                    "The stored copy of the pauses can't be used, so a restart of all nodes may undo a pause or a resume.",
+                    "This node takes keys anyway, and tries again. " + StoredRequests.describe(why));
+            MoveHandler.LOG.log(Level.WARNING, problem.toString());
+            records.warnOfPauses(List.of(problem));
         }
         return Result.FAILED;
     }

@@ -3,6 +3,7 @@ package dev.highlander.internal.request;
 import dev.highlander.Standstill;
 import dev.highlander.Standstill.Kind;
 import dev.highlander.State;
+import dev.highlander.internal.access.OptionalRecords;
 import dev.highlander.internal.request.StandstillMachine.Action;
 import dev.highlander.internal.request.StandstillMessage.Begin;
 import dev.highlander.internal.request.StandstillMessage.Change;
@@ -17,7 +18,6 @@ import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.StoredRequests;
 import dev.highlander.lock.Condition;
-import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Messages;
@@ -101,7 +101,7 @@ public final class StandstillRunner {
     }
 
     /** Makes this node keep a copy of the pauses in {@code store}, and read it before its next start of a child. */
-    public synchronized void copyPausesTo(JobRecords store) {
+    public synchronized void copyPausesTo(OptionalRecords store) {
         if (copier == null) {
             copier = new PauseCopier(store, locks.time());
             if (decisions != null) {

@@ -120,7 +120,7 @@ public final class NodeRuntime {
     /** Makes pauses outlast a restart, if the lock service keeps no notes but can store the records of jobs. */
     public void copyPauses() {
         if (locks.notes().isEmpty()) {
-            OptionalRecords.of(locks).ifPresent(records -> standstills.copyPausesTo(records.pauses()));
+            OptionalRecords.of(locks).ifPresent(standstills::copyPausesTo);
         }
     }
 

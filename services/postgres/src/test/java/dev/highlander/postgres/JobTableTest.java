@@ -164,14 +164,18 @@ final class JobTableTest {
     }
 
     @Test
-    void a_node_that_cannot_read_the_pauses_takes_keys() throws Exception {
+    void a_node_that_cannot_read_the_pauses_says_so_and_takes_keys() throws Exception {
         create("public", database.role);
         database.execute("alter table highlander_jobs rename record to damaged");
         try (Highlander node = scheduling(node(), "report")) {
             assertThat(node.singletons().get(0).awaitRunning(Duration.ofMinutes(1)))
                     .isTrue();
+            soon().untilAsserted(() ->
+                    assertThat(node.locks().problems()).map(Problem::code).contains("PAUSES_NOT_STORED"));
             database.execute("alter table highlander_jobs rename damaged to record");
             awaitSuccess(node);
+            soon().untilAsserted(() ->
+                    assertThat(node.locks().problems()).map(Problem::code).doesNotContain("PAUSES_NOT_STORED"));
         }
     }
 

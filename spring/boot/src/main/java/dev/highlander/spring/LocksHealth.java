@@ -1,16 +1,18 @@
 package dev.highlander.spring;
 
 import dev.highlander.Highlander;
+import dev.highlander.Singleton;
+import dev.highlander.Standstill;
 import dev.highlander.State;
+import dev.highlander.internal.health.Reachability;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Locks;
 import dev.highlander.spring.internal.actuator.LocksWatch;
-import dev.highlander.spring.internal.actuator.Reachability;
 import dev.highlander.spring.internal.actuator.SingletonReports;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Judges the health of this instance: it is up if its lock service is reachable and no child is stuck. A standby is up too, and
@@ -38,7 +40,8 @@ public final class LocksHealth {
     /** Returns the present health. Does no I/O, and any thread may call it. */
     public Report report() {
         Reachability.Verdict verdict = watch.verdict();
-        List<String> stuck = SingletonReports.keys(highlander, state -> state == State.STUCK);
+        List<Singleton> singletons = highlander.singletons();
+        List<JobStatus> jobs = highlander.jobs();
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("node", locks.node().name());
         details.put("locks", verdict.text());
@@ -46,41 +49,26 @@ public final class LocksHealth {
             details.put("problem", problem.what());
             details.put("remedy", problem.remedy());
         });
-        if (!stuck.isEmpty()) {
-            details.put("stuck", stuck);
-        }
-        List<String> standstills = highlander.singletons().stream()
-                .flatMap(singleton -> singleton.standstill().stream())
-                .map(Object::toString)
-                .distinct()
-                .sorted()
-                .toList();
-        if (!standstills.isEmpty()) {
-            details.put("standstills", standstills);
-        }
-        addJobs(details);
-        return new Report(verdict.well() && stuck.isEmpty(), details);
+        details.put("problems", watch.problems(singletons));
+        details.put("stuck", SingletonReports.keys(highlander, state -> state == State.STUCK));
+        Stream<Standstill> obeyed = singletons.stream().flatMap(singleton -> singleton.standstill().stream());
+        details.put(
+                "standstills", obeyed.map(Object::toString).distinct().sorted().toList());
+        Stream<JobStatus> overdue = jobs.stream().filter(JobStatus::overdue);
+        details.put("overdue", overdue.map(JobStatus::label).toList());
+        details.put("jobs", factsOf(jobs));
+        details.values().removeAll(List.of(List.of(), Map.of()));
+        return new Report(watch.complaint(singletons).isEmpty(), details);
     }
 
-    private void addJobs(Map<String, Object> details) {
-        List<String> overdue = new ArrayList<>();
-        Map<String, Map<String, String>> jobs = new LinkedHashMap<>();
-        for (JobStatus job : highlander.jobs()) {
-            String label = job.label();
-            Map<String, String> facts = new LinkedHashMap<>();
+    private static Map<String, Map<String, String>> factsOf(List<JobStatus> jobs) {
+        Map<String, Map<String, String>> all = new LinkedHashMap<>();
+        for (JobStatus job : jobs) {
+            Map<String, String> facts = all.computeIfAbsent(job.label(), label -> new LinkedHashMap<>());
             job.lastSuccess().ifPresent(time -> facts.put("lastSuccess", time.toString()));
             job.next().ifPresent(time -> facts.put("next", time.toString()));
             job.problem().ifPresent(problem -> facts.put("problem", problem));
-            jobs.put(label, facts);
-            if (job.overdue()) {
-                overdue.add(label);
-            }
         }
-        if (!overdue.isEmpty()) {
-            details.put("overdue", overdue);
-        }
-        if (!jobs.isEmpty()) {
-            details.put("jobs", jobs);
-        }
+        return all;
     }
 }

@@ -54,15 +54,15 @@ public final class CommandRuns {
     }
 
     /** Records that a run begins. A run without {@code --once-per} is a run by hand if the job has a schedule. */
-    public void begin(Term term, Instant tick, Instant began) {
-        change(term, found -> withBegun(found, term, tick, began));
+    public void begin(Term term, Instant tick, Instant began, Optional<Duration> limit) {
+        change(term, found -> withBegun(found, term, tick, began, Entries.withLimit("", limit)));
     }
 
     /** Records the outcome of a run, even if its {@link #begin} has failed. Does nothing if a later term has taken over. */
     public void end(Term term, Instant tick, Instant began, Outcome outcome, String detail, Instant now) {
         change(term, found -> {
             boolean isRecorded = found.history().stream().anyMatch(run -> run.token() >= term.token());
-            JobRecord record = isRecorded ? found : withBegun(found, term, tick, began);
+            JobRecord record = isRecorded ? found : withBegun(found, term, tick, began, "");
             return record.open()
                     .filter(run -> run.token() == term.token())
                     .map(run -> record.withOpenAs(Entries.ended(run, outcome, now.toEpochMilli(), detail)))
@@ -109,11 +109,11 @@ public final class CommandRuns {
         });
     }
 
-    private JobRecord withBegun(JobRecord found, Term term, Instant tick, Instant began) {
+    private JobRecord withBegun(JobRecord found, Term term, Instant tick, Instant began, String detail) {
         boolean byHand = schedule.isEmpty() && !found.schedule().isEmpty();
         return entered(found, term)
                 .with(Entries.begun(
-                        tick.toEpochMilli(), 1, byHand, term.node(), term.token(), began.toEpochMilli(), ""));
+                        tick.toEpochMilli(), 1, byHand, term.node(), term.token(), began.toEpochMilli(), detail));
     }
 
     /** Whether the job has a schedule of Highlander's. Its holder then keeps the key between ticks. */

@@ -238,7 +238,7 @@ public record JobRecord(
 
     /** Returns the status as this record shows it. {@code slack} is how late a tick may be before it counts as overdue. */
     public JobStatus status(long now, long slack, boolean stored, Optional<String> problem, Map<Outcome, Long> counts) {
-        boolean isWaiting = due <= now && open().isEmpty();
+        boolean isWaiting = due <= now && open().isEmpty() && ending != Ending.PAUSED;
         return new JobStatus(
                 key,
                 name,

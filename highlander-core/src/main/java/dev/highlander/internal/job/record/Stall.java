@@ -10,11 +10,17 @@ import java.util.Optional;
 /** The ways in which a job goes without a success for too long. The critical alert and the verdict share this rule. */
 public enum Stall {
     /** A run has lasted over an hour, longer than its time limit, and twice as long as any success in its history. */
-    HANGS,
+    HANGS("A run hangs."),
     /** A tick was due over an hour ago, and no run has succeeded since. */
-    NOT_SUCCEEDED;
+    NOT_SUCCEEDED("No run has succeeded for over an hour.");
 
     public static final Duration PATIENCE = Duration.ofHours(1);
+
+    public final String sentence;
+
+    Stall(String sentence) {
+        this.sentence = sentence;
+    }
 
     /** Judges a job whose key is not paused. A job without a schedule owes no run, so it never stalls. */
     public static Optional<Stall> of(JobStatus job, Instant now) {

@@ -130,8 +130,11 @@ public class Takeover {
     /** A tick that was due before the pause stays due, unless a later one is skipped. */
     JobRecord withoutPausedTicks(JobRecord record, boolean complete, List<JobAction> actions) {
         Pause pause = pauseAfter(record, complete);
-        if (schedule.kind() == Kind.DELAY
-                || record.due() > pause.until()
+        if (schedule.kind() == Kind.DELAY) { // its tick moves to the resume, or the pause would count as lateness
+            boolean isInPause = pause.since() <= record.due() && record.due() < pause.until();
+            return isInPause ? record.withDue(pause.until()) : record;
+        }
+        if (record.due() > pause.until()
                 || ticks.from(record.due(), pause.until()).last() < pause.since()) {
             return record;
         }

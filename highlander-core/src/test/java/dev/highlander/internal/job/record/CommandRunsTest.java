@@ -67,7 +67,7 @@ class CommandRunsTest {
 
     @Test
     void skips_share_an_entry_and_are_owed_no_run() {
-        runs.begin(term(1), NOW, NOW);
+        runs.begin(term(1), NOW, NOW, Optional.empty());
         succeed(1);
 
         runs.skip(term(2), NOW);
@@ -88,8 +88,8 @@ class CommandRunsTest {
 
     @Test
     void a_late_end_leaves_the_run_of_a_later_term_alone() {
-        runs.begin(term(1), NOW, NOW);
-        runs.begin(term(2), NOW, NOW);
+        runs.begin(term(1), NOW, NOW, Optional.empty());
+        runs.begin(term(2), NOW, NOW, Optional.empty());
 
         succeed(1);
 
@@ -121,7 +121,7 @@ class CommandRunsTest {
     void a_damaged_record_is_replaced_with_a_warning() {
         assertThat(store.replace(ID, "", "job backup")).isTrue();
 
-        runs.begin(term(1), NOW, NOW);
+        runs.begin(term(1), NOW, NOW, Optional.empty());
 
         assertThat(outcomes()).containsExactly(Outcome.RUNNING);
         assertThat(warnings).singleElement().asString().contains("damaged");

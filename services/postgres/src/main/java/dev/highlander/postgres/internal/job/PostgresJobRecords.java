@@ -26,6 +26,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +55,8 @@ public final class PostgresJobRecords implements JobRecords, OptionalRecords, Ou
     /** The session that creates the ledger, if this node keeps one. */
     private final @Nullable PostgresSession keeper;
 
+    private Consumer<List<Problem>> warnings = problems -> {};
+
     /** For a node. {@code isAskedFor} says that a setting or a ledger asks for the records. */
     public PostgresJobRecords(
             Connector connector, SessionSettings settings, Time time, PostgresSession session, boolean isAskedFor) {
@@ -68,6 +71,7 @@ public final class PostgresJobRecords implements JobRecords, OptionalRecords, Ou
         this.ticks = settings.keepsLedger() ? new TickTable(settings, connection.lockMillis()) : null;
         this.time = time;
         this.keeper = settings.keepsLedger() ? session : null;
+        this.warnings = problems -> session.conditions.warn(OF_PAUSES, problems, Runnable::run);
     }
 
     /** For a program that is not a node. */
@@ -110,6 +114,11 @@ public final class PostgresJobRecords implements JobRecords, OptionalRecords, Ou
     @Override
     public JobRecords pauses() {
         return new PostgresJobRecords(this, jobs, OF_PAUSES);
+    }
+
+    @Override
+    public void warnOfPauses(List<Problem> problems) {
+        warnings.accept(problems);
     }
 
     @Override

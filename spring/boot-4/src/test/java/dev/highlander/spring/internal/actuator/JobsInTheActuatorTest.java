@@ -84,6 +84,7 @@ class JobsInTheActuatorTest {
                         .until(health::report, each -> each.details().containsKey("overdue"));
 
                 assertThat(report.details()).containsEntry("overdue", List.of("report"));
+                assertThat(health.report().details().get("problems")).asString().contains("report");
                 assertThat(report.up()).isTrue();
             } finally {
                 mayEnd.release(Integer.MAX_VALUE);

@@ -6,6 +6,7 @@ import dev.highlander.Location;
 import dev.highlander.Reason;
 import dev.highlander.State;
 import dev.highlander.Transition;
+import dev.highlander.internal.health.Reachability;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;

@@ -6,6 +6,7 @@ import dev.highlander.Singleton;
 import dev.highlander.State;
 import dev.highlander.Term;
 import dev.highlander.Transition;
+import dev.highlander.internal.health.Reachability;
 import dev.highlander.lock.Holder;
 import dev.highlander.spring.JobReport;
 import dev.highlander.spring.SingletonReport;

@@ -1,4 +1,4 @@
-package dev.highlander.spring.internal.actuator;
+package dev.highlander.internal.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

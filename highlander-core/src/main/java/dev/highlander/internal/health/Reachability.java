@@ -1,4 +1,4 @@
-package dev.highlander.spring.internal.actuator;
+package dev.highlander.internal.health;
 
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Phase;

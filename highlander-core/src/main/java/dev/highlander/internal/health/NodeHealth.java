@@ -1,0 +1,86 @@
+package dev.highlander.internal.health;
+
+import dev.highlander.Singleton;
+import dev.highlander.Standstill;
+import dev.highlander.State;
+import dev.highlander.internal.job.record.Stall;
+import dev.highlander.internal.singleton.OpenSingleton;
+import dev.highlander.job.JobStatus;
+import dev.highlander.lock.Condition;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.Subscription;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Judges a node. It is healthy if it runs its singletons or could, so a standby is healthy too. Any thread may ask. */
+public class NodeHealth implements AutoCloseable {
+    private final Locks locks;
+    private final Duration patience;
+    private final Subscription subscription;
+    private Reachability reachability; // guarded by this
+
+    /** {@code patience} is how long the lock service may be unreachable. */
+    @SuppressWarnings("this-escape") // the listener waits for the monitor
+    public NodeHealth(Locks locks, Duration patience) {
+        this.locks = locks;
+        this.patience = patience;
+        synchronized (this) { // the condition read here must not overwrite a newer one from the listener
+            this.reachability = Reachability.from(locks.time().nanos());
+            this.subscription = locks.listen(this::become);
+            become(locks.condition());
+        }
+    }
+
+    private synchronized void become(Condition condition) {
+        reachability = reachability.after(condition, locks.time().nanos());
+    }
+
+    public synchronized Reachability.Verdict verdict() {
+        return reachability.verdict(locks.time().nanos(), patience);
+    }
+
+    /** Whether the node can take keys. */
+    public synchronized boolean isReady() {
+        return reachability.phase() == Condition.Phase.READY;
+    }
+
+    /** The reason why the node is unhealthy; empty if it is healthy. */
+    public Optional<String> complaint(List<Singleton> singletons) {
+        return singletons.stream().anyMatch(each -> each.state() == State.STUCK)
+                ? Optional.of("A child has not ended although it was killed.")
+                : Optional.of(verdict()).filter(it -> !it.well()).map(Reachability.Verdict::text);
+    }
+
+    /** Lists what is wrong on this node. A problem alone leaves it healthy, because a restart would not help. */
+    public List<String> problems(List<Singleton> singletons) {
+        List<String> all = new ArrayList<>();
+        locks.problems().forEach(problem -> all.add(problem.toString()));
+        for (Singleton singleton : singletons) {
+            if (singleton instanceof OpenSingleton open) {
+                open.runner().hints().trouble().ifPresent(trouble -> all.add(open.key() + ": " + trouble));
+            }
+            for (JobStatus job : singleton.jobs()) {
+                job.problem().ifPresent(all::add);
+                stallOf(singleton, job, locks.time().instant())
+                        .map(stall -> ": " + stall.sentence)
+                        .or(() -> Optional.of(" is overdue").filter(any -> job.overdue()))
+                        .ifPresent(words -> all.add(job.label() + words));
+            }
+        }
+        return all.stream().distinct().toList();
+    }
+
+    /** Judges a job of {@code singleton}. It never stalls while its key is paused. */
+    public static Optional<Stall> stallOf(Singleton singleton, JobStatus job, Instant now) {
+        Standstill.Kind obeyed = singleton.standstill().map(Standstill::kind).orElse(null);
+        return obeyed == Standstill.Kind.KEY ? Optional.empty() : Stall.of(job, now);
+    }
+
+    @Override
+    public void close() {
+        subscription.close();
+    }
+}
