@@ -188,12 +188,6 @@ final class Cli {
 
     /** Fills in missing options from variables and the configuration file, and runs the command. */
     private int complete(ParseResult parsed) {
-        ParseResult given = parsed.subcommand();
-        if (given != null
-                && given.isUsageHelpRequested()
-                && !parsed.originalArgs().contains(HelpOptions.ALL)) {
-            HelpOptions.shorten(given.commandSpec());
-        }
         return new RunLast().execute(completed(parsed));
     }
 
@@ -203,6 +197,10 @@ final class Cli {
      */
     private ParseResult completed(ParseResult parsed) {
         ParseResult given = parsed.subcommand();
+        boolean wantsAll = parsed.originalArgs().contains(HelpOptions.ALL);
+        if (given != null && given.isUsageHelpRequested() && !wantsAll) {
+            HelpOptions.shorten(given.commandSpec());
+        }
         if (given == null || given.isUsageHelpRequested() || given.isVersionHelpRequested()) {
             return parsed;
         }
@@ -287,8 +285,7 @@ final class Cli {
             return "Did you mean --to " + PrintableText.of(given) + "? ";
         }
         List<String> known = unmatched.isUnknownOption()
-                ? e.getCommandLine().getCommandSpec().options().stream()
-                        .flatMap(option -> Stream.of(option.names()))
+                ? e.getCommandLine().getCommandSpec().optionsMap().keySet().stream()
                         .filter(name -> name.startsWith("--"))
                         .toList()
                 : e.getCommandLine().getParent() == null ? List.copyOf(commands.keySet()) : List.of();

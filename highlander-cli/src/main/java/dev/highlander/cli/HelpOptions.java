@@ -2,7 +2,6 @@ package dev.highlander.cli;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
@@ -12,39 +11,33 @@ final class HelpOptions {
     static final String ALL = "--help-all";
 
     /** The short help has these options of the mixins, and those that the command declares itself. */
-    private static final Set<String> COMMON = Set.of(("--locks --namespace --secret-file --node --lease --ledger"
-                    + " --once-per --time-limit --grace --restart --http --token-file --control")
-            .split(" "));
+    private static final String COMMON =
+            "--(locks|namespace|secret-file|node|lease|ledger|once-per|time-limit|grace|restart|http|token-file|control)";
 
     private HelpOptions() {}
 
     /** Both helps are one option, because picocli warns of a second one. */
     static void addTo(CommandSpec command) {
         OptionSpec help = command.mixinStandardHelpOptions(true).findOption("--help");
-        command.remove(help)
-                .add(help.toBuilder()
-                        .names("-h", "--help", ALL)
-                        .description("Show the short help, or all of it.")
-                        .build());
+        var both = help.toBuilder().names("-h", "--help", ALL).description("Show the short help, or all of it.");
+        command.remove(help).add(both.build());
     }
 
     /** Leaves the examples, the common options, and the first paragraph of each description. */
     static void shorten(CommandSpec command) {
         for (OptionSpec option : List.copyOf(command.options())) {
-            boolean isOwn = command.mixins().values().stream()
-                    .allMatch(mixin -> mixin.findOption(option.shortestName()) == null);
+            String name = option.longestName();
+            boolean isOwn = command.mixins().values().stream().allMatch(mixin -> mixin.findOption(name) == null);
             command.remove(option);
-            if (isOwn || COMMON.contains(option.longestName())) {
-                command.add(option.toBuilder()
-                        .description(first(option.description(), ""))
-                        .build());
+            if (isOwn || name.matches(COMMON)) {
+                String[] brief = first(option.description(), "");
+                command.add(option.toBuilder().description(brief).build());
             }
         }
         UsageMessageSpec usage = command.usageMessage();
         usage.description(first(usage.description(), "%n")).optionListHeading("");
-        usage.exitCodeListHeading("%n'" + command.qualifiedName() + " " + ALL
-                        + "' shows all options, details and exit statuses.%n")
-                .exitCodeList(Map.of());
+        String more = "%n'" + command.qualifiedName() + " " + ALL + "' shows all options, details and exit statuses.%n";
+        usage.exitCodeList(Map.of()).exitCodeListHeading(more);
     }
 
     private static String[] first(String[] paragraphs, String end) {

@@ -29,7 +29,6 @@ import picocli.CommandLine.ParseResult;
 
 /** Each option comes from the command line, else from its variable, else from the file, else it has its default. */
 class SettingsTest {
-    private static final Path GUIDE = Path.of("..", "docs", "command-line-reference.md");
 
     /** Of each option: its default, and two values that are not it. An option that is not here fails the test. */
     private static final Map<String, List<String>> SAMPLES = Map.ofEntries(
@@ -218,12 +217,6 @@ class SettingsTest {
         assertThat(value(command, option, withFile))
                 .as("command line before variable")
                 .isEqualTo(first);
-    }
-
-    @ParameterizedTest(name = "{0} --{1}")
-    @MethodSource("options")
-    void every_option_is_in_the_guide_with_its_variable(String command, String option) throws IOException {
-        assertThat(Files.readString(GUIDE)).contains("`--" + option, "`" + Settings.variable(option) + "`");
     }
 
     @Test

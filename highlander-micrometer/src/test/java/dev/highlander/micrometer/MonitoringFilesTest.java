@@ -43,7 +43,6 @@ import tools.jackson.databind.ObjectMapper;
 class MonitoringFilesTest {
     private static final Path DASHBOARD = Path.of("../docs/monitoring/grafana-dashboard.json");
     private static final Path ALERTS = Path.of("../docs/monitoring/prometheus-alerts.yaml");
-    private static final Path PAGE = Path.of("../docs/monitoring/README.md");
     private static final String NO_PROMTOOL = "There is no promtool on the PATH (Debian's package prometheus has it).";
     private static final Pattern METRIC = Pattern.compile("\\bhighlander_[a-z_]+");
     private static final Pattern SELECTOR = Pattern.compile("(highlander_[a-z_]+)\\{([^}]*)}");
@@ -138,20 +137,6 @@ class MonitoringFilesTest {
             assertThat((String) annotations.get("description")).endsWith(".");
             assertThat(((Map<?, ?>) rule.get("labels")).get("severity")).isIn("info", "warning", "critical");
         }
-    }
-
-    @Test
-    void the_page_has_every_metric_and_every_alert() throws Exception {
-        List<String> wanted = new ArrayList<>();
-        Pattern.compile("(?m)^# HELP (\\w+?)(_max)? ")
-                .matcher(scrape())
-                .results()
-                .forEach(help -> wanted.add(help.group(1)));
-        alerts().forEach(rule -> wanted.add((String) rule.get("alert")));
-
-        assertThat(wanted).hasSizeGreaterThan(15);
-        assertThat(Files.readString(PAGE))
-                .contains(wanted.stream().map(name -> "`" + name + "`").toList());
     }
 
     @Test

@@ -54,10 +54,6 @@ class JobFileTest {
         return JOB + keys.indent(4);
     }
 
-    private static String page() throws IOException {
-        return Files.readString(Path.of("../docs/job-file.md"));
-    }
-
     static String example(String language) throws IOException {
         String pages =
                 Files.readString(Path.of("../docs/agent.md")) + Files.readString(Path.of("../docs/reference/agent.md"));
@@ -90,14 +86,6 @@ class JobFileTest {
         assertThat(NextTicks.describe(
                         new JobFile(Path.of("jobs.yaml"), jobs, List.of()), Instant.parse("2027-03-27T00:00:00Z")))
                 .isEqualTo(example("text"));
-    }
-
-    @Test
-    void the_page_has_every_key() throws IOException {
-        assertThat(page())
-                .contains(Setting.BY_NAME.keySet().stream()
-                        .map(name -> "`" + name + "`")
-                        .toList());
     }
 
     @Test

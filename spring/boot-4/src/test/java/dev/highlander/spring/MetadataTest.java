@@ -5,21 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.springframework.core.io.UrlResource;
 import org.yaml.snakeyaml.Yaml;
 
-/** What editors are told of the properties, and what the guide's page says of them. */
+/** What editors are told of the properties. */
 class MetadataTest {
-    private static final String PAGE = "../../docs/spring-boot.md";
 
     @Test
     void every_property_is_described() throws IOException {
@@ -39,27 +34,6 @@ class MetadataTest {
                         "management.endpoint.highlander.access",
                         "management.health.highlander.enabled",
                         "management.info.highlander.enabled");
-    }
-
-    @Test
-    void the_guides_table_has_every_property_and_no_other() throws IOException {
-        TreeSet<String> told = new TreeSet<>();
-        Pattern.compile("(?m)^\\| (`highlander\\.[^|]*) \\|")
-                .matcher(Files.readString(Path.of(PAGE)))
-                .results()
-                .forEach(row -> {
-                    String prefix = "";
-                    for (String cell : row.group(1).replace("`", "").split(", ", -1)) {
-                        String name = cell.startsWith(".") ? prefix + cell : cell;
-                        prefix = name.substring(0, name.lastIndexOf('.', name.length() - 3));
-                        told.add(name.replace(".*", ""));
-                    }
-                });
-
-        assertThat(properties().stream()
-                        .map(property -> (String) property.get("name"))
-                        .filter(name -> name.startsWith("highlander.")))
-                .containsExactlyInAnyOrderElementsOf(told);
     }
 
     @SuppressWarnings("unchecked")

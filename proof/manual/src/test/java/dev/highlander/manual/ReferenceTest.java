@@ -1,0 +1,164 @@
+package dev.highlander.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.cli.CommandUnderTest;
+import dev.highlander.cli.jobfile.JobFile;
+import dev.highlander.cli.jobfile.JobKeys;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The reference agrees with the code. {@code proof/manual/generate} rewrites its generated parts. */
+class ReferenceTest {
+    private static final Path FOLDER = Checkout.ROOT.resolve("docs/reference");
+    private static final List<String> GENERATED =
+            List.of("README.md", "commands.md", "spring-properties.md", "job-file.md", "metrics.md", "tables.md");
+    private static final Pattern PART = Pattern.compile("(?s)(<!-- generated: (.*?) -->\n).*?(<!-- end -->)");
+    private static final Map<String, String> SCOPES =
+            Map.of("Every job", "ALL", "Scheduled commands", "SCHEDULED", "Daemons", "DAEMON");
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void the_generated_parts_are_up_to_date() throws IOException {
+        List<String> outdated = new ArrayList<>();
+        for (String name : GENERATED) {
+            String page = read(name);
+            assertThat(page).as(name).containsPattern(PART);
+            String wanted = regenerated(page);
+            if (Boolean.getBoolean("reference.write")) {
+                Files.writeString(FOLDER.resolve(name), wanted);
+            } else if (!wanted.equals(page)) {
+                outdated.add("docs/reference/" + name + " is out of date. Run proof/manual/generate.");
+            }
+        }
+
+        Findings.assertNone(outdated.stream());
+    }
+
+    /** The promises come from real scrapes, so this shows a metric that {@link MetricsPage} overlooks. */
+    @Test
+    void each_promised_metric_is_listed() throws IOException {
+        Pattern scraped = Pattern.compile("/metrics has (highlander_\\w+?)(_max)? ");
+        List<String> promised = new ArrayList<>();
+        for (Path file : Checkout.files("routes.txt")) {
+            scraped.matcher(Files.readString(file))
+                    .results()
+                    .forEach(metric -> promised.add(Markdown.code(metric.group(1))));
+        }
+
+        assertThat(Markdown.rows(read("metrics.md")).map(row -> row.get(0))).containsAll(promised);
+    }
+
+    @Test
+    void each_problem_code_has_a_meaning_and_a_remedy() throws IOException {
+        String page = read("problems.md");
+
+        Findings.assertNone(differences("problems.md", page, ProblemCodes.all()));
+        assertThat(Markdown.rows(page))
+                .allSatisfy(row -> assertThat(row).hasSize(4).doesNotContain(""));
+    }
+
+    @Test
+    void each_key_of_the_job_file_stands_under_its_kind_of_job() throws IOException {
+        String page = read("job-file.md");
+
+        Findings.assertNone(SCOPES.entrySet().stream()
+                .flatMap(scope -> differences(
+                        "job-file.md, " + scope.getKey(),
+                        section(page, scope.getKey()),
+                        JobKeys.of(scope.getValue()))));
+    }
+
+    @Test
+    void writing_out_the_default_of_a_key_does_not_change_a_job() throws IOException {
+        Stream<List<String>> withDefault =
+                Markdown.rows(read("job-file.md")).filter(row -> row.get(2).startsWith("`"));
+
+        assertThat(withDefault).isNotEmpty().allSatisfy(row -> {
+            String key = row.get(0).replace("`", "");
+            String value = Markdown.namesIn(row.get(2)).findFirst().orElseThrow();
+            assertThat(meaning("defaults: {" + key + ": " + value + "}\n")).isEqualTo(meaning(""));
+        });
+    }
+
+    /** Some keys count only beside others, such as {@code retry-pause} beside {@code retries}. */
+    private List<String> meaning(String defaults) throws IOException {
+        JobFile file = JobFile.read(Files.writeString(directory.resolve("jobs.yaml"), defaults + """
+                jobs:
+                  daemon: {shell: x, ready-when: "line:up"}
+                  scheduled: {shell: x, schedule: "@daily"}
+                  retried: {shell: x, schedule: "@daily", retries: 1}
+                """), false);
+        assertThat(file.errors()).isEmpty();
+        return file.jobs().stream().map(job -> job.hash()).toList();
+    }
+
+    private static String regenerated(String page) throws IOException {
+        StringBuilder result = new StringBuilder();
+        Matcher part = PART.matcher(page);
+        while (part.find()) {
+            part.appendReplacement(result, "$1\n" + Matcher.quoteReplacement(generated(part.group(2))) + "\n$3");
+        }
+        return part.appendTail(result).toString();
+    }
+
+    private static String generated(String part) throws IOException {
+        return switch (part) {
+            case "contents" -> contents();
+            case "commands" -> new CommandsPage().commands();
+            case "shared options" -> new CommandsPage().sharedOptions();
+            case "spring properties" -> PropertiesPage.table();
+            case "keys without defaults" -> Markdown.codes(JobKeys.withoutDefault().stream()) + "\n";
+            case "metrics of singletons" ->
+                MetricsPage.withLabels(labels -> labels.contains("key") && !labels.contains("name"));
+            case "metrics of jobs" -> MetricsPage.withLabels(labels -> labels.contains("name"));
+            case "metrics of nodes" -> MetricsPage.withLabels(labels -> !labels.contains("key"));
+            case "metrics of agents" -> MetricsPage.ofAgents();
+            case "alerts" -> MetricsPage.alerts();
+            default -> {
+                assertThat(part).as("the name of a generated part").startsWith("schema ");
+                yield Markdown.block(
+                        "console", "$ highlander " + part + "\n" + CommandUnderTest.output(part.split(" ")));
+            }
+        };
+    }
+
+    private static String contents() throws IOException {
+        List<String> links = new ArrayList<>();
+        for (Path page : Checkout.files(".md")) {
+            if (page.startsWith(FOLDER) && !page.endsWith("README.md")) {
+                links.add("- [" + Files.readAllLines(page).get(0).substring(2) + "](" + page.getFileName() + ")\n");
+            }
+        }
+        return String.join("", links);
+    }
+
+    /** Compares the first column of the tables in {@code text} with the code. */
+    private static Stream<String> differences(String where, String text, Collection<String> inCode) {
+        List<String> listed =
+                Markdown.rows(text).flatMap(row -> Markdown.namesIn(row.get(0))).toList();
+        return Stream.concat(
+                inCode.stream().filter(name -> !listed.contains(name)).map(name -> where + ": add " + name),
+                listed.stream().filter(name -> !inCode.contains(name)).map(name -> where + ": remove " + name));
+    }
+
+    private static String section(String page, String heading) {
+        return page.split("## " + heading + "\n", 2)[1].split("\n## ", 2)[0];
+    }
+
+    private static String read(String name) throws IOException {
+        return Files.readString(FOLDER.resolve(name));
+    }
+}
