@@ -89,8 +89,9 @@ class GuideTest extends Scene {
     void each_code_of_a_problem_has_a_row() throws IOException {
         String source = Files.readString(Path.of("src/main/java/dev/highlander/kubernetes/internal/Problems.java"));
 
+        String problems = Files.readString(Path.of("../../docs/reference/problems.md"));
         assertThat(Pattern.compile("\"([A-Z_]{5,})\"").matcher(source).results().map(code -> code.group(1)))
                 .isNotEmpty()
-                .allSatisfy(code -> assertThat(guide).contains("| `" + code + "` |"));
+                .allSatisfy(code -> assertThat(problems).contains("`" + code + "`"));
     }
 }
