@@ -28,16 +28,12 @@ module dev.highlander.core {
     exports dev.highlander.internal.job.record to
             dev.highlander.micrometer,
             dev.highlander.page;
-    exports dev.highlander.internal.job.request to
-            dev.highlander.page;
     exports dev.highlander.internal.job.schedule to
             dev.highlander.spring;
     exports dev.highlander.internal.lifeline to
             dev.highlander.postgres;
     exports dev.highlander.internal.log to
             dev.highlander.spring;
-    exports dev.highlander.internal.request to
-            dev.highlander.page;
     exports dev.highlander.internal.shared to
             dev.highlander.jdbc,
             dev.highlander.postgres,
@@ -45,15 +41,15 @@ module dev.highlander.core {
             dev.highlander.store;
     exports dev.highlander.internal.singleton to
             dev.highlander.page;
-    exports dev.highlander.internal.status to
-            dev.highlander.page;
     exports dev.highlander.internal.thread to
             dev.highlander.cluster,
             dev.highlander.jdbc,
             dev.highlander.page,
             dev.highlander.postgres,
             dev.highlander.spring;
-    exports dev.highlander.time;
+    exports dev.highlander.internal.verdict to
+ dev.highlander.page;
+exports dev.highlander.time;
 
     uses dev.highlander.spi.LockServiceProvider;
     uses dev.highlander.spi.PodLabel.Provider;

@@ -616,7 +616,7 @@ public final class Highlander implements AutoCloseable {
     public List<JobStatus> history() throws InterruptedException {
         refuseIfClosed();
         try (Access access = NodeAccess.of(locks)) {
-            return History.read(access, jobs(), Optional.empty()).jobsWithGapsLogged();
+            return History.read(access, jobs()).jobsWithGapsLogged();
         }
     }
 
@@ -699,7 +699,7 @@ public final class Highlander implements AutoCloseable {
     public Status status() throws InterruptedException {
         refuseIfClosed();
         try (Access access = NodeAccess.of(locks)) {
-            return StatusReader.read(access, false).status();
+            return StatusReader.read(access);
         }
     }
 

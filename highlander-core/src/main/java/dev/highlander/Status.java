@@ -42,7 +42,7 @@ public record Status(List<KeyDirectory.Entry> keys, List<Standstill> standstills
         Objects.requireNonNull(settings, "settings");
         LockService service = LockServices.of(Context.PLAIN).find(settings);
         try (Access access = DatabaseAccess.once(service)) {
-            return StatusReader.read(access, false).status();
+            return StatusReader.read(access);
         }
     }
 }

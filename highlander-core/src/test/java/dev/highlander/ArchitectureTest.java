@@ -21,6 +21,8 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import dev.highlander.lock.Locks;
+import dev.highlander.spi.Access;
 import dev.highlander.supervisor.CheckReturnValue;
 import dev.highlander.time.Time;
 import java.time.Clock;
@@ -43,6 +45,7 @@ class ArchitectureTest {
     private static final String PLACEMENT = "dev.highlander.internal.placement";
     private static final String REQUEST = "dev.highlander.internal.request";
     private static final String STATUS = "dev.highlander.internal.status";
+    private static final String VERDICT = "dev.highlander.internal.verdict";
     private static final String ACCESS = "dev.highlander.internal.access";
     private static final String SHARED = "dev.highlander.internal.shared";
     private static final String FILES = "dev.highlander.internal.files";
@@ -54,6 +57,7 @@ class ArchitectureTest {
     /** The packages above the locks, from the top down. */
     private static final List<String> FLOORS = List.of(
             TOP + ".internal.health",
+            VERDICT,
             SINGLETON,
             JOB + ".request",
             JOB,
@@ -198,6 +202,7 @@ class ArchitectureTest {
                 .extracting(JavaClass::getPackageName)
                 .containsOnly(
                         TOP,
+                        VERDICT,
                         TOP + ".internal.log",
                         ACCESS,
                         TOP + ".internal.crypto",
@@ -274,6 +279,16 @@ class ArchitectureTest {
                 .callMethod(Instant.class, "now")
                 .orShould()
                 .callMethodWhere(target(owner(assignableTo(Clock.class))))
+                .check(CORE);
+    }
+
+    @Test
+    void the_verdict_reads_neither_the_lock_service_nor_a_clock() {
+        noClasses()
+                .that()
+                .haveNameMatching(VERDICT + "\\.\\w*(Rules|Facts|Verdict)")
+                .should()
+                .dependOnClassesThat(belongToAnyOf(Access.class, Locks.class, Time.class))
                 .check(CORE);
     }
 

@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
             "0:the history is on standard output",
             "1:--succeeded-within is given, and a job has not succeeded in that time, or no job is known",
             "64:the command line, a variable or the configuration file is wrong",
-            "69:the lock service can't be asked, or is a Postgres that keeps no history of this namespace",
+            "69:the lock service can't be asked, lets this role read no history, or is a Postgres that keeps no history of this namespace",
             "70:a bug in highlander",
         },
         footer = {
@@ -96,7 +96,7 @@ final class HistoryCommand extends PlaceCommand {
             String gap = "The jobs can't be read. " + e.getMessage();
             tell("WARN", gap);
             print(Optional.of(terms), List.of(), List.of(gap));
-            return ExitStatus.OK;
+            return terms.isEmpty() ? ExitStatus.UNAVAILABLE : ExitStatus.OK;
         }
         Optional<List<HistoryText.Row>> terms = Optional.empty();
         try {
@@ -112,6 +112,12 @@ final class HistoryCommand extends PlaceCommand {
         }
         print(terms, history.jobs(), history.gaps());
         tellIfUnstored(history);
+        if (!history.gaps().isEmpty()
+                && !history.stored()
+                && terms.orElse(List.of()).isEmpty()
+                && history.jobs().stream().allMatch(each -> each.schedule().isEmpty())) {
+            return ExitStatus.UNAVAILABLE; // a job without a schedule is only a name, whose record was not read
+        }
         if (history.jobs().isEmpty() && terms.isEmpty() && !json) {
             tell("INFO", noJob(place));
         }

@@ -4,11 +4,13 @@ import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.log.Terminal;
 import dev.highlander.cli.place.Place;
+import dev.highlander.cli.report.Looks;
 import dev.highlander.cli.report.StatusSource;
 import dev.highlander.cli.report.StatusSource.Look;
 import dev.highlander.cli.report.StatusSource.Row;
 import dev.highlander.cli.report.StatusText;
 import dev.highlander.cli.report.StatusWatch;
+import dev.highlander.internal.verdict.Verdict;
 import dev.highlander.lock.Key;
 import dev.highlander.spi.Access;
 import java.time.Duration;
@@ -22,33 +24,32 @@ import picocli.CommandLine.Option;
 @Command(
         name = "status",
         customSynopsis = "highlander status [--locks URL] [--key KEY] [OPTIONS]%n",
-        header = "Shows which node holds which key, since when, and who waits.",
+        header = "Shows which node holds which key, and what needs a person.",
         description = {
             "STATE is running, held, silent or wanted. Held: the holder settles or stops; lock files and tables can't tell more."
                     + " Silent: the holder has not answered within some seconds, so it is frozen, cut off or very busy."
                     + " Wanted: no node holds the key. TOKEN is the number of the term. A - stands for an unknown value.",
             "",
-            "A job of an agent may also be idle (between its runs), paused, failing (a daemon waits for its restart), ended"
-                    + " (no agent restarts it) or unfit (no machine can run it).",
+            "A key may also be paused, failing (it waits for its restart) or missing (its last holder has died). A job of an agent"
+                    + " may be idle (between its runs), ended (no agent restarts it) or unfit (no machine can run it).",
             "",
-            "Below the table are the nodes that are drained and the keys that are paused, and the differences between the job"
-                    + " files of agents. A line there also says if"
-                    + " the status is incomplete, and why. A second table shows the last and next runs of jobs. --watch shows only keys."
-                    + " To check that a job has run, use history --succeeded-within.",
+            "Below the table are the problems, warnings and notes, in the same words as on the page. A line there also says if"
+                    + " the status is incomplete, and why. A second table shows the last and next runs of jobs.",
             "",
             "With --watch, a terminal shows the table in its place; elsewhere each change is a line, or, with --json, each"
                     + " look. An outage does not end it.%n",
         },
         exitCodeList = {
-            "0:the answer is on standard output",
-            "1:--key is given, and nobody holds it",
+            "0:the answer is on standard output; with --check, nothing needs a person",
+            "1:with --check, something needs a person; otherwise --key is given, and nobody holds it",
             "64:the command line, a variable or the configuration file is wrong",
-            "69:the lock service can't be asked",
+            "69:the lock service can't be asked, or --check can't tell whether all is well",
             "70:a bug in highlander",
         },
         footer = {
             "  highlander status --locks postgres://user@db.example/app",
             "  highlander status --key mail-relay --json",
+            "  highlander status --check",
             "  highlander status --watch --interval 5s",
             "  highlander status --locks 'cluster://orders?peers=10.0.0.5:7800' --secret-file orders.secret",
         })
@@ -71,8 +72,18 @@ final class StatusCommand extends PlaceCommand {
             description = "With --watch: the time from one look to the next. Default: 2s.")
     private @Nullable Duration interval;
 
+    @Option(
+            names = "--check",
+            order = 23,
+            description =
+                    "Show only the concerns. End with 1 if something needs a person, or with 69 if that is unknown.")
+    private boolean check;
+
     @Override
     public Integer call() throws InterruptedException {
+        if (check && watch) {
+            throw FailedException.usage("--check ends with a verdict, but --watch never ends. Give only one of them.");
+        }
         if (interval != null && !watch) {
             throw FailedException.usage("--interval is the time between the looks of --watch, but --watch is not given."
                     + " Give both or neither.");
@@ -80,24 +91,49 @@ final class StatusCommand extends PlaceCommand {
         Place place = place();
         if (watch) {
             try (Access access = place.visit()) {
-                StatusSource source = () -> Place.glance(access, Optional.ofNullable(key));
+                StatusSource source = looks(access);
                 new StatusWatch(source, where.namespace(), form(), out, err, Instant::now)
                         .run(interval == null ? INTERVAL : interval);
             }
             return ExitStatus.OK;
         }
-        Look look = place.overview(Optional.ofNullable(key));
+        Look look = place.ask(access -> settled(looks(access)));
         List<Row> rows = look.rows();
-        out.println(json ? StatusText.json(where.namespace(), look) : StatusText.table(look));
+        out.println(
+                json
+                        ? StatusText.json(where.namespace(), look)
+                        : check ? StatusText.verdict(look) : StatusText.table(look));
         if (rows.isEmpty()
                 && look.standstills().isEmpty()
                 && look.jobs().isEmpty()
                 && !json) { // An empty table usually means a wrong key or namespace.
             tell("INFO", nobody() + ". Asked: " + place);
         }
+        if (check) {
+            return switch (look.verdict()) {
+                case WELL -> ExitStatus.OK;
+                case PROBLEM, WARNING -> ExitStatus.NOT_HELD;
+                case UNKNOWN -> ExitStatus.UNAVAILABLE;
+            };
+        }
         return key != null && rows.stream().noneMatch(row -> row.node().isPresent())
                 ? ExitStatus.NOT_HELD
                 : ExitStatus.OK;
+    }
+
+    private Looks looks(Access access) {
+        return new Looks(() -> Place.reading(access, watch), Optional.ofNullable(key));
+    }
+
+    /** One reading can't show how long a takeover has lasted, so a check reads on until the takeover has ended or is late. */
+    private Look settled(Looks looks) throws InterruptedException {
+        Look look = looks.look();
+        long end = System.nanoTime() + Verdict.TAKEOVER.toNanos();
+        for (boolean isLast = !check; !isLast && looks.isPending(); look = looks.look()) {
+            Thread.sleep(INTERVAL.toMillis());
+            isLast = System.nanoTime() - end > 0;
+        }
+        return look;
     }
 
     private String nobody() {

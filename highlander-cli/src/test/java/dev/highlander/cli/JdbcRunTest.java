@@ -119,7 +119,7 @@ class JdbcRunTest {
         assertThat(holder.await()).isEqualTo(137);
         Wrapper status = highlander("status", "--key", "job", "--jdbc", url, "--drivers", drivers.toString());
         assertThat(status.await()).as(status.toString()).isEqualTo(ExitStatus.NOT_HELD);
-        assertThat(status.out()).hasSize(1);
+        assertThat(status.out().get(1)).matches("job +missing .*");
     }
 
     @Test

@@ -213,12 +213,12 @@ class LocalRunTest extends Commands {
         Wrapper holder = shell("job", "node-a", UNTIL_TERM);
         holder.awaitOut("up");
 
-        Answer table = ask("status");
+        Answer table = InProcess.ask(answer -> answer.out().size() == 2, place(), "status");
         assertThat(table.status()).isZero();
         assertThat(table.out()).hasSize(2);
         assertThat(table.out().get(0)).matches("KEY  STATE  NODE    SINCE +TOKEN +ADDRESS +WAITING");
         assertThat(table.out().get(1))
-                .matches("job  held   node-a  20..-..-..T..:..:..Z  [0-9]+  pid " + holder.pid() + " +-");
+                .matches("job  held   node-a  20..-..-..T..:..:..Z  [0-9]+  pid " + holder.pid() + " +nobody");
 
         Answer json = ask("status", "--json");
         assertThat(json.status()).isZero();
@@ -229,7 +229,7 @@ class LocalRunTest extends Commands {
         assertThat(row.get("node").asString()).isEqualTo("node-a");
         assertThat(row.get("token").isIntegralNumber()).isTrue();
         assertThat(row.get("address").asString()).isEqualTo("pid " + holder.pid());
-        assertThat(row.get("waiting").isNull()).isTrue();
+        assertThat(row.get("waiting")).isEmpty();
         assertThat(root.get("keys").size()).isEqualTo(1);
 
         assertThat(ask("status", "--key", "job").status()).isZero();

@@ -61,7 +61,7 @@ public record JobStatus(
     public static List<JobStatus> allOf(LockSettings settings) throws InterruptedException {
         LockService service = LockServices.of(Context.PLAIN).find(Objects.requireNonNull(settings, "settings"));
         try (Access access = DatabaseAccess.once(service)) {
-            return History.read(access, List.of(), Optional.empty()).jobsWithGapsLogged();
+            return History.read(access, List.of()).jobsWithGapsLogged();
         }
     }
 

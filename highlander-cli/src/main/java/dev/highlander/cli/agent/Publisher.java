@@ -1,9 +1,9 @@
 package dev.highlander.cli.agent;
 
-import dev.highlander.cli.report.Listing;
 import dev.highlander.internal.job.record.AgentRecords;
 import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.internal.thread.Daemons;
+import dev.highlander.internal.verdict.Listing;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Messages;
 import java.util.List;

@@ -6,7 +6,7 @@ package dev.highlander.cli.input;
  */
 public final class ExitStatus {
     public static final int OK = 0;
-    /** No node holds the key, or a request to the nodes was not carried out. */
+    /** No node holds the key, a check has failed, or a request to the nodes was not carried out. */
     public static final int NOT_HELD = 1;
     /** An option, a variable or the configuration file is wrong; EX_USAGE of sysexits.h. */
     public static final int USAGE = 64;

@@ -29,11 +29,6 @@ public record PlaceSource(Place place, OutputStore folder, Optional<Highlander> 
     }
 
     @Override
-    public Reading read(Access access) {
-        return ask(() -> Place.reading(access));
-    }
-
-    @Override
     public Optional<Locks> own() {
         return agent.map(Highlander::locks);
     }

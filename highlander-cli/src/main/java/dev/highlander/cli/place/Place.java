@@ -5,7 +5,6 @@ import dev.highlander.Request;
 import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.log.Narrator;
-import dev.highlander.cli.report.StatusSource.Look;
 import dev.highlander.internal.access.DatabaseAccess;
 import dev.highlander.internal.job.record.LastOutput;
 import dev.highlander.internal.job.request.Forget;
@@ -14,6 +13,8 @@ import dev.highlander.internal.job.request.RunNow;
 import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.KeyList;
 import dev.highlander.internal.request.Requester;
+import dev.highlander.internal.verdict.NamespaceReader;
+import dev.highlander.internal.verdict.Reading;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory.Entry;
@@ -24,7 +25,6 @@ import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
 import dev.highlander.lock.Subscription;
-import dev.highlander.page.internal.Source;
 import dev.highlander.spi.Access;
 import dev.highlander.spi.Explanation;
 import dev.highlander.spi.LockService;
@@ -53,7 +53,7 @@ public final class Place {
         T call() throws InterruptedException;
     }
 
-    private interface Question<T> {
+    public interface Question<T> {
         T ask(Access access) throws InterruptedException;
     }
 
@@ -177,22 +177,12 @@ public final class Place {
 
     /** Reads the jobs from the store, and from the nodes that store nothing. */
     public History history() {
-        return ask(access -> History.read(access, List.of(), Optional.empty()));
+        return ask(access -> History.read(access, List.of()));
     }
 
-    /** Reads the keys and the standstills for a caller that polls. A slow holder may be shown as silent. */
-    public static Look glance(Access access, Optional<Key> only) {
-        return translated(() -> new Overview(access, true, only).keys());
-    }
-
-    /** Reads the keys, the standstills, the jobs and the files of the agents. This asks the nodes, and may take some seconds. */
-    public Look overview(Optional<Key> only) {
-        return ask(access -> new Overview(access, false, only).all());
-    }
-
-    /** Reads the same as {@link #overview}, for the page. */
-    public static Source.Reading reading(Access access) {
-        return translated(() -> new Overview(access, false, Optional.empty()).reading());
+    /** Reads all that {@code status} shows. If it does so {@code quickly}, a slow holder may be shown as silent. */
+    public static Reading reading(Access access, boolean quickly) {
+        return translated(() -> NamespaceReader.read(access, quickly, Optional.empty(), List.of()));
     }
 
     /** Reads the last output of an agent's job. Empty if none is stored. Fails if this role may not read output. */
@@ -210,7 +200,8 @@ public final class Place {
         return translated(service::visit);
     }
 
-    private <T> T ask(Question<T> question) {
+    /** Asks through an access that has a connection only while it uses that connection. */
+    public <T> T ask(Question<T> question) {
         drivers.loadJdbcDriver();
         try (Access access = translated(() -> DatabaseAccess.once(service))) {
             return translated(() -> question.ask(access));

@@ -43,7 +43,7 @@ public final class HistoryText {
         List<String> tables = new ArrayList<>();
         terms.ifPresent(rows -> tables.add(table(rows)));
         if (!jobs.isEmpty()) {
-            tables.add(JobsText.summary(jobs));
+            tables.add(JobsText.summary(jobs) + JobsText.remarks(jobs));
         }
         if (!jobs.isEmpty() || terms.isEmpty()) {
             tables.add(JobsText.runs(jobs, limit));

@@ -10,8 +10,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -54,7 +56,7 @@ public final class JobsText {
                 .toList();
     }
 
-    /** A table with a row for each job, and below it a line for each job that is overdue or has a problem. */
+    /** A table with a row for each job, and below it a line for the jobs that are not stored. */
     static String summary(List<JobStatus> jobs) {
         List<List<String>> lines = new ArrayList<>(List.of(JOBS));
         List<String> remarks = new ArrayList<>();
@@ -67,10 +69,6 @@ public final class JobsText {
                     time(job.lastSuccess()),
                     time(job.next()),
                     job.schedule().isEmpty() ? UNKNOWN : job.schedule()));
-            if (job.overdue()) {
-                remarks.add(job.label() + " is overdue: a run hangs, or no node runs the job.");
-            }
-            job.problem().ifPresent(problem -> remarks.add(job.label() + ": " + problem));
         }
         List<String> unstored =
                 jobs.stream().filter(job -> !job.stored()).map(JobStatus::label).toList();
@@ -79,6 +77,22 @@ public final class JobsText {
         }
         remarks.add(0, StatusText.aligned(lines));
         return String.join("\n", remarks);
+    }
+
+    /** Returns a line for each thing that the records say besides their runs. Jobs with the same remark share a line. */
+    static String remarks(List<JobStatus> jobs) {
+        Map<String, List<String>> labels = new LinkedHashMap<>();
+        for (JobStatus job : jobs) {
+            if (job.overdue()) {
+                labels.put(job.label() + " is overdue: a run hangs, or no node runs the job.", List.of());
+            }
+            job.problem()
+                    .ifPresent(why -> labels.computeIfAbsent(": " + why, any -> new ArrayList<>())
+                            .add(job.label()));
+        }
+        return labels.entrySet().stream()
+                .map(each -> "\n" + Sentences.list(each.getValue()) + each.getKey())
+                .collect(Collectors.joining());
     }
 
     /** A skip says less than the run that caused it. */

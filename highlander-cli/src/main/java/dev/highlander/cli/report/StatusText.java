@@ -1,14 +1,18 @@
 package dev.highlander.cli.report;
 
 import dev.highlander.Standstill;
+import dev.highlander.cli.input.PrintableText;
 import dev.highlander.cli.report.StatusSource.Look;
 import dev.highlander.cli.report.StatusSource.Row;
+import dev.highlander.internal.request.Sentences;
+import dev.highlander.internal.verdict.Concern;
 import dev.highlander.lock.Namespace;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -28,20 +32,22 @@ public final class StatusText {
         return aligned(lines);
     }
 
-    /** The table, a line for each standstill, each remark on the job files and each gap, and a table of jobs if there are any. */
+    /** The table, a line for each concern and each standstill, and a table of jobs if there are any. */
     public static String table(Look look) {
         return Stream.of(
                         Stream.of(table(look.rows())),
-                        look.standstills().stream().map(StatusText::sentence),
-                        look.files().remarks().stream(),
-                        look.gaps().stream().map(StatusText::incomplete))
+                        look.concerns().stream().map(StatusText::line),
+                        look.standstills().stream().map(StatusText::sentence))
                 .flatMap(lines -> lines)
                 .collect(Collectors.joining(
                         "\n", "", look.jobs().isEmpty() ? "" : "\n\n" + JobsText.summary(look.jobs())));
     }
 
-    static String incomplete(String gap) {
-        return "This status is incomplete. " + gap;
+    /** The headline, and a line for each concern. */
+    public static String verdict(Look look) {
+        return look.concerns().stream()
+                .map(concern -> "\n" + line(concern))
+                .collect(Collectors.joining("", look.headline() + ".", ""));
     }
 
     static String sentence(Standstill what) {
@@ -106,6 +112,9 @@ public final class StatusText {
         Map<String, Object> fields = fields(namespace, look.rows());
         fields.put("standstills", look.standstills());
         fields.put("gaps", look.gaps());
+        fields.put("verdict", look.verdict());
+        fields.put("headline", look.headline());
+        fields.put("concerns", look.concerns());
         return fields;
     }
 
@@ -114,6 +123,13 @@ public final class StatusText {
         fields.put("namespace", namespace.name());
         fields.put("keys", rows);
         return fields;
+    }
+
+    /** Other nodes have written parts of a concern, so it may have control characters. */
+    static String line(Concern concern) {
+        String level = concern.unknown() ? "" : concern.level().name().toLowerCase(Locale.ROOT) + ": ";
+        String keys = concern.keys().isEmpty() ? "" : Sentences.list(concern.keys()) + ": ";
+        return PrintableText.escaped(level + keys + concern.what() + " " + concern.remedy());
     }
 
     /** One key on one line, for a log. */

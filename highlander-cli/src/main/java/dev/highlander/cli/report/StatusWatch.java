@@ -3,6 +3,8 @@ package dev.highlander.cli.report;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.report.StatusSource.Look;
 import dev.highlander.cli.report.StatusSource.Row;
+import dev.highlander.internal.verdict.JobFiles;
+import dev.highlander.internal.verdict.Verdict;
 import dev.highlander.lock.Namespace;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -36,7 +38,8 @@ public final class StatusWatch {
     private final PrintStream err;
     private final Supplier<Instant> clock;
 
-    private Look last = new Look(List.of(), List.of(), List.of());
+    private Look last =
+            new Look(List.of(), List.of(), List.of(), List.of(), JobFiles.NONE, Verdict.Overall.UNKNOWN, "", List.of());
     private @Nullable String trouble;
 
     public StatusWatch(
@@ -100,7 +103,10 @@ public final class StatusWatch {
         without(look.standstills(), last.standstills()).forEach(each -> lines.add(StatusText.sentence(each)));
         String over = look.gaps().isEmpty() ? "This is over: " : "This is no longer seen: ";
         without(last.standstills(), look.standstills()).forEach(each -> lines.add(over + each));
-        without(look.gaps(), last.gaps()).forEach(gap -> lines.add(StatusText.incomplete(gap)));
+        without(look.concerns(), last.concerns()).forEach(concern -> lines.add(StatusText.line(concern)));
+        if (look.verdict() == Verdict.Overall.WELL && last.verdict().compareTo(Verdict.Overall.UNKNOWN) < 0) {
+            lines.add(look.headline() + ".");
+        }
         if (look.gaps().isEmpty() && !last.gaps().isEmpty()) {
             lines.add("The status is complete again.");
         }

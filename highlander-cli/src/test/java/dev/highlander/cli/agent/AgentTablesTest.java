@@ -106,6 +106,6 @@ class AgentTablesTest extends Agents {
         assertThat(agent.await()).isZero();
 
         assertThat(askHere("history")).contains("succeeded");
-        assertThat(askHere("status")).contains("No agent answers");
+        assertThat(askHere("status")).contains("note: report:");
     }
 }

@@ -40,14 +40,18 @@ class StatusOfAgentsTest extends Agents {
                         "nowhere unfit",
                         "once ended",
                         "b has refused its job file",
-                        "old: not in the file of b.",
-                        "backup: one version on a; another on b.",
-                        "nowhere: can't run on a, b, because its program is missing",
-                        "once: has ended with status 3 on a, b, and will not be restarted",
+                        "old: It is not in the file of b.",
+                        "backup: It has one version on a; another on b.",
+                        "nowhere: On a, b, it can't run, because its program is missing",
+                        "once: On a, b, it has ended with status 3, and will not be restarted",
                         "-02-29T00:00:00Z"));
         eventually(() -> assertThat(askHere("status", "--json"))
                 .contains("\"missingOn\" : [ \"b\" ]")
                 .doesNotContain("secret-program"));
+
+        eventually(() -> assertThat(askHere(1, "status", "--check"))
+                .contains("problem: nowhere:")
+                .doesNotContain("TOKEN"));
 
         b.signal("KILL");
         awaitStatus(status -> assertThat(status)
@@ -68,6 +72,8 @@ class StatusOfAgentsTest extends Agents {
                 assertThat(status).contains("later idle", "turns held").doesNotContain("goes", "turns -"));
         assertThat(get(a, "/metrics").lines().filter(line -> line.startsWith("highlander_job_overdue")))
                 .hasSize(2);
+        eventually(() -> askHere(0, "status", "--check"));
+        assertThat(askHere(69, "status", "--check", "--key", "typo")).contains("Nothing is known");
         assertThat(askHere("history")).contains("stays").doesNotContain("goes", "turns");
         assertThat(askHere("history", "--key", "goes")).contains("goes - - - - removed");
 

@@ -28,7 +28,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
@@ -108,15 +107,15 @@ class PageConnectionsTest {
     void a_visitor_keeps_its_sessions_and_does_not_notice_a_restart(String kind) throws Exception {
         node(kind).close();
         try (Access access = visit(settings(kind))) {
-            assertSharedConnections(() -> Place.reading(access));
+            assertSharedConnections(() -> Place.reading(access, false));
             assertThat(sessionStates()).isNotEmpty().doesNotContain("idle in transaction");
 
             server.restart(Shutdown.FAST);
 
-            assertThat(Place.glance(access, Optional.empty()).gaps()).isEmpty();
-            assertThat(History.readStored(access).stored()).isTrue();
+            assertThat(Place.reading(access, true).gaps()).isEmpty();
+            assertThat(History.read(access, List.of()).stored()).isTrue();
             // On tables, the messages of a visitor have a short lease, which a stall of this machine may end.
-            await().atMost(PATIENCE).until(() -> Place.reading(access).status().gaps(), List::isEmpty);
+            await().atMost(PATIENCE).until(() -> Place.reading(access, false).gaps(), List::isEmpty);
         }
         await().atMost(PATIENCE).until(this::sessionStates, List::isEmpty);
     }
@@ -169,7 +168,7 @@ class PageConnectionsTest {
         node(kind).close();
         try (Access access = DatabaseAccess.once(LockServices.of(Context.PLAIN).find(settings(kind)))) {
             assertThat(access.keys().read()).isEmpty();
-            assertThat(History.readStored(access).stored()).isTrue();
+            assertThat(History.read(access, List.of()).stored()).isTrue();
 
             await().atMost(PATIENCE).until(this::sessionStates, List::isEmpty);
         }
@@ -201,10 +200,10 @@ class PageConnectionsTest {
         assumeTrue(RedisServer.isInstalled(), RedisServer.missing());
         try (RedisServer redis = RedisServer.start();
                 Access access = visit(LockSettings.of(redis.url()))) {
-            Place.reading(access);
+            Place.reading(access, false);
             long before = Long.parseLong(redis.info("total_connections_received"));
             for (int i = 0; i < READINGS; i++) {
-                Place.reading(access);
+                Place.reading(access, false);
             }
             assertThat(Long.parseLong(redis.info("total_connections_received")) - before)
                     .isLessThan(READINGS);
@@ -212,8 +211,8 @@ class PageConnectionsTest {
             redis.crash();
             redis.startAgain();
 
-            assertThat(Place.glance(access, Optional.empty()).gaps()).isEmpty();
-            await().atMost(PATIENCE).until(() -> Place.reading(access).status().gaps(), List::isEmpty);
+            assertThat(Place.reading(access, true).gaps()).isEmpty();
+            await().atMost(PATIENCE).until(() -> Place.reading(access, false).gaps(), List::isEmpty);
         }
     }
 }

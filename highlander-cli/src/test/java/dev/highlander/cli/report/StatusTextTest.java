@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.Standstill;
 import dev.highlander.Standstill.Kind;
 import dev.highlander.cli.report.StatusSource.Row;
+import dev.highlander.internal.verdict.Concern;
+import dev.highlander.internal.verdict.Concern.Level;
+import dev.highlander.internal.verdict.JobFiles;
+import dev.highlander.internal.verdict.Verdict;
 import dev.highlander.lock.Namespace;
 import java.time.Instant;
 import java.util.List;
@@ -40,6 +44,14 @@ class StatusTextTest {
             OptionalLong.empty(),
             Optional.empty(),
             Optional.<List<String>>empty());
+
+    static StatusSource.Look look(List<Row> rows, List<Standstill> standstills, List<String> gaps) {
+        List<Concern> concerns = gaps.stream()
+                .map(gap -> new Concern(Level.WARNING, "This status is incomplete.", gap, List.of(), true))
+                .toList();
+        return new StatusSource.Look(
+                rows, standstills, gaps, List.of(), JobFiles.NONE, Verdict.Overall.UNKNOWN, "", concerns);
+    }
 
     @Test
     void as_a_table() {
@@ -83,7 +95,7 @@ class StatusTextTest {
         Standstill drained = new Standstill(Kind.NODE, "web-1", "anna", Instant.parse("2026-01-02T03:04:04Z"), true);
         String line = StatusText.jsonLine(
                 Namespace.DEFAULT,
-                new StatusSource.Look(List.of(HELD), List.of(drained), List.of()),
+                look(List.of(HELD), List.of(drained), List.of()),
                 Instant.parse("2026-01-02T03:04:05Z"));
 
         assertThat(line).doesNotContain("\n");
@@ -92,7 +104,7 @@ class StatusTextTest {
                 .isEqualTo(JsonMapper.shared().readTree("""
                         [{"kind": "node", "name": "web-1", "asker": "anna", "since": "2026-01-02T03:04:04Z", "lasting": true}]
                         """));
-        assertThat(StatusText.table(new StatusSource.Look(List.of(), List.of(drained), List.of()))
+        assertThat(StatusText.table(look(List.of(), List.of(drained), List.of()))
                         .lines())
                 .last()
                 .isEqualTo("The node web-1 is drained since 2026-01-02T03:04:04Z, by anna.");

@@ -46,7 +46,7 @@ class StatusWatchTest {
                     if (!outage.isEmpty()) {
                         throw new FailedException(ExitStatus.UNAVAILABLE, outage);
                     }
-                    return new StatusSource.Look(rows, List.of(), gaps);
+                    return StatusTextTest.look(rows, List.of(), gaps);
                 },
                 Namespace.DEFAULT,
                 form,

@@ -26,16 +26,23 @@ public record ClaimsMessage(String id, String node, boolean isWhole, List<Claim>
 
     private static final String ANSWER = "claims";
 
-    /** {@code trouble} is the text of {@link LocalSingleton#trouble}, or empty. */
-    public record Claim(Key key, Share share, String trouble) {}
+    /** Follows a list, and says how many of its first claims are grave. It is a message of its own, so that 0.3.0 ignores it. */
+    private static final String GRAVE = "claims-grave";
+
+    /** {@code trouble} is the text of {@link LocalSingleton#trouble}, or empty. For {@code isGrave}, see {@link LocalSingleton#isBroken}. */
+    public record Claim(Key key, Share share, String trouble, boolean isGrave) {}
 
     /** Writes a node's answer. Troubles come first and plain standbys last, because the end may be cut off. */
     static String write(String id, String node, Stream<Claim> all) {
         List<Claim> listed = all.filter(claim -> claim.share != Share.HAS || !claim.trouble.isEmpty())
-                .sorted(Comparator.comparing((Claim claim) -> claim.trouble.isEmpty())
+                .sorted(Comparator.comparing((Claim claim) -> !claim.isGrave)
+                        .thenComparing(claim -> claim.trouble.isEmpty())
                         .thenComparing(claim -> claim.share == Share.WAITS))
                 .toList();
+        long grave = listed.stream().filter(Claim::isGrave).count();
+        String end = grave == 0 ? "" : ";" + MessageCodec.message(GRAVE, Long.toString(grave));
         int room = Messages.MAX_LENGTH
+                - end.length()
                 - MessageCodec.message(ANSWER, id, node, "whole").length();
         StringBuilder words = new StringBuilder();
         for (Claim claim : listed) {
@@ -45,28 +52,33 @@ public record ClaimsMessage(String id, String node, boolean isWhole, List<Claim>
                     claim.share.name().toLowerCase(Locale.ROOT),
                     MessageCodec.fitted(claim.trouble));
             if (words.length() + next.length() > room) {
-                return MessageCodec.message(ANSWER, id, node, "part") + words;
+                return MessageCodec.message(ANSWER, id, node, "part") + words + end;
             }
             words.append(next);
         }
-        return MessageCodec.message(ANSWER, id, node, "whole") + words;
+        return MessageCodec.message(ANSWER, id, node, "whole") + words + end;
     }
 
     /** Returns the latest list of each sender in {@code texts}. */
     public static List<ClaimsMessage> in(List<String> texts) {
         Map<String, ClaimsMessage> latest = new TreeMap<>();
-        texts.forEach(text -> MessageCodec.read(text, ClaimsMessage::parse).forEach(list -> latest.put(list.id, list)));
+        for (String text : texts) {
+            List<Integer> grave =
+                    MessageCodec.read(text, words -> words[0].equals(GRAVE) ? Integer.valueOf(words[1]) : null);
+            MessageCodec.read(text, words -> parse(words, grave.isEmpty() ? 0 : grave.get(0)))
+                    .forEach(list -> latest.put(list.id, list));
+        }
         return List.copyOf(latest.values());
     }
 
-    private static @Nullable ClaimsMessage parse(String[] words) {
+    private static @Nullable ClaimsMessage parse(String[] words, int grave) {
         if (!words[0].equals(ANSWER)) {
             return null;
         }
         List<Claim> claims = new ArrayList<>();
         for (int i = 4; i < words.length; i += 3) {
-            claims.add(
-                    new Claim(Key.parse(words[i]), Share.valueOf(words[i + 1].toUpperCase(Locale.ROOT)), words[i + 2]));
+            Share share = Share.valueOf(words[i + 1].toUpperCase(Locale.ROOT));
+            claims.add(new Claim(Key.parse(words[i]), share, words[i + 2], claims.size() < grave));
         }
         return new ClaimsMessage(words[1], words[2], words[3].equals("whole"), claims);
     }

@@ -32,6 +32,9 @@ public interface LocalSingleton {
     /** Says what is wrong with the child, in words that can follow "On this node,". Other nodes hear it, so it has no secrets. */
     Optional<String> trouble();
 
+    /** Whether the {@link #trouble} keeps the child from its work: it crashes in a loop, never gets ready, or ignores its stop. */
+    boolean isBroken();
+
     /** Whether this singleton ignores requests that the lock service has not stored. */
     boolean obeysOnlyStored();
 

@@ -80,7 +80,7 @@ public final class MoveHandler {
     private static Stream<Claim> claim(LocalSingleton singleton) {
         return Stream.ofNullable(singleton.share())
                 .map(share ->
-                        new Claim(singleton.key(), share, singleton.trouble().orElse("")));
+                        new Claim(singleton.key(), share, singleton.trouble().orElse(""), singleton.isBroken()));
     }
 
     /** If several local singletons claim the key, the strongest relation counts. */

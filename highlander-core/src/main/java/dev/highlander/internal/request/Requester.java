@@ -199,7 +199,7 @@ public record Requester(Messages nodes, Optional<Notes> notes, String asker, Str
      *
      * @param texts all texts that arrived meanwhile, the oldest first
      */
-    public record Poll(List<String> texts, LivingNodes nodes) {}
+    public record Poll(List<String> texts, LivingNodes nodes, Answers answers) {}
 
     /**
      * Sends each of {@code questions} as a text, and then calls the roll. A node that answers questions at once has done so when it
@@ -226,7 +226,7 @@ public record Requester(Messages nodes, Optional<Notes> notes, String asker, Str
             if (answers.cutOff()) {
                 throw new LocksUnavailableException(Sentences.CUT_OFF, null);
             }
-            return new Poll(List.copyOf(heard), snapshot.livingNodes(answers, self));
+            return new Poll(List.copyOf(heard), snapshot.livingNodes(answers, self), answers);
         } finally {
             subscription.close();
         }

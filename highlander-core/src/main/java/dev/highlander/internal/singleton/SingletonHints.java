@@ -255,9 +255,21 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         if (state() == State.STUCK) {
             return Optional.of("it ignores its stop. Restart that node.");
         }
+        if (runner.reporter().isNeverReady()) {
+            return Optional.of("it has started, but does not get ready.");
+        }
         return runner.reporter()
                 .recentFailure()
+                .or(() -> Optional.of("it keeps ending without an error.")
+                        .filter(any -> runner.reporter().keepsEnding()))
                 .or(() -> labelProblem().map(problem -> "its label is wrong. " + problem));
+    }
+
+    @Override
+    public boolean isBroken() {
+        return state() == State.STUCK
+                || runner.reporter().isNeverReady()
+                || runner.reporter().keepsEnding();
     }
 
     @Override

@@ -19,6 +19,7 @@ import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -44,6 +45,9 @@ final class SingletonReporter {
     /** A child in a crash loop may run whenever somebody looks, so a failure is reported for this long. */
     private static final Duration RECENT = Duration.ofMinutes(5);
 
+    /** The alert for a key without a running copy waits equally long. */
+    private static final Duration LONGEST_START = Duration.ofMinutes(2);
+
     private static final Set<Reason> FAILURES =
             EnumSet.of(Reason.START_FAILED, Reason.FAILED, Reason.NO_PROGRESS, Reason.CRASH_LOOP);
 
@@ -57,6 +61,9 @@ final class SingletonReporter {
     private final Listeners<Transition> listeners = new Listeners<>();
     private final CountDownLatch endReported = new CountDownLatch(1);
     private volatile @Nullable Transition lastFailure;
+    private volatile Instant lastEnd = Instant.MIN;
+    private volatile Instant loopsUntil = Instant.MIN;
+    private volatile Instant readyBy = Instant.MAX;
 
     /**
      * Counts changes of state, so that a delayed line about an earlier state is dropped. Used on the thread of
@@ -115,6 +122,12 @@ final class SingletonReporter {
         if (change.cause() != null && FAILURES.contains(change.reason())) {
             lastFailure = transition;
         }
+        boolean hasEnded = change.reason() == Reason.COMPLETED || FAILURES.contains(change.reason());
+        if (hasEnded && change.from() != State.STOPPING) { // the end of a stop repeats its reason
+            loopsUntil = lastEnd.plus(RECENT);
+            lastEnd = transition.at();
+        }
+        readyBy = change.to() == State.STARTING ? transition.at().plus(LONGEST_START) : Instant.MAX;
         events.execute(() -> tell(transition, wait));
     }
 
@@ -127,6 +140,15 @@ final class SingletonReporter {
                         ? "exit status " + command.status()
                         : cause.getClass().getName())
                 .map(cause -> "it has failed in the last " + RECENT.toMinutes() + " minutes: " + cause + ".");
+    }
+
+    /** Whether the child has ended by itself twice within the {@link #RECENT} time. */
+    boolean keepsEnding() {
+        return locks.time().instant().isBefore(loopsUntil);
+    }
+
+    boolean isNeverReady() {
+        return locks.time().instant().isAfter(readyBy);
     }
 
     Optional<Transition> lastFailure() {

@@ -5,7 +5,6 @@ import dev.highlander.Status;
 import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.KeyList;
 import dev.highlander.internal.request.KnownStandstills;
-import dev.highlander.internal.request.LivingNodes;
 import dev.highlander.internal.request.Requester;
 import dev.highlander.internal.request.RollCall.Answers;
 import dev.highlander.internal.request.Sentences;
@@ -28,35 +27,30 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/** Holds one reading of the status, with its snapshot and roll call. A part that can't be read becomes a gap, so that the other parts are still shown. */
+/** Reads the keys, drains and pauses. A part that can't be read becomes a gap, so that the other parts are still shown. */
 public final class StatusReader {
-    private final KeyDirectory directory;
+    /** Asks the nodes for the standstills that they obey. */
+    public static final String QUESTION = StandstillMessage.write(new Standstills());
+
     private final List<Entry> keys;
     private final Map<String, Standstill> standstills = new HashMap<>();
     private final List<String> gaps = new ArrayList<>();
-    private @Nullable DirectorySnapshot snapshot;
-    private @Nullable LivingNodes livingNodes;
-    private boolean hasNotes;
+    private final boolean hasNotes;
 
-    private StatusReader(KeyDirectory directory, boolean quickly) throws InterruptedException {
-        this.directory = directory;
-        this.keys = KeyList.read(directory, quickly);
+    /** Reads what is stored. A caller that polls may read {@code quickly}, with a {@linkplain KeyDirectory#glance glance}. */
+    public StatusReader(Access access, boolean quickly) throws InterruptedException {
+        keys = KeyList.read(access.keys(), quickly);
+        hasNotes = readStore(access);
     }
 
-    /**
-     * Reads the status.
-     *
-     * @param quickly whether the caller polls, and so prefers a {@linkplain KeyDirectory#glance glance}
-     */
-    public static StatusReader read(Access access, boolean quickly) throws InterruptedException {
-        StatusReader reader = new StatusReader(access.keys(), quickly);
-        reader.hasNotes = reader.readStore(access);
+    /** Also asks the nodes, if they may obey requests that are not stored. */
+    public static Status read(Access access) throws InterruptedException {
+        StatusReader reader = new StatusReader(access, false);
         if (!reader.hasNotes || !access.storesAllRequests()) {
             reader.askNodes(access);
         }
-        return reader;
+        return reader.status();
     }
 
     /** Returns false if the lock service has no place for notes. */
@@ -79,11 +73,17 @@ public final class StatusReader {
 
     private void askNodes(Access access) throws InterruptedException {
         try {
-            DirectorySnapshot snapshot = snapshot();
-            Answers answers = Requester.with(access, "", requester -> callRoll(requester, snapshot));
-            for (Standstill what : answers.standstills()) {
-                standstills.putIfAbsent(Subject.of(what).id(), what);
+            DirectorySnapshot snapshot =
+                    new DirectorySnapshot(access.keys(), keys, access.keys().roster(), Optional.empty());
+            Answers answers = Requester.with(access, "", requester -> question(requester, snapshot));
+            if (answers.cutOff()) {
+                throw new LocksUnavailableException(Sentences.CUT_OFF, null);
             }
+            Sentences.silence(snapshot.livingNodes(answers, Requester.self(access))
+                            .silent())
+                    .ifPresent(silence -> gaps.add(silence + " It may obey a request that is not shown."));
+            gaps.addAll(Sentences.troubles(answers.nodes()));
+            gaps.addAll(hear(answers, snapshot));
         } catch (UnsupportedOperationException e) {
             // Without messages, no node can have received a request.
         } catch (LocksUnavailableException e) {
@@ -91,53 +91,24 @@ public final class StatusReader {
         }
     }
 
-    private Answers callRoll(Requester requester, DirectorySnapshot snapshot) throws InterruptedException {
-        Answers answers = question(requester, snapshot);
-        if (answers.cutOff()) {
-            throw new LocksUnavailableException(Sentences.CUT_OFF, null);
-        }
-        livingNodes = snapshot.livingNodes(answers, requester.self());
-        Sentences.silence(livingNodes.silent())
-                .ifPresent(silence -> gaps.add(silence + " It may obey a request that is not shown."));
-        gaps.addAll(Sentences.troubles(answers.nodes()));
-        answers.standstills().stream()
+    /** Takes the answers to the {@link #QUESTION}. Returns a sentence for each holder that has not obeyed one of these requests. */
+    public List<String> hear(Answers answers, DirectorySnapshot snapshot) {
+        List<String> doubts = answers.standstills().stream()
                 .filter(what -> !what.lasting())
                 .map(Subject::of)
                 .filter(subject -> !standstills.containsKey(subject.id()))
                 .flatMap(subject -> snapshot.holders(subject).stream())
                 .distinct()
-                .forEach(holder -> gaps.add(holder + " holds a key in spite of a request that is not stored."
-                        + " It is still stopping, has started after its drain, or obeys only stored requests."));
-        return answers;
+                .map(holder -> holder + " holds a key in spite of a request that is not stored."
+                        + " It is still stopping, has started after its drain, or obeys only stored requests.")
+                .toList();
+        answers.standstills()
+                .forEach(what -> standstills.putIfAbsent(Subject.of(what).id(), what));
+        return doubts;
     }
 
     private static Answers question(Requester requester, DirectorySnapshot snapshot) throws InterruptedException {
-        List<String> question = List.of(StandstillMessage.write(new Standstills()));
-        return requester.call(Optional.empty(), question, snapshot, List.of(), false);
-    }
-
-    /** Asks the lock service for its roster, unless this reading has done so. */
-    public DirectorySnapshot snapshot() throws InterruptedException {
-        if (snapshot == null) {
-            snapshot = new DirectorySnapshot(directory, keys, directory.roster(), Optional.empty());
-        }
-        return snapshot;
-    }
-
-    /** Names no silent or hindered node if this reading has called no roll. */
-    public LivingNodes livingNodes() throws InterruptedException {
-        return livingNodes == null ? new LivingNodes(snapshot().living(), List.of(), Map.of()) : livingNodes;
-    }
-
-    /** Whether {@code gap} of a later reading adds nothing to this one, as when its roll call finds the same silent nodes. */
-    public boolean covers(String gap) {
-        return gaps.contains(gap)
-                || (livingNodes != null
-                        && Sentences.silence(livingNodes.silent()).equals(Optional.of(gap)));
-    }
-
-    public boolean hasNotes() {
-        return hasNotes;
+        return requester.call(Optional.empty(), List.of(QUESTION), snapshot, List.of(), false);
     }
 
     public Status status() {

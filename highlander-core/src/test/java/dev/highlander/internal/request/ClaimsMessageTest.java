@@ -12,13 +12,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ClaimsMessageTest {
-    private static final Claim FAILED = new Claim(Key.of("mail relay"), Share.HAS, "Failed.");
-    private static final Claim DRAINED = new Claim(Key.of("poller"), Share.LEAVES, "");
+    private static final Claim FAILED = new Claim(Key.of("mail relay"), Share.HAS, "Failed.", true);
+    private static final Claim DRAINED = new Claim(Key.of("poller"), Share.LEAVES, "", false);
 
     @Test
     void nodes_of_all_versions_understand_each_other() {
-        String text = "claims 7 web-1 whole mail+relay has Failed. poller leaves ";
-        Claim healthy = new Claim(Key.of("healthy"), Share.HAS, "");
+        String text = "claims 7 web-1 whole mail+relay has Failed. poller leaves ;claims-grave 1";
+        Claim healthy = new Claim(Key.of("healthy"), Share.HAS, "", false);
 
         assertThat(ClaimsMessage.write("7", "web-1", Stream.of(DRAINED, healthy, FAILED)))
                 .isEqualTo(text);
@@ -28,7 +28,8 @@ class ClaimsMessageTest {
 
     @Test
     void a_long_list_loses_its_plain_standbys_and_says_so() {
-        Stream<Claim> standbys = IntStream.range(0, 1000).mapToObj(i -> new Claim(Key.of("key-" + i), Share.WAITS, ""));
+        Stream<Claim> standbys =
+                IntStream.range(0, 1000).mapToObj(i -> new Claim(Key.of("key-" + i), Share.WAITS, "", false));
 
         String text = ClaimsMessage.write("7", "web-1", Stream.concat(standbys, Stream.of(DRAINED, FAILED)));
 

@@ -71,7 +71,7 @@ public final class Page implements AutoCloseable {
     public CompletableFuture<Reply> state(Optional<String> key) {
         return watch.latest()
                 .thenApply(shot -> key.map(
-                                name -> Reply.json(200, shot.picture().only(name)))
+                                name -> Reply.json(200, shot.picture().only(name, shot.verdict())))
                         .orElseGet(() -> new Reply(200, Reply.JSON, shot.overview())))
                 .completeOnTimeout(
                         Reply.error(503, "The lock service has not answered yet. Check whether it runs."),

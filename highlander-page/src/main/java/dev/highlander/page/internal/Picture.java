@@ -1,6 +1,13 @@
 package dev.highlander.page.internal;
 
 import dev.highlander.Standstill;
+import dev.highlander.internal.singleton.Endings;
+import dev.highlander.internal.verdict.Concern;
+import dev.highlander.internal.verdict.Concern.Level;
+import dev.highlander.internal.verdict.KeyState;
+import dev.highlander.internal.verdict.KeyVerdict;
+import dev.highlander.internal.verdict.NodeVerdict;
+import dev.highlander.internal.verdict.Verdict;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord;
 import dev.highlander.lock.Holder;
@@ -11,7 +18,7 @@ import java.util.OptionalLong;
 import java.util.stream.IntStream;
 
 /**
- * All that the page shows. The components are the fields of the JSON API, which docs/page-api.md describes.
+ * All that the page shows. The components are the fields of the JSON API, which docs/reference/page.md describes.
  *
  * @param at when the lock service last answered; empty if it never has
  * @param error why the latest reading failed
@@ -20,10 +27,12 @@ public record Picture(
         Site site,
         Optional<Instant> at,
         Optional<String> error,
+        Verdict.Overall verdict,
+        String headline,
         Past history,
         List<Concern> concerns,
         List<KeyView> keys,
-        List<NodeView> nodes) {
+        List<NodeVerdict> nodes) {
     /** Whether viewers may use a part of the API. */
     public enum Permit {
         ON,
@@ -40,35 +49,6 @@ public record Picture(
     public record Site(
             String namespace, String source, Permit control, String controlHint, Permit output, String outputHint) {}
 
-    /** The state of a key. */
-    public enum State {
-        RUNNING,
-        IDLE,
-        HELD,
-        SILENT,
-        PAUSED,
-        WANTED,
-        FAILING,
-        ENDED,
-        UNFIT,
-        GONE
-    }
-
-    /** The state of a node. */
-    enum Presence {
-        UP,
-        SILENT,
-        REFUSED,
-        GONE
-    }
-
-    /** The most urgent comes first. */
-    enum Level {
-        PROBLEM,
-        WARNING,
-        NOTE
-    }
-
     /** How well the end of a term is known. */
     enum Precision {
         EXACT,
@@ -79,20 +59,26 @@ public record Picture(
     /** {@code shortened} says whether older terms or runs are left out. */
     record Past(boolean storesTerms, boolean storesRuns, Instant seenSince, boolean shortened) {}
 
-    record Concern(Level level, String what, String remedy, List<String> keys) {}
-
     record KeyView(
             String key,
-            State state,
+            KeyState state,
+            Optional<Level> level,
             Optional<Holder> holder,
             Optional<List<String>> standbys,
             Optional<Standstill> pause,
             List<JobView> jobs,
             List<TermView> terms) {
+        /** The latest lost or failed term stays in a shortened list, unless this many have followed it. */
+        private static final int MOST_AFTER_LOSS = 20;
+
         KeyView withLatest(int most) {
             List<JobView> shortened =
                     jobs.stream().map(job -> job.withLatest(most)).toList();
-            return new KeyView(key, state, holder, standbys, pause, shortened, first(terms, most));
+            int beforeLoss = (int) terms.stream()
+                    .takeWhile(term -> !term.lost && !Endings.isFailure(term.reason.orElse("")))
+                    .count();
+            int kept = beforeLoss < Math.min(terms.size(), MOST_AFTER_LOSS) ? Math.max(most, beforeLoss + 1) : most;
+            return new KeyView(key, state, level, holder, standbys, pause, shortened, first(terms, kept));
         }
 
         int entries(int most) {
@@ -105,15 +91,20 @@ public record Picture(
 
     record JobView(
             String name,
+            KeyState state,
+            Optional<Level> level,
             String schedule,
             Optional<Instant> next,
             Optional<Instant> lastSuccess,
             boolean overdue,
             Optional<String> problem,
             List<RunRecord> runs) {
-        static JobView of(JobStatus job) {
+        static JobView of(KeyVerdict.Job verdict) {
+            JobStatus job = verdict.status();
             return new JobView(
                     job.name(),
+                    verdict.state(),
+                    Concern.worst(verdict.concerns()),
                     job.schedule(),
                     job.next(),
                     job.lastSuccess(),
@@ -123,7 +114,7 @@ public record Picture(
         }
 
         JobView withLatest(int most) {
-            return new JobView(name, schedule, next, lastSuccess, overdue, problem, first(runs, most));
+            return new JobView(name, state, level, schedule, next, lastSuccess, overdue, problem, first(runs, most));
         }
     }
 
@@ -142,8 +133,6 @@ public record Picture(
             boolean lost,
             Optional<String> reason) {}
 
-    record NodeView(String name, Presence state, Optional<Standstill> drain) {}
-
     /** Leaves out the older terms and runs of each key, so that about {@code entries} remain. Each list keeps two. */
     Picture limitedTo(int entries) {
         int whole =
@@ -156,30 +145,18 @@ public record Picture(
                 .findFirst()
                 .orElse(2);
         Past past = new Past(history.storesTerms, history.storesRuns, history.seenSince, true);
-        return new Picture(
-                site,
-                at,
-                error,
-                past,
-                concerns,
-                keys.stream().map(key -> key.withLatest(most)).toList(),
-                nodes);
+        List<KeyView> shortened = keys.stream().map(key -> key.withLatest(most)).toList();
+        return new Picture(site, at, error, verdict, headline, past, concerns, shortened, nodes);
     }
 
-    /** Leaves out all other keys. */
-    Picture only(String key) {
-        List<Concern> own = concerns.stream()
-                .filter(concern -> concern.keys.isEmpty() || concern.keys.contains(key))
-                .map(concern -> new Concern(concern.level, concern.what, concern.remedy, List.of()))
+    /** Leaves out all other keys. {@code whole} is the verdict that this picture shows. */
+    Picture only(String key, Verdict whole) {
+        Verdict part = whole.only(each -> each.toString().equals(key));
+        List<Concern> own = part.concerns().stream()
+                .map(concern -> concern.about(List.of()))
                 .toList();
-        return new Picture(
-                site,
-                at,
-                error,
-                history,
-                own,
-                keys.stream().filter(each -> each.key.equals(key)).toList(),
-                nodes);
+        List<KeyView> views = keys.stream().filter(each -> each.key.equals(key)).toList();
+        return new Picture(site, at, error, part.overall(), part.headline(), history, own, views, nodes);
     }
 
     private static <T> List<T> first(List<T> all, int most) {

@@ -1,5 +1,7 @@
 package dev.highlander.page.internal;
 
+import dev.highlander.internal.verdict.KeyState;
+import dev.highlander.internal.verdict.KeyVerdict;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.KeyDirectory.Entry;
@@ -32,6 +34,7 @@ final class SeenTerms {
         Optional<Instant> lastAlive = Optional.empty();
 
         Optional<Instant> missedAt = Optional.empty();
+        boolean isLost;
 
         Seen(String node, OptionalLong token, Instant began) {
             this.node = node;
@@ -48,32 +51,38 @@ final class SeenTerms {
             Optional<Precision> precision =
                     missedAt.map(at -> lastAlive.isPresent() ? Precision.LAST_SEEN : Precision.AT_LATEST);
             return new TermView(
-                    node, token, began, missedAt.map(lastAlive::orElse), precision, missedAt, false, Optional.empty());
+                    node,
+                    token,
+                    began,
+                    missedAt.map(lastAlive::orElse),
+                    precision,
+                    missedAt,
+                    isLost && missedAt.isPresent(),
+                    Optional.empty());
         }
     }
 
-    /**
-     * Takes the key's entries of one reading.
-     *
-     * @param recorded the key's latest term in the lock service's history
-     */
-    void add(List<Entry> entries, Optional<Recorded> recorded, Instant now) {
+    /** Takes the key as one reading shows it. */
+    void add(KeyVerdict key, Instant now) {
+        Optional<Recorded> recorded = key.terms().stream().findFirst();
         // A holder that died before the first reading has left an open term behind.
         recorded.filter(term -> term.ended().isEmpty() && find(term.token()).isEmpty())
                 .ifPresent(term -> terms.addFirst(new Seen(term.node(), OptionalLong.of(term.token()), term.began())));
         Set<Seen> present = new HashSet<>();
-        for (Entry entry : entries) {
+        for (Entry entry : key.entries()) {
             entry.holder().flatMap(holder -> termOf(holder, entry.state(), now)).ifPresent(term -> {
                 present.add(term);
                 term.missedAt = Optional.empty();
-                term.lastAlive = entry.state() == KeyDirectory.State.SILENT
-                        ? term.lastAlive
-                        : Optional.of(Collections.max(List.of(now, term.began)));
+                term.isLost = key.state() == KeyState.SILENT;
+                term.lastAlive = term.isLost ? term.lastAlive : Optional.of(Collections.max(List.of(now, term.began)));
             });
         }
         terms.stream()
                 .filter(term -> term.missedAt.isEmpty() && !present.contains(term))
-                .forEach(term -> term.missedAt = Optional.of(now));
+                .forEach(term -> {
+                    term.missedAt = Optional.of(now);
+                    term.isLost |= key.hasDied();
+                });
         while (terms.size() > MOST) {
             terms.removeLast();
         }

@@ -1,17 +1,14 @@
 package dev.highlander.page.internal;
 
 import dev.highlander.internal.thread.Daemons;
-import dev.highlander.lock.KeyDirectory;
+import dev.highlander.internal.verdict.NamespaceReader;
+import dev.highlander.internal.verdict.Reading;
+import dev.highlander.internal.verdict.Verdict;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.page.internal.Picture.Site;
-import dev.highlander.page.internal.Source.Reading;
 import dev.highlander.spi.Access;
-import dev.highlander.spi.TermHistory;
-import dev.highlander.spi.TermHistory.Recorded;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -42,7 +39,7 @@ final class Watch implements AutoCloseable {
 
     /** A picture, and the JSON of its overview. All viewers share these bytes. */
     @SuppressWarnings("ArrayRecordComponent") // nobody compares or changes it
-    record Shot(Picture picture, byte[] overview) {}
+    record Shot(Picture picture, Verdict verdict, byte[] overview) {}
 
     /**
      * The pauses between readings.
@@ -81,7 +78,7 @@ final class Watch implements AutoCloseable {
             do {
                 Picture picture = readings.next(known);
                 known = picture.error().orElse("");
-                publish(new Shot(picture, Json.bytes(picture.limitedTo(MOST_ENTRIES))));
+                publish(new Shot(picture, readings.memory.verdict(), Json.bytes(picture.limitedTo(MOST_ENTRIES))));
             } while (awaitNext());
         } catch (InterruptedException e) {
             // The watch is closed.
@@ -100,17 +97,7 @@ final class Watch implements AutoCloseable {
                 if (access == null) {
                     access = source.open();
                 }
-                List<String> gaps = new ArrayList<>();
-                KeyDirectory directory = access.keys();
-                Optional<List<Recorded>> terms = Optional.empty();
-                try {
-                    terms = directory instanceof TermHistory history ? history.terms(MOST_ENTRIES) : terms;
-                } catch (LocksUnavailableException e) {
-                    gaps.add("The earlier terms can't be read. " + e.getMessage());
-                }
-                Instant at = Instant.now();
-                Reading reading = source.read(access);
-                return memory.add(new Memory.Facts(reading, terms, gaps, directory::isListedAs), own(), at);
+                return memory.add(NamespaceReader.read(access, false, source.own(), source.ownJobs()));
             } catch (LocksUnavailableException | UnsupportedOperationException e) {
                 return memory.failed(String.valueOf(e.getMessage()), own());
             } catch (RuntimeException e) {
@@ -130,8 +117,8 @@ final class Watch implements AutoCloseable {
         }
     }
 
-    private Optional<Memory.Own> own() {
-        return source.own().map(locks -> new Memory.Own(locks.node().name(), locks.condition(), locks.problems()));
+    private Optional<Reading.Own> own() {
+        return source.own().map(Reading.Own::of);
     }
 
     private void publish(Shot shot) {

@@ -3,11 +3,13 @@ package dev.highlander.page.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.Standstill;
-import dev.highlander.Status;
-import dev.highlander.internal.request.ClaimsMessage;
-import dev.highlander.internal.request.ClaimsMessage.Claim;
+import dev.highlander.internal.job.request.Departures;
+import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.LivingNodes;
-import dev.highlander.internal.request.MoveMessage.Share;
+import dev.highlander.internal.verdict.JobFiles;
+import dev.highlander.internal.verdict.NodeVerdict;
+import dev.highlander.internal.verdict.NodeVerdict.Presence;
+import dev.highlander.internal.verdict.Reading;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
@@ -17,19 +19,13 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.KeyDirectory.Entry;
 import dev.highlander.page.internal.Picture.KeyView;
-import dev.highlander.page.internal.Picture.NodeView;
 import dev.highlander.page.internal.Picture.Permit;
-import dev.highlander.page.internal.Picture.Presence;
 import dev.highlander.page.internal.Picture.Site;
-import dev.highlander.page.internal.Picture.State;
-import dev.highlander.page.internal.Source.Declared;
-import dev.highlander.page.internal.Source.Reading;
 import dev.highlander.spi.TermHistory.Recorded;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,11 +41,8 @@ class MemoryTest {
     private final Memory memory = new Memory(new Site("default", "a test", Permit.OFF, "", Permit.OFF, ""), START);
     private final List<JobStatus> jobs = new ArrayList<>();
     private final List<Standstill> standstills = new ArrayList<>();
-    private final Map<Key, Declared> declared = new HashMap<>();
-    private final List<String> silent = new ArrayList<>();
-    private final List<ClaimsMessage> claims = new ArrayList<>();
     private Optional<List<Recorded>> ledger = Optional.empty();
-    private Optional<Memory.Own> own = Optional.empty();
+    private Optional<Reading.Own> own = Optional.empty();
 
     private static Instant at(long second) {
         return START.plusSeconds(second);
@@ -83,7 +76,7 @@ class MemoryTest {
                 Optional.of(reason).filter(text -> !text.isEmpty()));
     }
 
-    private void job(boolean overdue, Outcome... outcomes) {
+    private void job(Outcome... outcomes) {
         List<RunRecord> runs = Stream.of(outcomes)
                 .map(outcome -> new RunRecord(
                         START,
@@ -106,7 +99,7 @@ class MemoryTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                overdue,
+                false,
                 true,
                 Optional.empty(),
                 runs,
@@ -114,16 +107,23 @@ class MemoryTest {
     }
 
     private Picture read(long second, Entry... entries) {
-        Reading reading = new Reading(
-                new Status(List.of(entries), standstills, List.of()),
+        List<String> living =
+                Stream.of(entries).flatMap(DirectorySnapshot::claimants).toList();
+        BiPredicate<Key, Key> isListedAs = (key, listed) -> key.equals(RELAY) && listed.equals(Key.number(77));
+        return memory.add(new Reading(
+                at(second),
+                List.of(entries),
+                isListedAs,
+                standstills,
                 jobs,
                 true,
-                declared,
-                new LivingNodes(List.of(), silent, Map.of()),
-                claims,
-                List.of());
-        BiPredicate<Key, Key> isListedAs = (key, listed) -> key.equals(RELAY) && listed.equals(Key.number(77));
-        return memory.add(new Memory.Facts(reading, ledger, List.of(), isListedAs), own, at(second));
+                ledger,
+                Departures.NONE,
+                new LivingNodes(living, List.of(), Map.of()),
+                List.of(),
+                JobFiles.NONE,
+                own,
+                List.of()));
     }
 
     private static KeyView key(Picture picture) {
@@ -164,14 +164,14 @@ class MemoryTest {
         Picture frozen = read(8, withoutTerm(Key.number(77), KeyDirectory.State.SILENT, "a"));
         assertThat(key(frozen).key()).isEqualTo("relay");
         assertThat(concerns(frozen)).containsExactly("PROBLEM The holder a does not answer.");
-        assertThat(frozen.nodes()).extracting(NodeView::state).containsExactly(Presence.SILENT);
+        assertThat(frozen.nodes()).extracting(NodeVerdict::state).containsExactly(Presence.SILENT);
 
         assertThat(terms(read(12, withoutTerm(RELAY, KeyDirectory.State.HELD, "b"))))
                 .containsExactly("a 0-5 LAST_SEEN");
         Picture after = read(20, running("b", 2, 18));
         assertThat(terms(after)).containsExactly("b 18", "a 0-5 LAST_SEEN");
         assertThat(after.history().storesTerms()).isFalse();
-        assertThat(after.nodes()).extracting(NodeView::state).containsExactly(Presence.GONE, Presence.UP);
+        assertThat(after.nodes()).extracting(NodeVerdict::state).containsExactly(Presence.GONE, Presence.UP);
     }
 
     @Test
@@ -198,69 +198,6 @@ class MemoryTest {
     }
 
     @Test
-    void a_key_whose_only_node_died_before_the_first_reading_needs_a_person_for_a_day() {
-        ledger = Optional.of(List.of(open("a", 1, -500_000)));
-
-        assertThat(concerns(read(0))).containsExactly("WARNING No node holds or wants the key any more.");
-        assertThat(terms(read(60))).containsExactly("a -500000-0 AT_LATEST");
-        assertThat(read(86_401).keys()).isEmpty();
-        assertThat(read(86_402).keys()).isEmpty();
-    }
-
-    @Test
-    void a_command_that_has_completed_needs_nobody() {
-        ledger = Optional.of(List.of(ended("a", 1, 0, 5, "completed")));
-
-        Picture picture = read(60);
-
-        assertThat(key(picture).state()).isEqualTo(State.GONE);
-        assertThat(concerns(picture)).isEmpty();
-    }
-
-    @Test
-    void a_failure_counts_until_a_later_run_has_succeeded() {
-        job(false, Outcome.RUNNING, Outcome.SKIPPED, Outcome.FAILED, Outcome.SUCCEEDED);
-        assertThat(concerns(read(1, running("a", 1, 0)))).containsExactly("PROBLEM The last run failed.");
-
-        job(false, Outcome.SUCCEEDED, Outcome.FAILED);
-        Picture picture = read(2, running("a", 1, 0));
-        assertThat(concerns(picture)).isEmpty();
-        assertThat(key(picture).state()).isEqualTo(State.IDLE);
-    }
-
-    @Test
-    void a_job_without_a_node_is_a_problem_unless_it_is_paused() {
-        job(true);
-        assertThat(concerns(read(1)))
-                .containsExactly("PROBLEM No copy is running.", "PROBLEM The next run is overdue.");
-
-        standstills.add(new Standstill(Standstill.Kind.KEY, "relay", "ops", START, true));
-        assertThat(concerns(read(2))).containsExactly("NOTE Paused on all nodes.");
-        assertThat(concerns(read(3, running("a", 1, 0))))
-                .containsExactly("WARNING It is paused, but a still holds it.");
-    }
-
-    @Test
-    void a_holder_of_a_lock_file_is_silent_if_it_misses_the_roll_call() {
-        Entry held = Entry.held(RELAY, running("a", 1, 0).holder().orElseThrow());
-        assertThat(key(read(1, held)).state()).isEqualTo(State.RUNNING);
-
-        silent.add("a");
-        Picture picture = read(2, held);
-
-        assertThat(concerns(picture)).containsExactly("PROBLEM The holder a does not answer.");
-        assertThat(picture.nodes()).extracting(NodeView::state).containsExactly(Presence.SILENT);
-    }
-
-    @Test
-    void a_crash_loop_needs_a_person_whether_or_not_a_reading_finds_a_copy() {
-        claims.add(new ClaimsMessage("1", "a", true, List.of(new Claim(RELAY, Share.LEAVES, "it has failed."))));
-
-        assertThat(concerns(read(1))).containsExactly("PROBLEM On a, it has failed.");
-        assertThat(concerns(read(2, running("a", 4, 2)))).containsExactly("WARNING On a, it has failed.");
-    }
-
-    @Test
     void many_moves_need_nobody_but_many_losses_do() {
         List<Recorded> lost = new ArrayList<>();
         for (int term = 0; term < 5; term++) {
@@ -270,35 +207,8 @@ class MemoryTest {
         }
         ledger = Optional.of(lost);
 
-        assertThat(concerns(read(51, running("a", 5, 50))))
-                .containsExactly("WARNING Nodes have lost the key more than 3 times in the last 5 minutes.");
+        assertThat(concerns(read(51, running("a", 5, 50)))).containsExactly("WARNING Nodes keep losing the key.");
         assertThat(concerns(read(400, running("a", 5, 50)))).isEmpty();
-    }
-
-    @Test
-    void standbys_are_unknown_unless_each_node_has_listed_all_its_keys() {
-        Entry held = Entry.held(RELAY, running("a", 1, 0).holder().orElseThrow());
-        assertThat(key(read(1, held)).standbys()).isEmpty();
-
-        claims.add(new ClaimsMessage("1", "b", true, List.of(new Claim(RELAY, Share.WAITS, ""))));
-        assertThat(key(read(2, held)).standbys()).contains(List.of("b"));
-
-        claims.add(new ClaimsMessage("2", "c", false, List.of()));
-        assertThat(key(read(3, held)).standbys()).isEmpty();
-    }
-
-    @Test
-    void the_trouble_of_an_agent_is_one_concern_and_is_a_problem_only_without_a_copy() {
-        declared.put(RELAY, new Declared(State.UNFIT, List.of("Can't run on a.")));
-
-        assertThat(concerns(read(1))).containsExactly("PROBLEM Can't run on a.");
-        assertThat(concerns(read(2, running("b", 1, 0)))).containsExactly("WARNING Can't run on a.");
-    }
-
-    @Test
-    void two_holders_are_a_problem() {
-        assertThat(concerns(read(1, running("a", 1, 0), running("b", 2, 1))))
-                .containsExactly("PROBLEM Several nodes hold the key: a, b.");
     }
 
     @Test
@@ -316,42 +226,37 @@ class MemoryTest {
     void a_failed_reading_keeps_the_last_picture_and_shows_why_this_node_is_refused() {
         read(5, running("a", 1, 0));
         var problem = new Condition.Problem("LEASE", "The lease differs.", "Use 10s.");
-        own = Optional.of(new Memory.Own("b", Condition.refused(problem), List.of(problem)));
+        own = Optional.of(new Reading.Own("b", Condition.refused(problem), List.of(problem)));
 
         Picture picture = memory.failed("The server is down.", own);
 
         assertThat(picture.at()).contains(at(5));
         assertThat(picture.error()).contains("The server is down.");
         assertThat(terms(picture)).containsExactly("a 0");
-        assertThat(concerns(picture)).containsExactly("PROBLEM The lock service refuses b. The lease differs.");
-        assertThat(picture.nodes()).extracting(NodeView::state).containsExactly(Presence.UP, Presence.REFUSED);
+        assertThat(concerns(picture)).contains("PROBLEM The lock service refuses b. The lease differs.");
+        assertThat(picture.nodes()).extracting(NodeVerdict::state).containsExactly(Presence.UP, Presence.REFUSED);
+    }
+
+    @Test
+    void moves_do_not_push_a_crash_out_of_a_shortened_overview() {
+        ledger = Optional.of(List.of(
+                open("a", 4, 30),
+                ended("b", 3, 20, 30, "stepped down"),
+                ended("a", 2, 10, 20, ""),
+                ended("b", 1, 0, 10, "closed")));
+
+        assertThat(terms(read(40, running("a", 4, 30)).limitedTo(1))).last().isEqualTo("a 10-20 AT_LATEST");
     }
 
     @Test
     void a_shortened_overview_says_so_and_one_key_has_everything() {
-        job(false, Collections.nCopies(20, Outcome.SUCCEEDED).toArray(Outcome[]::new));
+        job(Collections.nCopies(20, Outcome.SUCCEEDED).toArray(Outcome[]::new));
         Picture whole = read(1, running("a", 1, 0));
 
         assertThat(whole.limitedTo(21).history().shortened()).isFalse();
         assertThat(whole.limitedTo(6).history().shortened()).isTrue();
         assertThat(key(whole.limitedTo(6)).jobs().get(0).runs()).hasSize(5);
-        assertThat(key(whole.only("relay")).jobs().get(0).runs()).hasSize(20);
-    }
-
-    @Test
-    void a_holder_that_never_starts_needs_a_person() {
-        Entry held = withoutTerm(RELAY, KeyDirectory.State.HELD, "a");
-
-        assertThat(concerns(read(1, held))).singleElement().asString().startsWith("NOTE");
-        assertThat(concerns(read(302, held))).singleElement().asString().startsWith("WARNING");
-        read(303, running("a", 1, 303));
-        assertThat(concerns(read(304, held))).singleElement().asString().startsWith("NOTE");
-    }
-
-    @Test
-    void a_singleton_whose_last_node_was_stopped_needs_a_person() {
-        ledger = Optional.of(List.of(ended("a", 1, 0, 5, "closed")));
-
-        assertThat(concerns(read(60))).singleElement().asString().startsWith("WARNING No node holds");
+        assertThat(key(whole.only("relay", memory.verdict())).jobs().get(0).runs())
+                .hasSize(20);
     }
 }

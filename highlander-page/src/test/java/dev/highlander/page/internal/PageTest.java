@@ -5,9 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.Receipt;
 import dev.highlander.Request;
-import dev.highlander.Status;
 import dev.highlander.internal.job.record.LastOutput;
-import dev.highlander.internal.request.LivingNodes;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
@@ -17,7 +15,6 @@ import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.page.internal.Page.Reply;
 import dev.highlander.page.internal.Picture.Permit;
 import dev.highlander.page.internal.Picture.Site;
-import dev.highlander.page.internal.Source.Reading;
 import dev.highlander.spi.Access;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -25,7 +22,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -58,7 +54,7 @@ class PageTest {
             return new Access() {
                 @Override
                 public KeyDirectory keys() {
-                    return List::of;
+                    return Counted.this::read;
                 }
 
                 @Override
@@ -68,21 +64,12 @@ class PageTest {
             };
         }
 
-        @Override
-        public Reading read(Access access) {
+        private List<Entry> read() {
             readers.add(Thread.currentThread());
             readings.incrementAndGet();
             fail();
             Holder holder = new Holder("a", Optional.of(ODD), OptionalLong.of(Long.MAX_VALUE), Optional.empty());
-            Status status = new Status(List.of(Entry.held(Key.of("relay"), holder)), List.of(), List.of());
-            return new Reading(
-                    status,
-                    List.of(),
-                    false,
-                    Map.of(),
-                    new LivingNodes(List.of("a"), List.of(), Map.of()),
-                    List.of(),
-                    List.of());
+            return List.of(Entry.held(Key.of("relay"), holder));
         }
 
         @Override

@@ -23,6 +23,7 @@ import dev.highlander.supervisor.CheckReturnValue;
 import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -55,24 +56,14 @@ public record History(
      * Reads the jobs.
      *
      * @param own the jobs that the reading node has open; it knows more of them than their records say
-     * @param snapshot the snapshot of this reading, if the caller has one already
      */
-    public static History read(Access access, List<JobStatus> own, Optional<DirectorySnapshot> snapshot)
-            throws InterruptedException {
+    public static History read(Access access, List<JobStatus> own) throws InterruptedException {
         Reader reader = new Reader(access);
+        reader.readStore();
         if (reader.unstored.isPresent() || !access.storesAllRequests()) {
-            reader.askNodes(snapshot);
+            reader.askNodes();
         }
-        reader.known.own(own);
-        return reader.history();
-    }
-
-    /**
-     * Reads only the store, which takes no wait for nodes. An absent store is not a gap here: most namespaces have no jobs, and SQL
-     * databases do not tell a missing table from a forbidden one.
-     */
-    public static History readStored(Access access) throws InterruptedException {
-        return new Reader(access).history();
+        return reader.history(own);
     }
 
     /**
@@ -119,28 +110,51 @@ public record History(
         return jobs;
     }
 
-    private static final class Reader {
-        final Access access;
-        final KnownJobs known = new KnownJobs();
-        final List<String> gaps = new ArrayList<>();
-        final Optional<Problem> unstored;
+    /** Reads in steps, so that a caller can ask its own questions in the same roll call. */
+    public static final class Reader {
+        private final Access access;
+        private final KnownJobs known = new KnownJobs();
+        private final List<String> gaps = new ArrayList<>();
+        private final String call = UUID.randomUUID().toString();
+        private Optional<Problem> unstored = Optional.empty();
+        private Optional<String> failure = Optional.empty();
+        private boolean lacksStore;
 
-        Reader(Access access) throws InterruptedException {
+        public Reader(Access access) {
             this.access = access;
-            this.unstored = access.withJobRecords(records -> {
-                Optional<Problem> absence = records.absence();
-                if (absence.isEmpty()) {
-                    records.readAll().forEach(known::stored);
-                }
-                return absence;
-            });
         }
 
-        void askNodes(Optional<DirectorySnapshot> given) throws InterruptedException {
-            unstored.filter(JobLog::isUnwanted).ifPresent(why -> gaps.add("The stored jobs can't be read. " + why));
+        /** If this throws, the nodes can still be asked, and the failure becomes a gap. */
+        public void readStore() throws InterruptedException {
             try {
-                DirectorySnapshot snapshot = given.isPresent() ? given.get() : DirectorySnapshot.of(access);
-                List<String> silent = Requester.with(access, "", requester -> poll(requester, snapshot));
+                unstored = access.withJobRecords(records -> {
+                    Optional<Problem> absence = records.absence();
+                    if (absence.isEmpty()) {
+                        records.readAll().forEach(known::stored);
+                    }
+                    return absence;
+                });
+            } catch (LocksUnavailableException e) {
+                failure = Optional.of(String.valueOf(e.getMessage()));
+                throw e;
+            } finally {
+                lacksStore = failure.isPresent()
+                        || unstored.filter(JobLog::isUnwanted).isPresent();
+            }
+        }
+
+        private Optional<String> whyUnread() {
+            return failure.or(() -> unstored.map(Problem::toString));
+        }
+
+        private void askNodes() throws InterruptedException {
+            try {
+                DirectorySnapshot snapshot = DirectorySnapshot.of(access);
+                List<String> silent = Requester.with(access, "", requester -> {
+                    Requester.Poll poll = requester.poll(questions(snapshot), snapshot, Optional.empty());
+                    hear(poll, requester, snapshot);
+                    return poll.nodes().silent();
+                });
                 if (unstored.isPresent()) {
                     Sentences.silence(silent).ifPresent(gaps::add);
                 }
@@ -157,12 +171,26 @@ public record History(
             }
         }
 
-        /** Returns the nodes that did not answer. */
-        List<String> poll(Requester requester, DirectorySnapshot snapshot) throws InterruptedException {
-            String call = UUID.randomUUID().toString();
-            Requester.Poll list = requester.poll(
-                    List.of(RunNowMessage.write(new Find(call, Optional.empty()))), snapshot, Optional.empty());
-            List<Offer> offers = Offer.in(list.texts(), call);
+        /** Where each answer is a write, this asks only about the held keys whose records are absent or overdue. */
+        public List<String> questions(DirectorySnapshot snapshot) {
+            if (whyUnread().isPresent() || !access.storesAllRequests()) {
+                return List.of(RunNowMessage.write(new Find(call, Optional.empty())));
+            }
+            Set<Key> keys = snapshot.keys().stream()
+                    .map(entry -> entry.key().normal())
+                    .collect(Collectors.toCollection(HashSet::new));
+            history(List.of()).jobs.stream()
+                    .filter(job -> !job.overdue())
+                    .forEach(job -> keys.remove(job.key().normal()));
+            return MessageCodec.texts(keys.stream()
+                    .map(key -> RunNowMessage.write(new Find(call, Optional.of(key))))
+                    .toList());
+        }
+
+        /** Takes the answers to the {@link #questions}. An unread store is no gap if all nodes answer that they have no job. */
+        public void hear(Requester.Poll poll, Requester requester, DirectorySnapshot snapshot)
+                throws InterruptedException {
+            List<Offer> offers = Offer.in(poll.texts(), call);
             fetch(
                     offers.stream()
                             .filter(offer -> offer.kept() == Kept.TOLD)
@@ -170,12 +198,16 @@ public record History(
                             .collect(Collectors.toCollection(LinkedHashSet::new)),
                     requester,
                     snapshot);
-            offers.forEach(offer -> known.offered(offer, unstored.map(Problem::toString)));
-            return list.nodes().silent();
+            offers.forEach(offer -> known.offered(offer, whyUnread()));
+            boolean allAnswer =
+                    poll.nodes().silent().isEmpty() && !poll.answers().nodes().isEmpty();
+            lacksStore = (lacksStore && !(allAnswer && offers.isEmpty()))
+                    || offers.stream().anyMatch(offer -> offer.kept() == Kept.STORED);
         }
 
         /** Asks for the records in {@code missing}, and gives up when a whole batch stays unanswered twice. */
-        void fetch(Set<String> missing, Requester requester, DirectorySnapshot snapshot) throws InterruptedException {
+        private void fetch(Set<String> missing, Requester requester, DirectorySnapshot snapshot)
+                throws InterruptedException {
             int inVain = 0;
             while (!missing.isEmpty() && inVain < 2) {
                 List<String> questions = MessageCodec.texts(missing.stream()
@@ -191,13 +223,16 @@ public record History(
             }
         }
 
-        History history() {
+        public History history(List<JobStatus> own) {
+            known.own(own);
+            List<String> all = new ArrayList<>(gaps);
+            whyUnread().filter(why -> lacksStore).ifPresent(why -> all.add(0, "The stored jobs can't be read. " + why));
             Time time = access.node().map(Locks::time).orElse(Time.system());
             return new History(
                     known.all(time.instant().toEpochMilli()),
-                    unstored.isEmpty(),
+                    whyUnread().isEmpty(),
                     unstored.filter(why -> !JobLog.isUnwanted(why)),
-                    List.copyOf(gaps),
+                    all,
                     known.hasAgents(),
                     known.damaged());
         }

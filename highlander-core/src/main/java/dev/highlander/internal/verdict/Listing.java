@@ -1,6 +1,5 @@
-package dev.highlander.cli.report;
+package dev.highlander.internal.verdict;
 
-import dev.highlander.cli.input.PrintableText;
 import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Messages;
@@ -104,7 +103,7 @@ public record Listing(String node, boolean refused, List<Job> jobs) {
 
     private record Part(String id, int number, int of, String text) {}
 
-    /** Reads the answers to {@code call} in {@code texts}, with one listing for each node name. */
+    /** Reads the answers to {@code call} in {@code texts}. Of two answers with the same node name and jobs, the later one counts. */
     public static Answers answersTo(String call, List<String> texts) {
         Map<String, SortedMap<Integer, Part>> byId = new LinkedHashMap<>();
         Function<String[], @Nullable Part> reader = words -> words[0].equals(PART) && words[1].equals(call)
@@ -114,39 +113,36 @@ public record Listing(String node, boolean refused, List<Job> jobs) {
                 .flatMap(text -> MessageCodec.read(text, reader).stream())
                 .forEach(part ->
                         byId.computeIfAbsent(part.id, id -> new TreeMap<>()).put(part.number, part));
-        Map<String, Listing> byNode = new TreeMap<>();
+        Map<String, Listing> byAgent = new TreeMap<>();
         boolean isWhole = true;
         for (SortedMap<Integer, Part> parts : byId.values()) {
             Optional<Listing> listing = parts.values().stream().allMatch(part -> part.of == parts.size())
                     ? unpack(parts.values().stream().map(Part::text).collect(Collectors.joining()))
                             .flatMap(Listing::parse)
                     : Optional.empty();
-            listing.ifPresent(whole -> byNode.merge(whole.node, whole, Listing::with));
+            listing.ifPresent(whole -> byAgent.put(whole.identity(), whole));
             isWhole &= listing.isPresent();
         }
-        return new Answers(List.copyOf(byNode.values()), isWhole);
+        return new Answers(List.copyOf(byAgent.values()), isWhole);
     }
 
-    /** Two agents may have one node name, as the two systemd units of a machine do. Of two entries for a job, the later one counts. */
-    private Listing with(Listing later) {
-        Map<Key, Job> byKey = new LinkedHashMap<>();
-        jobs.forEach(job -> byKey.put(job.key.normal(), job));
-        later.jobs.forEach(job -> byKey.put(job.key.normal(), job));
-        return new Listing(node, refused || later.refused, List.copyOf(byKey.values()));
+    /** Two agents may have one node name, as the two systemd units of a machine do. */
+    private String identity() {
+        return node + " " + jobs.stream().map(job -> job.key + job.hash).toList();
     }
 
     private static Optional<Listing> parse(String text) {
         Function<String[], @Nullable Job> job = words -> words[0].equals("has")
                 ? new Job(
                         Key.parse(words[1]),
-                        PrintableText.of(words[2]),
-                        Optional.of(PrintableText.of(words[3])).filter(schedule -> !schedule.isEmpty()),
+                        MessageCodec.fitted(words[2]),
+                        Optional.of(MessageCodec.fitted(words[3])).filter(schedule -> !schedule.isEmpty()),
                         Kind.valueOf(words[4]),
-                        PrintableText.of(words[5]),
+                        MessageCodec.fitted(words[5]),
                         words.length > 6 ? Optional.of(Key.parse(words[6])) : Optional.empty())
                 : null;
         Function<String[], @Nullable Listing> head = words -> words[0].equals("agent")
-                ? new Listing(PrintableText.of(words[1]), words[2].equals("refused"), MessageCodec.read(text, job))
+                ? new Listing(MessageCodec.fitted(words[1]), words[2].equals("refused"), MessageCodec.read(text, job))
                 : null;
         return MessageCodec.read(text.split(";", 2)[0], head).stream().findFirst();
     }

@@ -1,0 +1,40 @@
+package dev.highlander.internal.verdict;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Something that a person should know. The components are the fields of the JSON output.
+ *
+ * @param what names neither keys nor times, so that keys with the same finding share one concern
+ * @param unknown whether this is a part that could not be read. Its level is a warning, because scripts for 0.3.0 know no other
+ */
+public record Concern(Level level, String what, String remedy, List<String> keys, boolean unknown) {
+    /** The most urgent comes first. */
+    public enum Level {
+        PROBLEM,
+        WARNING,
+        NOTE;
+
+        Concern of(String what, String remedy) {
+            return new Concern(this, what, remedy, List.of(), false);
+        }
+    }
+
+    static Concern unread(String what, String remedy) {
+        return new Concern(Level.WARNING, what, remedy, List.of(), true);
+    }
+
+    static Concern incomplete(String why) {
+        return unread("This status is incomplete.", why);
+    }
+
+    public Concern about(List<String> others) {
+        return new Concern(level, what, remedy, others, unknown);
+    }
+
+    public static Optional<Level> worst(List<Concern> all) {
+        return all.stream().map(Concern::level).min(Comparator.naturalOrder());
+    }
+}

@@ -1,0 +1,83 @@
+package dev.highlander.internal.verdict;
+
+import static dev.highlander.internal.verdict.Concern.Level.NOTE;
+import static dev.highlander.internal.verdict.Concern.Level.PROBLEM;
+import static dev.highlander.internal.verdict.Concern.Level.WARNING;
+
+import dev.highlander.internal.job.record.Stall;
+import dev.highlander.internal.verdict.Reading.Gap;
+import dev.highlander.job.JobStatus;
+import dev.highlander.job.RunRecord;
+import dev.highlander.job.RunRecord.Outcome;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides the state and the concerns of one job. */
+final class JobRules {
+    private static final String IF_NEEDED = "Check whether its work is done. If not, run the job now.";
+
+    private JobRules() {}
+
+    /**
+     * A job has the {@code shared} concerns of its key too.
+     * It {@code rests} if somebody has paused it, or has stopped its last node. It owes no run then.
+     */
+    static KeyVerdict.Job verdict(JobStatus job, KeyState ofKey, List<Concern> shared, boolean rests, Reading reading) {
+        String of = job.name().equals(job.key().toString()) ? "" : " of " + job.name();
+        List<Concern> concerns = new ArrayList<>(shared);
+        if (!reading.lacks(Gap.Part.JOBS)) { // or each job would repeat that gap
+            job.problem().ifPresent(why -> concerns.add(WARNING.of("The record of a job has a problem.", why)));
+        }
+        Optional<RunRecord> last = job.history().stream()
+                .filter(run -> run.outcome() != Outcome.SKIPPED && run.outcome() != Outcome.RUNNING)
+                .findFirst();
+        boolean isQuiet =
+                rests && (ofKey != KeyState.GONE || job.next().isPresent()); // a failed command has stopped by itself
+        last.flatMap(run -> ofRun(run, of))
+                .ifPresent(found -> concerns.add(isQuiet ? NOTE.of(found.what(), found.remedy()) : found));
+        boolean hasFailed = last.filter(run -> run.outcome() == Outcome.FAILED || run.outcome() == Outcome.TIMED_OUT)
+                .isPresent();
+        if (!rests) {
+            lateness(job, of, hasFailed, reading.at()).ifPresent(concerns::add);
+        }
+        KeyState own = job.running().isPresent() ? KeyState.RUNNING : hasFailed ? KeyState.FAILED : KeyState.IDLE;
+        return new KeyVerdict.Job(job, ofKey == KeyState.RUNNING || ofKey == KeyState.IDLE ? own : ofKey, concerns);
+    }
+
+    private static Optional<Concern> lateness(JobStatus job, String of, boolean hasFailed, Instant now) {
+        Optional<Stall> stall = Stall.of(job, now);
+        String remedy = job.running()
+                .map(run -> "Check the run on " + run.node()
+                        + ". If it rightly takes this long, give the job a time limit.")
+                .orElse(
+                        "Check that a node has this job, and that no other job of its key hangs. If it was removed, use highlander forget.");
+        if (stall.equals(Optional.of(Stall.HANGS))) {
+            return Optional.of(PROBLEM.of("A run" + of + " hangs.", remedy));
+        } else if (job.overdue()) {
+            return Optional.of(PROBLEM.of("The next run" + of + " is overdue.", remedy));
+        }
+        return stall.filter(any -> !hasFailed)
+                .map(any -> PROBLEM.of("No run" + of + " has succeeded for over an hour.", IF_NEEDED));
+    }
+
+    private static Optional<Concern> ofRun(RunRecord run, String of) {
+        String detail = run.detail().isEmpty() ? "." : ": " + run.detail() + ".";
+        String last = "The last run" + of;
+        return Optional.ofNullable(
+                switch (run.outcome()) {
+                    case RUNNING, SUCCEEDED, SKIPPED -> null;
+                    case FAILED ->
+                        PROBLEM.of(
+                                last + " failed" + detail,
+                                "Read its output or the log of its node. Fix the cause, and run the job now.");
+                    case TIMED_OUT ->
+                        PROBLEM.of(
+                                last + " reached its time limit.", "Find out why it took so long, or raise the limit.");
+                    case MISSED -> PROBLEM.of("The last tick" + of + " was missed" + detail, IF_NEEDED);
+                    case LOST -> WARNING.of(last + " was cut short" + detail, IF_NEEDED);
+                    case UNKNOWN -> WARNING.of("Nothing shows whether the last tick" + of + " ran.", IF_NEEDED);
+                });
+    }
+}

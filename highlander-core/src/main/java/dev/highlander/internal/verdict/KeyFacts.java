@@ -1,0 +1,164 @@
+package dev.highlander.internal.verdict;
+
+import dev.highlander.Standstill;
+import dev.highlander.internal.access.LastTerm;
+import dev.highlander.internal.job.request.History;
+import dev.highlander.internal.request.ClaimsMessage;
+import dev.highlander.internal.request.MoveMessage.Share;
+import dev.highlander.job.JobStatus;
+import dev.highlander.job.RunRecord;
+import dev.highlander.lock.Holder;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory.Entry;
+import dev.highlander.spi.TermHistory.Recorded;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The parts of a reading that are about one key. */
+final class KeyFacts {
+    final Key key;
+    final List<Entry> entries = new ArrayList<>();
+    final List<JobStatus> jobs = new ArrayList<>();
+    final List<Recorded> terms = new ArrayList<>();
+    final Map<String, ClaimsMessage.Claim> claims = new TreeMap<>();
+    Optional<JobFiles.Job> file = Optional.empty();
+    Optional<Standstill> pause = Optional.empty();
+    Optional<LastTerm> last = Optional.empty();
+    Optional<KeyVerdict> earlier = Optional.empty();
+    boolean hasRemovedJob;
+
+    /** The key that this job's {@code same-machine} names. */
+    Optional<KeyFacts> shared = Optional.empty();
+
+    private KeyFacts(Key key) {
+        this.key = key;
+    }
+
+    static Collection<KeyFacts> in(Reading reading, List<KeyVerdict> earlier) {
+        Map<Key, KeyFacts> all = new HashMap<>();
+        Function<Key, KeyFacts> of = key -> all.computeIfAbsent(key.normal(), any -> new KeyFacts(key));
+        for (JobStatus job : reading.jobs()) {
+            if (History.isRemoved(job)) {
+                of.apply(job.key()).hasRemovedJob = true;
+            } else {
+                of.apply(job.key()).jobs.add(job);
+            }
+        }
+        reading.files().jobs().forEach(job -> of.apply(Key.parse(job.key())).add(job));
+        for (ClaimsMessage list : reading.claims()) {
+            list.claims().forEach(claim -> of.apply(claim.key()).claims.merge(list.node(), claim, KeyFacts::troubled));
+        }
+        reading.standstills().stream()
+                .filter(each -> each.kind() == Standstill.Kind.KEY)
+                .forEach(pause -> of.apply(Key.parse(pause.name())).pause = Optional.of(pause));
+        reading.terms()
+                .orElse(List.of())
+                .forEach(term -> of.apply(term.key()).terms.add(term));
+        reading.departures().vacant().values().forEach(term -> of.apply(term.key()).last = Optional.of(term));
+        earlier.forEach(key -> of.apply(key.key()).earlier = Optional.of(key));
+        for (Entry entry : reading.keys()) { // Postgres lists a key by its number if the holder has not named it
+            Stream<Key> names = entry.key() instanceof Key.Numbered ? all.keySet().stream() : Stream.empty();
+            Key key = names.filter(name ->
+                            name instanceof Key.Named && reading.isListedAs().test(name, entry.key()))
+                    .findFirst()
+                    .orElse(entry.key());
+            of.apply(key).entries.add(entry);
+        }
+        for (KeyFacts facts : all.values()) {
+            facts.entries.sort(Comparator.comparing(Entry::state));
+            facts.shared = facts.file
+                    .flatMap(JobFiles.Job::sameMachine)
+                    .map(name -> all.get(Key.parse(name).normal()));
+        }
+        return all.values();
+    }
+
+    /** Two processes may have one node name. */
+    private static ClaimsMessage.Claim troubled(ClaimsMessage.Claim one, ClaimsMessage.Claim other) {
+        return one.trouble().isEmpty() ? other : one;
+    }
+
+    private void add(JobFiles.Job job) {
+        file = Optional.of(job);
+        Optional<String> schedule = job.versions().get(0).schedule();
+        if (jobs.isEmpty() && schedule.isPresent()) { // a job has no record until an agent has held its key
+            Optional<Instant> none = Optional.empty();
+            jobs.add(new JobStatus(
+                    key,
+                    job.key(),
+                    schedule.get(),
+                    none,
+                    none,
+                    none,
+                    false,
+                    false,
+                    Optional.empty(),
+                    List.of(),
+                    Map.of()));
+        }
+    }
+
+    List<String> holders() {
+        return entries.stream()
+                .flatMap(entry -> entry.holder().stream())
+                .map(Holder::node)
+                .distinct()
+                .toList();
+    }
+
+    List<JobFiles.Trouble> troubles() {
+        return file.map(JobFiles.Job::troubles).orElse(List.of());
+    }
+
+    /** The nodes other than the holder that have this key and could run it, even if they are drained. */
+    List<String> candidates() {
+        Set<String> nodes = new TreeSet<>();
+        file.ifPresent(job -> job.versions().forEach(version -> nodes.addAll(version.nodes())));
+        troubles().forEach(trouble -> nodes.remove(trouble.node()));
+        nodes.addAll(claims.keySet());
+        entries.forEach(entry -> entry.waiting().ifPresent(nodes::addAll));
+        holders().forEach(nodes::remove);
+        return List.copyOf(nodes);
+    }
+
+    /** The jobs of a {@code same-machine} wait for their shared key instead of their own. */
+    Optional<List<String>> standbys(boolean claimsAreWhole) {
+        KeyFacts awaited = shared.orElse(this);
+        Optional<List<String>> listed = awaited.entries.stream().findFirst().flatMap(Entry::waiting);
+        if (listed.isPresent() ? shared.isEmpty() : !claimsAreWhole) {
+            return listed;
+        }
+        List<String> waiting = listed.orElseGet(() -> awaited.claims.entrySet().stream()
+                .filter(each -> each.getValue().share() == Share.WAITS)
+                .map(Map.Entry::getKey)
+                .toList());
+        return Optional.of(waiting.stream().filter(candidates()::contains).toList());
+    }
+
+    boolean isPaused() {
+        return pause.or(() -> shared.flatMap(facts -> facts.pause)).isPresent();
+    }
+
+    LastTerm.End end() {
+        return last.map(LastTerm::end).orElse(LastTerm.End.UNKNOWN);
+    }
+
+    /** Whether the holder is in the middle of a run. A drain or a pause waits for its end. */
+    boolean isAtWork() {
+        return jobs.stream()
+                .flatMap(job -> job.running().stream())
+                .map(RunRecord::node)
+                .anyMatch(holders()::contains);
+    }
+}

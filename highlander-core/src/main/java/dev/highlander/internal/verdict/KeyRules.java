@@ -1,0 +1,310 @@
+package dev.highlander.internal.verdict;
+
+import static dev.highlander.internal.verdict.Concern.Level.NOTE;
+import static dev.highlander.internal.verdict.Concern.Level.PROBLEM;
+import static dev.highlander.internal.verdict.Concern.Level.WARNING;
+
+import dev.highlander.Standstill;
+import dev.highlander.internal.access.LastTerm;
+import dev.highlander.internal.job.record.CommandRuns;
+import dev.highlander.internal.request.ClaimsMessage;
+import dev.highlander.internal.request.MoveMessage.Share;
+import dev.highlander.internal.request.Sentences;
+import dev.highlander.internal.singleton.Endings;
+import dev.highlander.internal.verdict.Concern.Level;
+import dev.highlander.internal.verdict.Listing.Kind;
+import dev.highlander.internal.verdict.Reading.Gap;
+import dev.highlander.lock.Holder;
+import dev.highlander.lock.KeyDirectory;
+import dev.highlander.lock.KeyDirectory.Entry;
+import dev.highlander.spi.TermHistory.Recorded;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Decides the state and the concerns of one key. */
+final class KeyRules {
+    /** A key that nobody claims is shown for this long, unless its holder has died or it has a job. */
+    private static final Duration GONE_KEPT = Duration.ofDays(1);
+
+    /** One outage loses a key once or twice. */
+    private static final int MOST_LOSSES = 3;
+
+    private static final Duration LATELY = Duration.ofMinutes(5);
+    private static final String READ_LOG = "Read its output or the log of that node, and fix the cause.";
+    private static final String START_OR_FORGET = "Start a node that has the key, or retire it with highlander forget.";
+
+    private final KeyFacts facts;
+    private final Reading reading;
+    private final List<String> successors;
+    private final KeyState state;
+    private final List<Concern> concerns = new ArrayList<>();
+    private Optional<Instant> changingSince = Optional.empty();
+
+    KeyRules(KeyFacts facts, Reading reading) {
+        this.facts = facts;
+        this.reading = reading;
+        successors = facts.candidates().stream()
+                .filter(node -> reading.drainOf(node).isEmpty() && !isSilent(node))
+                .toList();
+        state = facts.entries.stream().findFirst().map(this::stateOf).orElseGet(this::unheld);
+    }
+
+    private boolean isSilent(String node) {
+        return reading.nodes().silent().contains(node);
+    }
+
+    private KeyState stateOf(Entry entry) {
+        boolean isIdle = !facts.jobs.isEmpty()
+                && facts.jobs.stream().allMatch(job -> job.running().isEmpty());
+        KeyState started = isIdle ? KeyState.IDLE : KeyState.RUNNING;
+        String node = entry.holder().map(Holder::node).orElse("");
+        // Tables and lock files never say that a child runs, but their holders have a token only when they may start.
+        boolean hasToken =
+                entry.holder().filter(holder -> holder.token().isPresent()).isPresent();
+        KeyState held = hasToken || facts.isAtWork() ? started : KeyState.HELD;
+        return switch (entry.state()) {
+            case RUNNING -> started;
+            case HELD -> isSilent(node) ? KeyState.SILENT : held; // lock files list a frozen holder like any other
+            case SILENT ->
+                reading.claims().stream().map(ClaimsMessage::node).anyMatch(node::equals) ? held : KeyState.SILENT;
+            case WANTED -> unheld();
+        };
+    }
+
+    private KeyState unheld() {
+        List<Kind> kinds = facts.troubles().stream().map(JobFiles.Trouble::kind).toList();
+        if (facts.isPaused()) {
+            return KeyState.PAUSED;
+        } else if (kinds.contains(Kind.FAILING)
+                || facts.claims.values().stream()
+                        .anyMatch(claim -> !claim.trouble().isEmpty())) {
+            return KeyState.FAILING;
+        } else if (!facts.entries.isEmpty() || !facts.candidates().isEmpty()) {
+            return KeyState.WANTED;
+        } else if (!kinds.isEmpty()) {
+            return kinds.contains(Kind.ENDED) ? KeyState.ENDED : KeyState.UNFIT;
+        } else if (facts.end() == LastTerm.End.OPEN) {
+            return mayHaveUnseenNode() ? KeyState.WANTED : KeyState.MISSING;
+        }
+        // A command that cron starts has a node only while it runs.
+        return facts.jobs.stream().anyMatch(job -> job.schedule().startsWith(CommandRuns.ONCE_PER))
+                ? KeyState.IDLE
+                : KeyState.GONE;
+    }
+
+    /** A standby may have had no room for this key in its answer, or may not have been asked. */
+    private boolean mayHaveUnseenNode() {
+        return !reading.claims().stream().allMatch(ClaimsMessage::isWhole)
+                || (reading.lacks(Gap.Part.NODES) && !reading.nodes().living().isEmpty());
+    }
+
+    /** Returns empty for a key that was removed, or whose last node has left long ago. */
+    Optional<KeyVerdict> verdict() {
+        Instant seen = state == KeyState.GONE ? lastSeen() : reading.at();
+        boolean isRemoved = facts.hasRemovedJob || facts.end() == LastTerm.End.REMOVED;
+        if (state == KeyState.GONE && facts.jobs.isEmpty() && (isRemoved || isOver(seen, GONE_KEPT))) {
+            return Optional.empty();
+        }
+        judgeState();
+        judgeHolders();
+        judgeTroubles();
+        facts.file.ifPresent(this::judgeFiles);
+        boolean rests = facts.isPaused() || (state == KeyState.GONE && facts.end() == LastTerm.End.STOPPED);
+        List<KeyVerdict.Job> jobs = facts.jobs.stream()
+                .map(job -> JobRules.verdict(job, state, concerns, rests, reading))
+                .toList();
+        jobs.forEach(job -> concerns.addAll(job.concerns()));
+        Optional<List<String>> standbys = facts.standbys(!reading.claims().isEmpty() && !mayHaveUnseenNode());
+        return Optional.of(new KeyVerdict(
+                facts.key,
+                state,
+                facts.entries,
+                standbys,
+                facts.pause,
+                jobs,
+                facts.terms,
+                concerns,
+                changingSince,
+                seen,
+                facts.end()));
+    }
+
+    private Instant lastSeen() {
+        Optional<Instant> recorded = facts.terms.stream().findFirst().flatMap(Recorded::ended);
+        return Stream.of(recorded, facts.last.flatMap(LastTerm::at), facts.earlier.map(KeyVerdict::lastSeen))
+                .flatMap(Optional::stream)
+                .max(Comparator.naturalOrder())
+                .orElse(Instant.EPOCH);
+    }
+
+    private boolean isOver(Instant since, Duration time) {
+        return since.plus(time).isBefore(reading.at());
+    }
+
+    private void judgeState() {
+        String holder = Sentences.list(facts.holders());
+        Concern noCopy = PROBLEM.of("No copy is running.", "Read the logs of the nodes that have the key.");
+        switch (state) {
+            case RUNNING, IDLE, HELD -> {
+                if (facts.isPaused()) {
+                    String what = "It is paused, but " + holder + " still holds it.";
+                    String remedy = "A stop may take a while. If this lasts, read the log of that node.";
+                    add(!facts.isAtWork() && isLate() ? WARNING : NOTE, what, remedy);
+                } else if (state == KeyState.HELD) {
+                    takeover(true, noCopy);
+                }
+            }
+            case SILENT -> {
+                String what = ("The holder " + holder).strip() + " does not answer.";
+                boolean expires = facts.entries.get(0).state() == KeyDirectory.State.SILENT;
+                boolean isTakeover = expires && !successors.isEmpty() && !isLate();
+                add(
+                        isTakeover ? NOTE : PROBLEM,
+                        what,
+                        "It is frozen, cut off or very busy. If no standby takes over, restart it.");
+            }
+            case WANTED -> {
+                List<String> drained = facts.candidates().stream()
+                        .flatMap(node -> reading.drainOf(node).stream())
+                        .map(Standstill::name)
+                        .toList();
+                String undrain = "Start a node that has the key, or undrain " + Sentences.list(drained) + ".";
+                takeover(
+                        !successors.isEmpty() || facts.candidates().isEmpty(),
+                        drained.isEmpty() ? noCopy : PROBLEM.of(noCopy.what(), undrain));
+            }
+            case PAUSED -> add(NOTE, "Paused on all nodes.", "Resume it when the work on it is done.");
+            case MISSING -> {
+                String node = facts.last
+                        .flatMap(LastTerm::node)
+                        .map(name -> "It ran on " + name + ". ")
+                        .orElse("");
+                add(PROBLEM, "Its last holder has died, and no node has taken over.", node + START_OR_FORGET);
+            }
+            case GONE -> judgeGone();
+            case FAILING, ENDED, UNFIT, FAILED -> {} // the troubles say why
+        }
+    }
+
+    private void takeover(boolean isPossible, Concern otherwise) {
+        concerns.add(
+                !isPossible || isLate()
+                        ? otherwise
+                        : NOTE.of(
+                                "A takeover is under way.",
+                                "The next copy starts when the earlier one has surely stopped."));
+    }
+
+    /** Notes that the key is changing hands, and says whether that has taken too long. */
+    private boolean isLate() {
+        Instant since = facts.earlier.flatMap(KeyVerdict::changingSince).orElse(reading.at());
+        changingSince = Optional.of(since);
+        Duration lease = facts.last.flatMap(LastTerm::lease).orElse(Duration.ZERO);
+        return isOver(since, Verdict.TAKEOVER) && isOver(since, lease.multipliedBy(2));
+    }
+
+    private void judgeGone() {
+        String reason =
+                facts.terms.stream().findFirst().flatMap(Recorded::reason).orElse("");
+        if (Endings.isFailure(reason)) {
+            add(PROBLEM, "Its last term ended with: " + reason + ". No node restarts it.", READ_LOG);
+        } else if (!Endings.isDone(reason)) {
+            boolean isOrderly = facts.end() == LastTerm.End.STOPPED;
+            add(
+                    NOTE,
+                    isOrderly ? "Its last node has stopped in order." : "No node holds or wants the key any more.",
+                    "If it should run, start a node that has it.");
+        }
+    }
+
+    private void judgeHolders() {
+        if (facts.holders().size() > 1) {
+            add(
+                    PROBLEM,
+                    "Several nodes hold the key: " + Sentences.list(facts.holders()) + ".",
+                    "One may have just woken from a freeze. If this lasts, the cluster is split: repair the network.");
+        }
+        List<String> dead = reading.departures().deadAgents().getOrDefault(facts.key.normal(), List.of());
+        if (!dead.isEmpty()
+                && !facts.holders().isEmpty()
+                && facts.candidates().isEmpty()
+                && !reading.lacks(Gap.Part.NODES)) {
+            add(
+                    WARNING,
+                    "Its last standby has died.",
+                    "Restart " + Sentences.list(dead) + ", or accept the loss with highlander forget.");
+        }
+        long losses = facts.terms.stream()
+                .filter(term -> term.lost() && !isOver(term.ended().orElse(Instant.EPOCH), LATELY))
+                .count();
+        if (losses > MOST_LOSSES && !facts.isPaused()) { // such a key is running in most readings
+            add(WARNING, "Nodes keep losing the key.", "They crash, hang or lose their connections. Read their logs.");
+        }
+    }
+
+    /** A trouble on one node is a problem only if no other node runs the key. */
+    private void judgeTroubles() {
+        Level level = switch (state) {
+            case FAILING, UNFIT -> PROBLEM;
+            case PAUSED -> NOTE;
+            default -> WARNING;
+        };
+        Map<String, List<String>> nodesByTrouble = new TreeMap<>();
+        Set<String> grave = new HashSet<>();
+        facts.claims.forEach((node, claim) -> {
+            // An agent that gives a reason has said it better than its singleton.
+            if (!claim.trouble().isEmpty()
+                    && facts.troubles().stream().map(JobFiles.Trouble::node).noneMatch(node::equals)) {
+                nodesByTrouble
+                        .computeIfAbsent(claim.trouble(), any -> new ArrayList<>())
+                        .add(node);
+            }
+            if (claim.isGrave()
+                    && (claim.share() == Share.HAS || facts.holders().contains(node))) {
+                grave.add(node);
+            }
+        });
+        for (JobFiles.Trouble trouble : facts.troubles()) {
+            String what = switch (trouble.kind()) {
+                case UNFIT -> "it can't run, because " + trouble.why() + ".";
+                case ENDED -> "it " + trouble.why() + ", and will not be restarted.";
+                case FAILING, READY -> "it " + trouble.why() + ", and waits for its restart.";
+            };
+            nodesByTrouble.computeIfAbsent(what, any -> new ArrayList<>()).add(trouble.node());
+        }
+        nodesByTrouble.forEach((what, nodes) -> add(
+                Collections.disjoint(nodes, grave) ? level : PROBLEM,
+                "On " + Sentences.list(nodes) + ", " + what,
+                READ_LOG));
+    }
+
+    private void judgeFiles(JobFiles.Job job) {
+        if (!job.missingOn().isEmpty()) {
+            add(
+                    NOTE,
+                    "It is not in the file of " + Sentences.list(job.missingOn()) + ".",
+                    "Only the other agents can run it.");
+        }
+        if (job.versions().size() > 1) {
+            String what = job.versions().stream()
+                    .map(version -> Sentences.list(version.nodes()))
+                    .collect(Collectors.joining("; another on ", "It has one version on ", "."));
+            add(WARNING, what, "Unless a deployment is under way, make the job files equal, and reload the agents.");
+        }
+    }
+
+    private void add(Level level, String what, String remedy) {
+        concerns.add(level.of(what, remedy));
+    }
+}

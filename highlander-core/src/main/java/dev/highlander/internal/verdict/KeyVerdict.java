@@ -1,0 +1,51 @@
+package dev.highlander.internal.verdict;
+
+import dev.highlander.Standstill;
+import dev.highlander.internal.access.LastTerm;
+import dev.highlander.job.JobStatus;
+import dev.highlander.lock.Holder;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory.Entry;
+import dev.highlander.spi.TermHistory.Recorded;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The state of one key, and its concerns, which include those of its jobs.
+ *
+ * @param entries the key's entries in the lock service, that of a running holder first
+ * @param standbys empty if they are unknown
+ * @param terms the recorded terms, the latest first
+ * @param changingSince since when the readings have shown a takeover, or a stop for a pause
+ * @param lastSeen when a node last had the key, as far as that is known
+ * @param end how the last term has ended, if the key has no holder
+ */
+public record KeyVerdict(
+        Key key,
+        KeyState state,
+        List<Entry> entries,
+        Optional<List<String>> standbys,
+        Optional<Standstill> pause,
+        List<Job> jobs,
+        List<Recorded> terms,
+        List<Concern> concerns,
+        Optional<Instant> changingSince,
+        Instant lastSeen,
+        LastTerm.End end) {
+
+    public record Job(JobStatus status, KeyState state, List<Concern> concerns) {}
+
+    public boolean hasDied() {
+        return end == LastTerm.End.OPEN;
+    }
+
+    /** Whether its nodes are gone, and nothing shows if they have died or were stopped. */
+    boolean hasVanished() {
+        return state == KeyState.GONE && end == LastTerm.End.UNKNOWN;
+    }
+
+    public Optional<Holder> holder() {
+        return entries.stream().findFirst().flatMap(Entry::holder);
+    }
+}

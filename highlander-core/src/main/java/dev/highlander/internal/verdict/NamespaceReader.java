@@ -1,0 +1,169 @@
+package dev.highlander.internal.verdict;
+
+import dev.highlander.internal.job.request.Departures;
+import dev.highlander.internal.job.request.History;
+import dev.highlander.internal.request.ClaimsMessage;
+import dev.highlander.internal.request.DirectorySnapshot;
+import dev.highlander.internal.request.LivingNodes;
+import dev.highlander.internal.request.Requester;
+import dev.highlander.internal.request.Sentences;
+import dev.highlander.internal.status.StatusReader;
+import dev.highlander.internal.verdict.Reading.Gap;
+import dev.highlander.job.JobStatus;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
+import dev.highlander.lock.KeyDirectory.Entry;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.spi.Access;
+import dev.highlander.spi.TermHistory;
+import dev.highlander.spi.TermHistory.Recorded;
+import dev.highlander.time.Time;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/** Collects a {@link Reading}, with one roll call for all its parts. A part that can't be read becomes a gap. */
+public final class NamespaceReader {
+    private static final int MOST_TERMS = 3000;
+    private static final int MOST_CALLS = 3;
+
+    private final Access access;
+    private final StatusReader status;
+    private final History.Reader jobs;
+    private final List<Gap> gaps = new ArrayList<>();
+    private Optional<List<Recorded>> terms = Optional.empty();
+    private DirectorySnapshot snapshot;
+    private LivingNodes nodes;
+    private List<ClaimsMessage> claims = List.of();
+    private List<Listing> listings = List.of();
+    private Departures departures = Departures.NONE;
+
+    private interface Step {
+        void run() throws InterruptedException;
+    }
+
+    /**
+     * Reads a namespace. Blocks, for some seconds if a node does not answer.
+     *
+     * @param quickly whether the caller prefers a {@linkplain KeyDirectory#glance glance}
+     * @param ownJobs the jobs of the node {@code own}, which knows them even if the lock service carries no messages
+     * @throws LocksUnavailableException if not even the keys can be listed
+     */
+    public static Reading read(Access access, boolean quickly, Optional<Locks> own, List<JobStatus> ownJobs)
+            throws InterruptedException {
+        Instant at = access.node().map(Locks::time).orElse(Time.system()).instant();
+        return new NamespaceReader(access, quickly).reading(at, own, ownJobs);
+    }
+
+    private NamespaceReader(Access access, boolean quickly) throws InterruptedException {
+        this.access = access;
+        status = new StatusReader(access, quickly);
+        jobs = new History.Reader(access);
+        snapshot = snapshot(status.status().keys(), DirectorySnapshot.NONE.roster());
+        nodes = new LivingNodes(snapshot.living(), List.of(), Map.of());
+    }
+
+    private DirectorySnapshot snapshot(List<Entry> keys, KeyDirectory.Roster roster) {
+        return new DirectorySnapshot(access.keys(), keys, roster, Optional.empty());
+    }
+
+    private Reading reading(Instant at, Optional<Locks> own, List<JobStatus> ownJobs) throws InterruptedException {
+        if (access.keys() instanceof TermHistory history) {
+            attempt(Gap.Part.TERMS, "The earlier terms can't be read.", () -> terms = history.terms(MOST_TERMS));
+        }
+        try {
+            jobs.readStore();
+        } catch (LocksUnavailableException | UnsupportedOperationException e) {
+            // The history has this as a gap, unless the nodes answer that they have no job.
+        }
+        attempt(Gap.Part.NODES, "The nodes can't be asked.", this::askNodes);
+        attempt(
+                Gap.Part.TERMS,
+                "The last holders can't be read.",
+                () -> departures = Departures.read(access, snapshot, nodes.living()));
+        History history = jobs.history(ownJobs);
+        add(Gap.Part.JOBS, history.gaps());
+        add(Gap.Part.REQUESTS, status.status().gaps());
+        Set<Key> held = snapshot.keys().stream()
+                .filter(entry -> entry.holder().isPresent())
+                .map(entry -> entry.key().normal())
+                .collect(Collectors.toSet());
+        return new Reading(
+                at,
+                snapshot.keys(),
+                access.keys()::isListedAs,
+                status.status().standstills(),
+                history.jobs(),
+                history.stored(),
+                terms,
+                departures,
+                nodes,
+                claims,
+                JobFiles.of(listings, held),
+                own.map(Reading.Own::of),
+                gaps);
+    }
+
+    private void askNodes() throws InterruptedException {
+        snapshot = snapshot(snapshot.keys(), access.keys().roster());
+        nodes = new LivingNodes(snapshot.living(), List.of(), Map.of());
+        if (access.storesAllRequests()
+                && snapshot.roster().connected().isPresent()
+                && nodes.living().isEmpty()) {
+            return; // a question is a write, which must leave no trace in a mistyped database
+        }
+        nodes = Requester.with(access, "", requester -> poll(requester, MOST_CALLS));
+        if (!nodes.silent()
+                .isEmpty()) { // a node that has ended since the listing, as after a run from cron, is not silent
+            List<String> still =
+                    snapshot(access.keys().glance(), access.keys().roster()).living();
+            List<String> silent = new ArrayList<>(nodes.silent());
+            silent.retainAll(still);
+            listings.forEach(listing -> silent.remove(listing.node())); // an agent may have no singleton
+            nodes = new LivingNodes(nodes.living(), silent, nodes.hindered());
+        }
+    }
+
+    private LivingNodes poll(Requester requester, int tries) throws InterruptedException {
+        String call = UUID.randomUUID().toString();
+        List<String> questions = new ArrayList<>(jobs.questions(snapshot));
+        questions.addAll(List.of(Listing.question(call), ClaimsMessage.QUESTION, StatusReader.QUESTION));
+        Requester.Poll poll = requester.poll(questions, snapshot, Optional.empty());
+        Listing.Answers answers = Listing.answersTo(call, poll.texts());
+        if (!answers.isWhole() && tries > 1) {
+            return poll(requester, tries - 1);
+        } else if (!answers.isWhole()) {
+            add(
+                    Gap.Part.NODES,
+                    List.of("The jobs of an agent have arrived only in part, and are left out. Ask again."));
+        }
+        listings = answers.listings();
+        claims = ClaimsMessage.in(poll.texts());
+        add(Gap.Part.REQUESTS, Sentences.troubles(poll.answers().nodes()));
+        add(Gap.Part.OBEDIENCE, status.hear(poll.answers(), snapshot));
+        jobs.hear(poll, requester, snapshot);
+        Set<String> living = new TreeSet<>(poll.nodes().living());
+        listings.forEach(listing -> living.add(listing.node()));
+        return new LivingNodes(
+                List.copyOf(living), poll.nodes().silent(), poll.nodes().hindered());
+    }
+
+    private void attempt(Gap.Part part, String failure, Step step) throws InterruptedException {
+        try {
+            step.run();
+        } catch (LocksUnavailableException | UnsupportedOperationException e) {
+            gaps.add(new Gap(part, failure + " " + e.getMessage()));
+        }
+    }
+
+    private void add(Gap.Part part, List<String> causes) {
+        causes.forEach(why -> gaps.add(new Gap(part, why)));
+    }
+}

@@ -1,0 +1,95 @@
+package dev.highlander.internal.verdict;
+
+import static dev.highlander.internal.verdict.Concern.Level.NOTE;
+import static dev.highlander.internal.verdict.Concern.Level.PROBLEM;
+import static dev.highlander.internal.verdict.Concern.Level.WARNING;
+
+import dev.highlander.Standstill;
+import dev.highlander.internal.request.Sentences;
+import dev.highlander.internal.verdict.Concern.Level;
+import dev.highlander.internal.verdict.NodeVerdict.Presence;
+import dev.highlander.internal.verdict.Reading.Gap;
+import dev.highlander.lock.Condition;
+import dev.highlander.lock.Holder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Decides the states of the nodes, and the concerns that belong to no key. */
+final class NodeRules {
+    /** These problems describe a choice, so the alerts leave them out too. */
+    private static final Set<String> HARMLESS = Set.of("ALONE", "UNTESTED");
+
+    private NodeRules() {}
+
+    static List<NodeVerdict> nodes(Reading reading, List<KeyVerdict> keys) {
+        Map<String, Presence> all = new TreeMap<>();
+        reading.nodes().living().forEach(node -> all.put(node, Presence.UP));
+        reading.nodes().silent().forEach(node -> all.put(node, Presence.SILENT));
+        silentHolders(keys).forEach(node -> all.put(node, Presence.SILENT));
+        reading.nodes().hindered().keySet().forEach(node -> all.put(node, Presence.REFUSED));
+        reading.own()
+                .ifPresent(own -> all.put(own.node(), own.condition().isReached() ? Presence.UP : Presence.REFUSED));
+        List<Standstill> shown = all.keySet().stream()
+                .flatMap(node -> reading.drainOf(node).stream())
+                .toList();
+        reading.drains()
+                .filter(drain -> !shown.contains(drain))
+                .forEach(drain -> all.putIfAbsent(drain.name(), Presence.GONE));
+        return all.entrySet().stream()
+                .map(each -> new NodeVerdict(each.getKey(), each.getValue(), reading.drainOf(each.getKey())))
+                .toList();
+    }
+
+    private static Stream<String> silentHolders(List<KeyVerdict> keys) {
+        return keys.stream()
+                .filter(key -> key.state() == KeyState.SILENT)
+                .flatMap(key -> key.holder().map(Holder::node).stream());
+    }
+
+    static List<Concern> concerns(Reading reading, List<KeyVerdict> keys) {
+        List<Concern> all = new ArrayList<>();
+        reading.own().ifPresent(own -> all.addAll(ofOwn(own)));
+        reading.nodes().hindered().forEach((node, why) -> {
+            if (reading.own().filter(own -> own.node().equals(node)).isEmpty()) {
+                all.add(PROBLEM.of(node + " can get no key.", why));
+            }
+        });
+        reading.files().agents().stream()
+                .filter(JobFiles.Agent::refused)
+                .forEach(agent -> all.add(PROBLEM.of(
+                        agent.node() + " has refused its job file, and runs the jobs of the file before.",
+                        "Its log has the errors. Fix them, and reload the agent.")));
+        List<String> silent = new ArrayList<>(reading.nodes().silent());
+        silentHolders(keys).forEach(silent::remove); // the concerns of their keys name them
+        Sentences.silence(silent).map(Concern::incomplete).ifPresent(all::add);
+        for (Gap gap : reading.gaps()) {
+            all.add(
+                    gap.part() == Gap.Part.OBEDIENCE
+                            ? NOTE.of("A request has not had its effect yet.", gap.why())
+                            : Concern.incomplete(gap.why()));
+        }
+        String drained = Sentences.list(reading.drains().map(Standstill::name).toList());
+        if (!drained.isEmpty()) {
+            all.add(NOTE.of(
+                    "Drained: " + drained + ".",
+                    "A drained node takes no keys. Undrain it when the work on it is done."));
+        }
+        return all;
+    }
+
+    static List<Concern> ofOwn(Reading.Own own) {
+        Condition condition = own.condition();
+        String who = condition.phase() == Condition.Phase.REFUSED
+                ? "The lock service refuses " + own.node() + ". "
+                : own.node() + (condition.isReached() ? ": " : " is not connected. ");
+        Level level = !condition.isReached() ? PROBLEM : condition.phase() == Condition.Phase.READY ? WARNING : NOTE;
+        return own.problems().stream()
+                .map(problem -> (HARMLESS.contains(problem.code()) ? NOTE : level)
+                        .of(who + problem.what(), problem.remedy() + " [" + problem.code() + "]"))
+                .toList();
+    }
+}

@@ -1,0 +1,76 @@
+package dev.highlander.internal.verdict;
+
+import dev.highlander.Standstill;
+import dev.highlander.internal.job.request.Departures;
+import dev.highlander.internal.request.ClaimsMessage;
+import dev.highlander.internal.request.DirectorySnapshot;
+import dev.highlander.internal.request.LivingNodes;
+import dev.highlander.job.JobStatus;
+import dev.highlander.lock.Condition;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory.Entry;
+import dev.highlander.lock.Locks;
+import dev.highlander.spi.TermHistory.Recorded;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
+
+/**
+ * All that could be read about a namespace at one time.
+ *
+ * @param at when the reading began
+ * @param isListedAs see {@link KeyDirectory#isListedAs}
+ * @param jobs includes the jobs that have left their job file
+ * @param terms the recorded terms, the latest first; empty if the lock service has none
+ * @param own the reading node. Other nodes can't see that the lock service refuses it
+ */
+public record Reading(
+        Instant at,
+        List<Entry> keys,
+        BiPredicate<Key, Key> isListedAs,
+        List<Standstill> standstills,
+        List<JobStatus> jobs,
+        boolean storesRuns,
+        Optional<List<Recorded>> terms,
+        Departures departures,
+        LivingNodes nodes,
+        List<ClaimsMessage> claims,
+        JobFiles files,
+        Optional<Own> own,
+        List<Gap> gaps) {
+
+    /** A part that could not be read, with the cause and its remedy. */
+    public record Gap(Part part, String why) {
+        public enum Part {
+            REQUESTS,
+            JOBS,
+            TERMS,
+            NODES,
+            /** Whether a holder is about to obey a request. This is open for a moment after each drain. */
+            OBEDIENCE
+        }
+    }
+
+    public record Own(String node, Condition condition, List<Condition.Problem> problems) {
+        public static Own of(Locks locks) {
+            return new Own(locks.node().name(), locks.condition(), locks.problems());
+        }
+    }
+
+    boolean lacks(Gap.Part part) {
+        return gaps.stream().anyMatch(gap -> gap.part == part);
+    }
+
+    /** A drain may name the machine of a node. */
+    Optional<Standstill> drainOf(String node) {
+        return drains().filter(
+                        drain -> drain.name().equals(node) || drain.name().equals(DirectorySnapshot.machineOf(node)))
+                .findFirst();
+    }
+
+    Stream<Standstill> drains() {
+        return standstills.stream().filter(each -> each.kind() == Standstill.Kind.NODE);
+    }
+}

@@ -1,0 +1,137 @@
+package dev.highlander.internal.verdict;
+
+import dev.highlander.internal.job.request.Departures;
+import dev.highlander.internal.verdict.Concern.Level;
+import dev.highlander.lock.Condition;
+import dev.highlander.lock.Key;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The states of all keys and nodes of a namespace, and what needs a person.
+ *
+ * @param general the concerns that belong to no key
+ * @param knowsDeaths whether the lock service would show any key whose nodes have all died
+ * @param error why the latest reading has failed. The rest is then an earlier verdict
+ */
+public record Verdict(
+        List<KeyVerdict> keys,
+        List<NodeVerdict> nodes,
+        List<Concern> general,
+        boolean knowsDeaths,
+        Optional<String> error) {
+    /** The verdict before the first reading. */
+    public static final Verdict NONE = new Verdict(List.of(), List.of(), List.of(), false, Optional.empty());
+
+    /** How long a takeover may last. A reader knows neither the grace nor the lease of the nodes, so it waits as long as the alert. */
+    public static final Duration TAKEOVER = Duration.ofMinutes(2);
+
+    /** Keys may be made up on the fly, such as one for each order. */
+    private static final int MOST_GONE = 200;
+
+    /** The verdict in one word. */
+    public enum Overall {
+        PROBLEM,
+        WARNING,
+        UNKNOWN,
+        WELL
+    }
+
+    /** Judges a reading. The {@code earlier} verdict adds how long a takeover has lasted, and the keys that have vanished since. */
+    public static Verdict of(Reading reading, Verdict earlier) {
+        List<KeyVerdict> all = KeyFacts.in(reading, earlier.keys).stream()
+                .flatMap(facts -> new KeyRules(facts, reading).verdict().stream())
+                .sorted(Comparator.comparing(KeyVerdict::lastSeen).reversed())
+                .toList();
+        Predicate<KeyVerdict> isPast = key -> key.state() == KeyState.GONE
+                && key.concerns().stream().noneMatch(Verdict::needsPerson)
+                && key.jobs().isEmpty();
+        List<KeyVerdict> keys = Stream.concat(
+                        all.stream().filter(isPast.negate()),
+                        all.stream().filter(isPast).limit(MOST_GONE))
+                .sorted(Comparator.comparing(key -> key.key().toString()))
+                .toList();
+        boolean knowsDeaths = reading.departures().scope() == Departures.Scope.ALL_KEYS;
+        return new Verdict(
+                keys, NodeRules.nodes(reading, keys), NodeRules.concerns(reading, keys), knowsDeaths, Optional.empty());
+    }
+
+    /** Returns what is left of this verdict when a later reading fails. */
+    public Verdict failed(String why, Optional<Reading.Own> own) {
+        Stream<NodeVerdict> refused = own
+                .filter(self -> self.condition().phase() == Condition.Phase.REFUSED)
+                .map(self -> new NodeVerdict(self.node(), NodeVerdict.Presence.REFUSED, Optional.empty()))
+                .stream();
+        Map<String, NodeVerdict> all = new TreeMap<>();
+        Stream.concat(nodes.stream(), refused).forEach(node -> all.put(node.name(), node));
+        return new Verdict(
+                keys,
+                List.copyOf(all.values()),
+                own.map(NodeRules::ofOwn).orElse(List.of()),
+                knowsDeaths,
+                Optional.of(why));
+    }
+
+    /** Leaves out all other keys. */
+    public Verdict only(Predicate<Key> isWanted) {
+        return new Verdict(
+                keys.stream().filter(key -> isWanted.test(key.key())).toList(), nodes, general, knowsDeaths, error);
+    }
+
+    /** All concerns, the most urgent first. Keys with the same finding share one. */
+    public List<Concern> concerns() {
+        Map<Concern, Set<String>> found = new LinkedHashMap<>();
+        general.forEach(concern -> found.put(concern, new TreeSet<>()));
+        error.ifPresent(why -> found.put(Concern.unread("The lock service can't be read.", why), Set.of()));
+        for (KeyVerdict key : keys) {
+            key.concerns()
+                    .forEach(concern -> found.computeIfAbsent(concern, any -> new TreeSet<>())
+                            .add(key.key().toString()));
+        }
+        return found.entrySet().stream()
+                .map(each -> each.getKey().about(List.copyOf(each.getValue())))
+                .sorted(Comparator.comparing(Concern::level).thenComparing(Concern::unknown))
+                .toList();
+    }
+
+    private static boolean needsPerson(Concern concern) {
+        return concern.level() != Level.NOTE && !concern.unknown();
+    }
+
+    private boolean knowsNothing() {
+        return keys.stream().allMatch(KeyVerdict::hasVanished);
+    }
+
+    public Overall overall() {
+        List<Concern> all = concerns();
+        if (error.isEmpty() && all.stream().anyMatch(Verdict::needsPerson)) {
+            return all.get(0).level() == Level.PROBLEM ? Overall.PROBLEM : Overall.WARNING;
+        }
+        return knowsNothing() || all.stream().anyMatch(Concern::unknown) ? Overall.UNKNOWN : Overall.WELL;
+    }
+
+    public String headline() {
+        long urgent = concerns().stream().filter(Verdict::needsPerson).count();
+        return switch (overall()) {
+            case PROBLEM, WARNING -> urgent + (urgent == 1 ? " thing needs" : " things need") + " a person";
+            case UNKNOWN ->
+                keys.isEmpty() && error.isEmpty() ? "Nothing is known here" : "It is unknown whether all is well";
+            case WELL -> knowsDeaths ? "Nothing needs a person" : "Nothing that runs needs a person";
+        };
+    }
+
+    /** Whether only a later reading can show if a takeover ends in time. */
+    public boolean isPending() {
+        return concerns().stream().noneMatch(Verdict::needsPerson)
+                && keys.stream().anyMatch(key -> key.changingSince().isPresent());
+    }
+}

@@ -1,0 +1,219 @@
+package dev.highlander.internal.verdict;
+
+import dev.highlander.Standstill;
+import dev.highlander.internal.access.LastTerm;
+import dev.highlander.internal.access.LastTerm.End;
+import dev.highlander.internal.job.request.Departures;
+import dev.highlander.internal.request.ClaimsMessage;
+import dev.highlander.internal.request.DirectorySnapshot;
+import dev.highlander.internal.request.LivingNodes;
+import dev.highlander.internal.request.MoveMessage.Share;
+import dev.highlander.internal.verdict.Listing.Kind;
+import dev.highlander.internal.verdict.Reading.Gap;
+import dev.highlander.job.JobStatus;
+import dev.highlander.job.RunRecord;
+import dev.highlander.job.RunRecord.Outcome;
+import dev.highlander.lock.Holder;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
+import dev.highlander.lock.KeyDirectory.Entry;
+import dev.highlander.spi.TermHistory.Recorded;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Builds the reading of a namespace with the key "relay". */
+final class Situation {
+    static final Instant NOW = Instant.parse("2027-03-27T03:00:00Z");
+    static final Key RELAY = Key.of("relay");
+
+    private final List<Entry> entries = new ArrayList<>();
+    private final List<Standstill> standstills = new ArrayList<>();
+    private final List<JobStatus> jobs = new ArrayList<>();
+    private final List<Recorded> terms = new ArrayList<>();
+    private final List<ClaimsMessage> claims = new ArrayList<>();
+    private final List<Listing> listings = new ArrayList<>();
+    private final List<String> silent = new ArrayList<>();
+    private final List<Gap> gaps = new ArrayList<>();
+    private final Map<Key, LastTerm> vacant = new HashMap<>();
+    private final Map<Key, List<String>> deadAgents = new HashMap<>();
+    private Duration lasted = Duration.ZERO;
+    private Optional<String> outage = Optional.empty();
+
+    static Situation nothing() {
+        return new Situation();
+    }
+
+    /** The node "a" runs the key, as tables and lock files show that. */
+    static Situation running() {
+        return nothing().listed("a", KeyDirectory.State.HELD, OptionalLong.of(1));
+    }
+
+    static Situation settling() {
+        return nothing().listed("a", KeyDirectory.State.HELD, OptionalLong.empty());
+    }
+
+    static Situation expiring() {
+        return nothing().listed("a", KeyDirectory.State.SILENT, OptionalLong.of(1));
+    }
+
+    static Situation ended(End end, int hoursAgo) {
+        Situation it = nothing();
+        it.vacant.put(
+                RELAY,
+                new LastTerm(
+                        RELAY,
+                        1,
+                        end,
+                        Optional.of("a"),
+                        Optional.of(NOW.minus(Duration.ofHours(hoursAgo))),
+                        Optional.empty()));
+        return it;
+    }
+
+    private <T> Situation with(List<T> all, T more) {
+        all.add(more);
+        return this;
+    }
+
+    Situation listed(String node, KeyDirectory.State state, OptionalLong token) {
+        return with(
+                entries,
+                new Entry(
+                        RELAY,
+                        state,
+                        Optional.of(new Holder(node, Optional.empty(), token, Optional.empty())),
+                        Optional.empty()));
+    }
+
+    Situation reason(String why) {
+        return with(terms, new Recorded(RELAY, 1, "a", NOW, Optional.of(NOW), false, Optional.of(why)));
+    }
+
+    Situation says(String node, boolean isWhole, ClaimsMessage.Claim... all) {
+        return with(claims, new ClaimsMessage(node, node, isWhole, List.of(all)));
+    }
+
+    Situation standby(String node) {
+        return says(node, true, new ClaimsMessage.Claim(RELAY, Share.WAITS, "", false));
+    }
+
+    Situation trouble(String node, Share share, boolean isGrave) {
+        return says(node, true, new ClaimsMessage.Claim(RELAY, share, "it has failed.", isGrave));
+    }
+
+    Situation drained(String node) {
+        return says(node, true, new ClaimsMessage.Claim(RELAY, Share.LEAVES, "", false))
+                .with(standstills, new Standstill(Standstill.Kind.NODE, node, "ops", NOW, true));
+    }
+
+    Situation paused(String key) {
+        return with(standstills, new Standstill(Standstill.Kind.KEY, key, "ops", NOW, true));
+    }
+
+    /** The agent's job has the {@code same-machine} "shared". */
+    Situation agent(String node, String hash, Kind kind) {
+        return with(
+                listings,
+                new Listing(
+                        node,
+                        false,
+                        List.of(new Listing.Job(
+                                RELAY, hash, Optional.empty(), kind, "why", Optional.of(Key.of("shared"))))));
+    }
+
+    Situation otherAgent(boolean refused) {
+        return with(listings, new Listing("z", refused, List.of()));
+    }
+
+    Situation deadAgent() {
+        deadAgents.put(RELAY, List.of("b"));
+        return this;
+    }
+
+    Situation silent(String node) {
+        return with(silent, node);
+    }
+
+    Situation gap(Gap.Part part) {
+        return with(gaps, new Gap(part, "the cause"));
+    }
+
+    Situation job(Outcome... runs) {
+        return job("daily", false, 0, runs);
+    }
+
+    Situation overdueJob() {
+        return job("daily", true, 5);
+    }
+
+    Situation job(String schedule, boolean overdue, int hoursAgo, Outcome... outcomes) {
+        Instant tick = NOW.minus(Duration.ofHours(hoursAgo));
+        Optional<Instant> at = Optional.of(tick);
+        List<RunRecord> runs = Stream.of(outcomes)
+                .map(outcome -> new RunRecord(
+                        tick, tick, 1, outcome, 1, false, "a", 1, at, at.filter(any -> outcome != Outcome.RUNNING), ""))
+                .toList();
+        Optional<Instant> next =
+                Optional.of(overdue ? tick : tick.plus(Duration.ofDays(1))).filter(any -> schedule.equals("daily"));
+        return with(
+                jobs,
+                new JobStatus(
+                        RELAY,
+                        "relay",
+                        schedule,
+                        next,
+                        Optional.empty(),
+                        at,
+                        overdue,
+                        true,
+                        Optional.empty(),
+                        runs,
+                        Map.of()));
+    }
+
+    Situation lasting(int seconds) {
+        lasted = Duration.ofSeconds(seconds);
+        return this;
+    }
+
+    Situation outage() {
+        outage = Optional.of("the cause");
+        return this;
+    }
+
+    Reading reading(Instant at, Departures.Scope scope) {
+        List<String> living = Stream.concat(
+                        entries.stream().flatMap(DirectorySnapshot::claimants),
+                        claims.stream().map(ClaimsMessage::node))
+                .toList();
+        return new Reading(
+                at,
+                entries,
+                Key::equals,
+                standstills,
+                jobs,
+                true,
+                Optional.of(terms),
+                new Departures(scope, vacant, deadAgents),
+                new LivingNodes(living, silent, Map.of()),
+                claims,
+                JobFiles.of(listings, entries.isEmpty() ? Set.of() : Set.of(RELAY)),
+                Optional.empty(),
+                gaps);
+    }
+
+    Verdict verdict() {
+        Verdict first = Verdict.of(reading(NOW, Departures.Scope.ALL_KEYS), Verdict.NONE);
+        Verdict last =
+                lasted.isZero() ? first : Verdict.of(reading(NOW.plus(lasted), Departures.Scope.ALL_KEYS), first);
+        return outage.map(why -> last.failed(why, Optional.empty())).orElse(last);
+    }
+}

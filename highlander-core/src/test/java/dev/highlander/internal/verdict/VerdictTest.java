@@ -1,0 +1,165 @@
+package dev.highlander.internal.verdict;
+
+import static dev.highlander.internal.access.LastTerm.End.OPEN;
+import static dev.highlander.internal.access.LastTerm.End.REMOVED;
+import static dev.highlander.internal.access.LastTerm.End.STOPPED;
+import static dev.highlander.internal.request.MoveMessage.Share.HAS;
+import static dev.highlander.internal.request.MoveMessage.Share.LEAVES;
+import static dev.highlander.internal.verdict.Listing.Kind.ENDED;
+import static dev.highlander.internal.verdict.Listing.Kind.FAILING;
+import static dev.highlander.internal.verdict.Listing.Kind.READY;
+import static dev.highlander.internal.verdict.Listing.Kind.UNFIT;
+import static dev.highlander.internal.verdict.Situation.NOW;
+import static dev.highlander.internal.verdict.Situation.RELAY;
+import static dev.highlander.internal.verdict.Situation.ended;
+import static dev.highlander.internal.verdict.Situation.expiring;
+import static dev.highlander.internal.verdict.Situation.nothing;
+import static dev.highlander.internal.verdict.Situation.running;
+import static dev.highlander.internal.verdict.Situation.settling;
+import static dev.highlander.job.RunRecord.Outcome.FAILED;
+import static dev.highlander.job.RunRecord.Outcome.MISSED;
+import static dev.highlander.job.RunRecord.Outcome.RUNNING;
+import static dev.highlander.job.RunRecord.Outcome.SKIPPED;
+import static dev.highlander.job.RunRecord.Outcome.SUCCEEDED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.internal.access.LastTerm.End;
+import dev.highlander.internal.job.request.Departures;
+import dev.highlander.internal.request.ClaimsMessage;
+import dev.highlander.internal.request.MoveMessage.Share;
+import dev.highlander.internal.verdict.Reading.Gap;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory.State;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+
+class VerdictTest {
+    @TestFactory
+    Stream<DynamicTest> each_situation_has_its_verdict() {
+        return Stream.of(
+                row("all is well", running().standby("b"), "well running"),
+                row("a job has recovered", running().job(SUCCEEDED, FAILED), "well idle"),
+                row("paused", nothing().paused("relay").overdueJob(), "well paused note"),
+                row("paused after a failure", nothing().paused("relay").job(FAILED), "well paused note"),
+                row("its shared key is paused", nothing().agent("a", "1", READY).paused("shared"), "well paused note"),
+                row(
+                        "a pause waits for a run",
+                        running().paused("relay").job(RUNNING).lasting(600),
+                        "well running note"),
+                row("a pause is ignored", running().paused("relay").lasting(600), "warning running warning"),
+                row("just resumed", ended(STOPPED, 30).standby("a").job(SKIPPED), "well wanted note"),
+                row("a node is drained", running().drained("b").gap(Gap.Part.OBEDIENCE), "well running"),
+                row(
+                        "a job was removed",
+                        ended(STOPPED, 0).job("removed", false, 5, FAILED).paused("spare"),
+                        "well"),
+                row("a daemon was retired", ended(REMOVED, 0).paused("spare"), "well"),
+                row("the last node was stopped", ended(STOPPED, 5).overdueJob(), "well gone note"),
+                row("cron has run it", ended(STOPPED, 0).reason("completed"), "well gone"),
+                row("between runs from cron", nothing().job("--once-per 1h", false, 0, SUCCEEDED), "well idle"),
+                row(
+                        "a run from cron failed",
+                        ended(STOPPED, 0).job("--once-per 1h", false, 0, FAILED),
+                        "problem idle problem"),
+                row("a first start", settling().lasting(13), "well held note"),
+                row("a takeover", ended(OPEN, 30).standby("b").lasting(13), "well wanted note"),
+                row("a lease runs out", expiring().standby("b").silent("a"), "well silent note"),
+                row("a late takeover", ended(OPEN, 0).standby("b").lasting(121), "problem wanted problem"),
+                row("a holder never starts", settling().lasting(121), "problem held problem"),
+                row("the last run failed", running().job(RUNNING, SKIPPED, FAILED), "problem running problem"),
+                row("a run hangs", running().job("daily", false, 5, RUNNING), "problem running problem"),
+                row("a tick is overdue", running().job("daily", true, 0), "problem idle problem"),
+                row("a tick was missed", running().job(MISSED), "problem idle problem"),
+                row("a crash loop in an agent", nothing().agent("a", "1", FAILING), "problem failing problem"),
+                row("a crash loop on 0.3.0", nothing().trouble("a", LEAVES, false), "problem failing problem"),
+                row("looping or never ready", running().trouble("a", HAS, true), "problem running problem"),
+                row("stuck in a pause", running().paused("relay").trouble("a", HAS, true), "problem running problem"),
+                row("one crash", running().trouble("a", HAS, false), "warning running warning"),
+                row("a loop that has moved away", running().trouble("b", LEAVES, true), "warning running warning"),
+                row("a failure without a restart", ended(STOPPED, 0).reason("failed"), "problem gone problem"),
+                row("a daemon has ended", nothing().agent("a", "1", ENDED), "warning ended warning"),
+                row("no agent can run it", nothing().agent("a", "1", UNFIT), "problem unfit problem"),
+                row("one agent can't run it", running().agent("b", "1", UNFIT), "warning running warning"),
+                row("a refused file", running().otherAgent(true), "problem running"),
+                row("different files", running().agent("a", "1", READY).otherAgent(false), "well running note"),
+                row("two versions", running().agent("a", "1", READY).agent("a", "2", READY), "warning running warning"),
+                row("frozen on lock files", running().standby("b").silent("a"), "problem silent problem"),
+                row("frozen without a standby", expiring(), "problem silent problem"),
+                row("all nodes died yesterday", ended(OPEN, 30), "problem missing problem"),
+                row("all nodes are drained", nothing().drained("a"), "problem wanted problem"),
+                row("two holders", running().listed("b", State.RUNNING, OptionalLong.of(2)), "problem running problem"),
+                row("the last standby has died", running().deadAgent(), "warning running warning"),
+                row("another standby is left", running().deadAgent().standby("c"), "well running"),
+                row("the lock service is down", running().outage(), "unknown running"),
+                row("a table is forbidden", running().gap(Gap.Part.JOBS), "unknown running"),
+                row("a reader sees a failure", running().gap(Gap.Part.NODES).job(FAILED), "problem idle problem"),
+                row("a node does not answer", running().silent("b"), "unknown running"),
+                row("a node of 0.3.0 has left", ended(End.UNKNOWN, 0), "unknown gone note"),
+                row("a mistyped namespace", nothing(), "unknown"));
+    }
+
+    /** {@code expected} has the overall verdict, the state of the key if it is shown, and its level if it has a concern. */
+    private static DynamicTest row(String name, Situation situation, String expected) {
+        return DynamicTest.dynamicTest(name, () -> {
+            Verdict verdict = situation.verdict();
+            List<String> words = new ArrayList<>(List.of(verdict.overall().name()));
+            for (KeyVerdict key : verdict.only(RELAY::equals).keys()) {
+                words.add(key.state().name());
+                Concern.worst(key.concerns()).ifPresent(level -> words.add(level.name()));
+            }
+            assertThat(String.join(" ", words))
+                    .as("%s: %s", name, verdict.concerns())
+                    .isEqualToIgnoringCase(expected);
+        });
+    }
+
+    @Test
+    void an_unknown_verdict_has_its_cause() {
+        assertThat(running().outage().verdict().concerns()).map(Concern::remedy).containsExactly("the cause");
+        assertThat(running().gap(Gap.Part.JOBS).verdict().concerns())
+                .map(Concern::remedy)
+                .containsExactly("the cause");
+    }
+
+    @Test
+    void where_deaths_are_not_stored_the_headline_claims_less() {
+        Verdict alive = Verdict.of(running().reading(NOW, Departures.Scope.NOTHING), Verdict.NONE);
+
+        assertThat(alive.headline()).isNotEqualTo(running().verdict().headline());
+        assertThat(Verdict.of(nothing().reading(NOW, Departures.Scope.NOTHING), alive)
+                        .overall())
+                .isEqualTo(Verdict.Overall.UNKNOWN);
+    }
+
+    @Test
+    void a_check_waits_only_for_a_takeover_that_is_not_late() {
+        assertThat(List.of(running(), settling(), settling().lasting(121)))
+                .map(each -> each.verdict().isPending())
+                .containsExactly(false, true, false);
+    }
+
+    @Test
+    void standbys_are_unknown_unless_each_node_has_listed_all_its_keys() {
+        assertThat(standbys(running())).isEmpty();
+        assertThat(standbys(running().standby("b"))).contains(List.of("b"));
+        assertThat(standbys(running().standby("b").says("c", false))).isEmpty();
+    }
+
+    @Test
+    void a_job_has_the_standbys_of_its_shared_key() {
+        ClaimsMessage.Claim waits = new ClaimsMessage.Claim(Key.of("shared"), Share.WAITS, "", false);
+
+        assertThat(standbys(running().agent("b", "1", READY).says("b", true, waits)))
+                .contains(List.of("b"));
+    }
+
+    private static Optional<List<String>> standbys(Situation situation) {
+        return situation.verdict().keys().get(0).standbys();
+    }
+}
