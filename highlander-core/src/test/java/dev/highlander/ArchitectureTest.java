@@ -206,6 +206,7 @@ class ArchitectureTest {
                         TOP + ".internal.log",
                         ACCESS,
                         TOP + ".internal.crypto",
+                        TOP + ".internal.health",
                         LOCK,
                         LOCK_KIT,
                         SUPERVISOR,

@@ -12,18 +12,14 @@ import dev.highlander.lock.Locks;
 import dev.highlander.lock.Subscription;
 import dev.highlander.time.Time;
 import io.micrometer.core.instrument.DistributionSummary;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
-import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.Timer;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -81,7 +77,7 @@ public final class HighlanderMetrics implements SingletonListener, AutoCloseable
     private final Map<Key, KeyMeters> keys = new HashMap<>(); // guarded by itself
     private final Timer checks;
     private final DistributionSummary used;
-    private final List<Meter> gauges = new ArrayList<>();
+    private final Meters ofNode;
     private final ProblemGauges problems;
     private final Subscription subscription;
 
@@ -89,30 +85,20 @@ public final class HighlanderMetrics implements SingletonListener, AutoCloseable
         this.registry = registry;
         this.tags = tags;
         this.time = locks.time();
-        gauges.add(
-                Gauge.builder("highlander.ready", locks, of -> of.condition().phase() == Condition.Phase.READY ? 1 : 0)
-                        .description("Whether the lock service grants claims of this node")
-                        .tags(tags)
-                        .strongReference(true)
-                        .register(registry));
-        this.checks = Timer.builder("highlander.check")
-                .description("From the sending of a check to its confirmation")
-                .tags(tags)
-                .register(registry);
+        this.ofNode = new Meters(registry, tags);
+        ofNode.flag(
+                "highlander.ready",
+                "Whether the lock service grants claims of this node",
+                () -> locks.condition().phase() == Condition.Phase.READY);
+        this.checks = ofNode.timer("highlander.check", "From the sending of a check to its confirmation");
         this.used = DistributionSummary.builder("highlander.lease.used")
                 .description("The part of the lease that was gone when a check renewed it; at 0.6 the child is stopped")
                 .tags(tags)
                 .register(registry);
-        locks.guarantee()
-                .lease()
-                .ifPresent(lease ->
-                        gauges.add(TimeGauge.builder("highlander.lease", lease, TimeUnit.NANOSECONDS, Lease::nanos)
-                                .description("For how long a check is trusted")
-                                .tags(tags)
-                                .strongReference(true)
-                                .register(registry)));
-        this.problems = new ProblemGauges(registry, locks, tags);
-        double nanos = locks.guarantee().lease().orElse(Lease.DEFAULT).nanos();
+        Optional<Lease> lease = locks.guarantee().lease();
+        double nanos = lease.orElse(Lease.DEFAULT).nanos();
+        lease.ifPresent(any -> ofNode.millis("highlander.lease", "For how long a check is trusted", () -> nanos / 1e6));
+        this.problems = new ProblemGauges(new Meters(registry, tags), locks);
         this.subscription = locks.listenToChecks(check -> checked(check, nanos));
     }
 
@@ -166,7 +152,7 @@ public final class HighlanderMetrics implements SingletonListener, AutoCloseable
     public void close() {
         subscription.close();
         problems.close();
-        gauges.forEach(registry::remove);
+        ofNode.close();
         synchronized (keys) {
             keys.values().forEach(KeyMeters::close);
             keys.clear();

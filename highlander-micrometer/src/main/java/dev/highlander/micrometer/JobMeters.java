@@ -6,34 +6,23 @@ import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.time.Time;
 import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Meter;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.Tags;
-import io.micrometer.core.instrument.TimeGauge;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Locale;
+import java.util.EnumSet;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /** The meters of one job of an open singleton. Its tag is {@code name}, because Prometheus uses {@code job} for the application. */
 final class JobMeters {
-    private final MeterRegistry registry;
-    private final Tags tags;
-    private final Singleton singleton;
-    private final String name;
-    private final List<Meter> meters = new ArrayList<>();
+    private final Meters meters;
+    private final Supplier<Optional<JobStatus>> status;
 
-    JobMeters(MeterRegistry registry, Tags ofKey, Time time, Singleton singleton, String name) {
-        this.registry = registry;
-        this.tags = ofKey.and("name", name);
-        this.singleton = singleton;
-        this.name = name;
+    JobMeters(Meters ofKey, Time time, Singleton singleton, String name) {
+        this.meters = new Meters(ofKey.registry(), ofKey.tags().and("name", name));
+        this.status = () -> singleton.job(name);
         millis(
                 "last.success",
                 "When the latest successful run ended, since 1970",
@@ -57,14 +46,12 @@ final class JobMeters {
                 "problem",
                 "Whether this node can't use the job's record",
                 job -> job.problem().isPresent());
-        for (Outcome outcome : Outcome.values()) {
-            if (outcome != Outcome.RUNNING) {
-                ToDoubleFunction<JobStatus> count = job -> job.counts().getOrDefault(outcome, 0L);
-                meters.add(FunctionCounter.builder("highlander.job.ticks", this, of -> of.read(count))
-                        .description("The ticks and retries that this node has accounted for")
-                        .tags(tags.and("outcome", outcome.name().toLowerCase(Locale.ROOT)))
-                        .register(registry));
-            }
+        for (Outcome outcome : EnumSet.complementOf(EnumSet.of(Outcome.RUNNING))) {
+            ToDoubleFunction<JobStatus> count = job -> job.counts().getOrDefault(outcome, 0L);
+            var ticks = FunctionCounter.builder("highlander.job.ticks", this, of -> of.read(count))
+                    .description("The ticks and retries that this node has accounted for")
+                    .tags(meters.tags().and("outcome", Transitions.word(outcome)));
+            meters.passing().add(ticks.register(meters.registry()));
         }
     }
 
@@ -73,24 +60,19 @@ final class JobMeters {
     }
 
     private double read(ToDoubleFunction<JobStatus> value) {
-        return singleton.job(name).map(value::applyAsDouble).orElse(Double.NaN);
+        return status.get().map(value::applyAsDouble).orElse(Double.NaN);
     }
 
     private void millis(String suffix, String description, ToDoubleFunction<JobStatus> value) {
-        meters.add(TimeGauge.builder("highlander.job." + suffix, this, TimeUnit.MILLISECONDS, of -> of.read(value))
-                .description(description)
-                .tags(tags)
-                .register(registry));
+        meters.millis("highlander.job." + suffix, description, () -> read(value));
     }
 
     private void flag(String suffix, String description, Predicate<JobStatus> holds) {
-        meters.add(Gauge.builder("highlander.job." + suffix, this, of -> of.read(job -> holds.test(job) ? 1 : 0))
-                .description(description)
-                .tags(tags)
-                .register(registry));
+        BooleanSupplier value = () -> status.get().filter(holds).isPresent();
+        meters.flag("highlander.job." + suffix, description, value);
     }
 
     void close() {
-        meters.forEach(registry::remove);
+        meters.close();
     }
 }

@@ -1,26 +1,25 @@
 package dev.highlander.micrometer;
 
 import dev.highlander.Singleton;
-import dev.highlander.Standstill;
+import dev.highlander.Standstill.Kind;
 import dev.highlander.State;
 import dev.highlander.Transition;
 import dev.highlander.time.Time;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,10 +27,8 @@ import org.jspecify.annotations.Nullable;
  * meters.
  */
 final class KeyMeters {
-    private final MeterRegistry registry;
-    private final Tags tags;
+    private final Meters meters;
     private final Set<Singleton> open = new CopyOnWriteArraySet<>();
-    private final List<Meter> gauges = new ArrayList<>();
     private final Map<Singleton, List<JobMeters>> jobs = new HashMap<>();
     private final Time time;
     private final Timer settle;
@@ -40,74 +37,49 @@ final class KeyMeters {
 
     KeyMeters(MeterRegistry registry, Tags tags, Time time) {
         this.time = time;
-        this.registry = registry;
-        this.tags = tags;
-        gauge("highlander.held", "Whether this node holds the key", Tags.empty(), of -> of.isAnyIn(KeyMeters::holds));
-        for (State state : State.values()) {
-            if (state != State.CLOSED) {
-                gauge(
-                        "highlander.state",
-                        "Whether this is the state of the singleton on this node",
-                        Tags.of("state", Transitions.word(state)),
-                        of -> of.isAnyIn(present -> present == state));
-            }
+        this.meters = new Meters(registry, tags);
+        meters.flag("highlander.held", "Whether this node holds the key", any(each -> holds(each.state())));
+        for (State state : EnumSet.complementOf(EnumSet.of(State.CLOSED))) {
+            String description = "Whether this is the state of the singleton on this node";
+            meters.and("state", Transitions.word(state))
+                    .flag("highlander.state", description, any(each -> each.state() == state));
         }
-        gauge(
+        meters.flag(
                 "highlander.interrupted",
                 "Whether the child goes on during an outage of the lock service",
-                Tags.empty(),
-                of -> of.open.stream().anyMatch(Singleton::isHoldInterrupted) ? 1 : 0);
-        gauge("highlander.paused", "Whether the key is paused", Tags.empty(), of -> of.obeys(Standstill.Kind.KEY));
-        gauge(
-                "highlander.drained",
-                "Whether this node is drained, unless the key is paused",
-                Tags.empty(),
-                of -> of.obeys(Standstill.Kind.NODE));
-        gauge(
+                any(Singleton::isHoldInterrupted));
+        meters.flag("highlander.paused", "Whether the key is paused", obeys(Kind.KEY));
+        meters.flag("highlander.drained", "Whether this node is drained, unless the key is paused", obeys(Kind.NODE));
+        meters.flag(
                 "highlander.label.problem",
                 "Whether the label of this pod can't be set or removed",
-                Tags.empty(),
-                of -> of.open.stream().anyMatch(each -> each.labelProblem().isPresent()) ? 1 : 0);
-        settle = timer("highlander.settle", "From a grant of the key to the start that it allowed");
-        takeover = timer("highlander.takeover", "From a grant of the key until the child ran here");
+                any(each -> each.labelProblem().isPresent()));
+        settle = meters.timer("highlander.settle", "From a grant of the key to the start that it allowed");
+        takeover = meters.timer("highlander.takeover", "From a grant of the key until the child ran here");
         new Transitions(registry, tags).show();
-    }
-
-    private void gauge(String name, String description, Tags more, ToDoubleFunction<KeyMeters> value) {
-        gauges.add(Gauge.builder(name, this, value)
-                .description(description)
-                .tags(tags.and(more))
-                .strongReference(true)
-                .register(registry));
-    }
-
-    private Timer timer(String name, String description) {
-        return Timer.builder(name).description(description).tags(tags).register(registry);
     }
 
     private static boolean holds(State state) {
         return state == State.SETTLING || state.hasChild();
     }
 
-    private double isAnyIn(Predicate<State> wanted) {
-        return open.stream().map(Singleton::state).anyMatch(wanted) ? 1 : 0;
+    private BooleanSupplier any(Predicate<Singleton> wanted) {
+        return () -> open.stream().anyMatch(wanted);
     }
 
-    private double obeys(Standstill.Kind kind) {
-        return open.stream().flatMap(each -> each.standstill().stream()).anyMatch(each -> each.kind() == kind) ? 1 : 0;
+    private BooleanSupplier obeys(Kind kind) {
+        return any(each -> each.standstill().filter(what -> what.kind() == kind).isPresent());
     }
 
     void add(Singleton singleton) {
         open.add(singleton);
-        jobs.put(
-                singleton,
-                singleton.jobs().stream()
-                        .map(job -> new JobMeters(registry, tags, time, singleton, job.name()))
-                        .toList());
+        Stream<JobMeters> made =
+                singleton.jobs().stream().map(job -> new JobMeters(meters, time, singleton, job.name()));
+        jobs.put(singleton, made.toList());
     }
 
     boolean removeAndIsLast(Singleton singleton) {
-        Optional.ofNullable(jobs.remove(singleton)).ifPresent(meters -> meters.forEach(JobMeters::close));
+        Optional.ofNullable(jobs.remove(singleton)).ifPresent(each -> each.forEach(JobMeters::close));
         return open.remove(singleton) && open.isEmpty();
     }
 
@@ -136,8 +108,8 @@ final class KeyMeters {
     }
 
     void close() {
-        gauges.forEach(registry::remove);
-        jobs.values().forEach(meters -> meters.forEach(JobMeters::close));
+        meters.close();
+        jobs.values().forEach(each -> each.forEach(JobMeters::close));
         jobs.clear();
         open.clear();
     }

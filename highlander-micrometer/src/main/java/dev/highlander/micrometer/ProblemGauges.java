@@ -4,31 +4,23 @@ import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Subscription;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.Tags;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** A gauge for each problem code that the lock service has reported. Any lock service may have codes of its own. */
 final class ProblemGauges {
-    private final MeterRegistry registry;
+    private final Meters meters;
     private final Locks locks;
-    private final Tags tags;
     private final Set<String> codes = ConcurrentHashMap.newKeySet();
     private final Subscription subscription;
 
     // Guarded by this.
-    private final List<Gauge> gauges = new ArrayList<>();
     private boolean closed;
 
-    ProblemGauges(MeterRegistry registry, Locks locks, Tags tags) {
-        this.registry = registry;
+    ProblemGauges(Meters meters, Locks locks) {
+        this.meters = meters;
         this.locks = locks;
-        this.tags = tags;
         // A registry may block, and the thread that reports a condition also checks the lease.
         subscription = locks.listen(condition ->
                 newCodes(condition).forEach(code -> locks.time().fork("highlander-metrics", () -> show(code))));
@@ -43,10 +35,8 @@ final class ProblemGauges {
 
     private synchronized void show(String code) {
         if (!closed) {
-            gauges.add(Gauge.builder("highlander.problem", () -> isPresent(code) ? 1 : 0)
-                    .description("Whether the lock service has the problem with this code")
-                    .tags(tags.and("code", code))
-                    .register(registry));
+            String description = "Whether the lock service has the problem with this code";
+            meters.and("code", code).flag("highlander.problem", description, () -> isPresent(code));
         }
     }
 
@@ -57,6 +47,6 @@ final class ProblemGauges {
     synchronized void close() {
         closed = true;
         subscription.close();
-        gauges.forEach(registry::remove);
+        meters.close();
     }
 }

@@ -1,0 +1,44 @@
+package dev.highlander.micrometer;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.TimeGauge;
+import io.micrometer.core.instrument.Timer;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/** Registers the meters of a node, a key or a job with its tags, and removes the {@code passing} ones when it ends. */
+record Meters(MeterRegistry registry, Tags tags, List<Meter> passing) {
+    Meters(MeterRegistry registry, Tags tags) {
+        this(registry, tags, new CopyOnWriteArrayList<>());
+    }
+
+    /** Adds a tag. The meters of the result are removed together with these. */
+    Meters and(String tag, String value) {
+        return new Meters(registry, tags.and(tag, value), passing);
+    }
+
+    void flag(String name, String description, BooleanSupplier holds) {
+        var gauge = Gauge.builder(name, () -> holds.getAsBoolean() ? 1 : 0);
+        passing.add(gauge.description(description).tags(tags).register(registry));
+    }
+
+    void millis(String name, String description, Supplier<Number> value) {
+        var gauge = TimeGauge.builder(name, value, TimeUnit.MILLISECONDS);
+        passing.add(gauge.description(description).tags(tags).register(registry));
+    }
+
+    /** A timer stays after {@link #close}. */
+    Timer timer(String name, String description) {
+        return Timer.builder(name).description(description).tags(tags).register(registry);
+    }
+
+    void close() {
+        passing.forEach(registry::remove);
+    }
+}
