@@ -151,6 +151,9 @@ public final class Request {
     /**
      * Removes the stored records of those jobs of {@code key} that no running node has, such as a job that was renamed or removed.
      * Their history is lost, and a job that comes back counts as new. The asker needs the right to write the records of jobs.
+     *
+     * <p>If the key has no holder, it is also retired: the status no longer reports it as missing, until a later holder dies. Agents that
+     * died with the key are forgotten too. No lock changes, so the next holder waits as usual and gets a greater token.
      */
     public static Request forget(Key key) {
         return ofKey(Action.FORGET, key, null);

@@ -10,16 +10,19 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "forget",
         customSynopsis = "highlander forget KEY [--job NAME] [--locks URL] [OPTIONS]%n",
-        header = "Removes the record of a job that was renamed or removed.",
+        header = "Retires a missing key, or a job that was renamed or removed.",
         description = {
-            "The job's history is lost, and it counts as new if it comes back. The record of a job that a running node has is"
+            "A key is missing if its last holder died and nobody took over. Without --job, status and the page stop reporting the key"
+                    + " and its dead agents. No lock changes, so a node may claim the key again at any time.",
+            "",
+            "A job's history is lost, and it counts as new if it comes back. The record of a job that a running node has is"
                     + " never removed.",
             "",
             "You need the right to write the records of jobs.%n",
         },
         exitCodeList = {
-            "0:the record is removed",
-            "1:there is no such record, a running node has the job, or a node of the key does not answer",
+            "0:the key is retired, or the record is removed",
+            "1:there is nothing to forget, a running node has the job, or a node of the key does not answer",
             "64:the command line, a variable or the configuration file is wrong",
             "69:the lock service can't be asked, or you may not write the records",
             "70:a bug in highlander",

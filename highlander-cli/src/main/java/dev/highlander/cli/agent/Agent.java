@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -110,7 +111,7 @@ public final class Agent {
         this.parts = parts;
         this.highlander = highlander;
         this.account = account;
-        this.publisher = new Publisher(parts, this::listing, this::isScheduled, this::renewTerms);
+        this.publisher = new Publisher(parts, this::listing, this::isScheduled, this::claimed, this::renewTerms);
     }
 
     /** Ends the terms of the scheduled jobs, after their present runs. */
@@ -222,7 +223,10 @@ public final class Agent {
         AgentJob job = new AgentJob(setup, parts, publisher::listingChanged);
         Slot slot = new Slot(
                 job,
-                job.start(highlander, isFirstFile, setup.job().sameMachine().map(sharedKeys::named)));
+                job.start(
+                        highlander.listener(publisher::follow),
+                        isFirstFile,
+                        setup.job().sameMachine().map(sharedKeys::named)));
         slots.put(key, slot);
         slot.singleton.closed().whenCompleteAsync((exit, thrown) -> ended(key, slot), stoppers);
     }
@@ -264,6 +268,7 @@ public final class Agent {
         var unused = CompletableFuture.allOf(
                         all.stream().map(slot -> slot.finished).toArray(CompletableFuture<?>[]::new))
                 .thenCompose(done -> parts.log.flushed().thenRun(() -> {}))
+                .runAfterBoth(publisher.stopped(), () -> {})
                 .completeOnTimeout(null, LAST_WORDS_SECONDS, TimeUnit.SECONDS)
                 .join();
         parts.locks.close(); // only now, because the last output needs the connection
@@ -292,6 +297,10 @@ public final class Agent {
         Slot slot = slots.get(key.normal());
         return (job != null && job.timing().isPresent())
                 || (slot != null && slot.job.definition().timing().isPresent());
+    }
+
+    private synchronized Set<Key> claimed() {
+        return Set.copyOf(slots.keySet());
     }
 
     private synchronized Listing listing() {

@@ -1,23 +1,35 @@
 package dev.highlander.cli.agent;
 
+import dev.highlander.Transition;
+import dev.highlander.internal.access.LastTerm;
+import dev.highlander.internal.access.LastTerm.End;
 import dev.highlander.internal.job.record.AgentRecords;
+import dev.highlander.internal.job.record.KeyRecords;
 import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.internal.verdict.Listing;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Messages;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Lets other machines know the jobs of this agent: it answers {@code highlander status}, and marks the records of removed jobs. */
+/**
+ * Lets other machines know the jobs of this agent. It answers {@code highlander status}, marks the records of removed jobs, and stores the
+ * agent's keys, so that they are missed if it dies. It writes only after a change.
+ */
 final class Publisher {
     private static final long PAUSE_MILLIS = 200;
     private static final long RETRY_MILLIS = 5_000;
@@ -29,6 +41,7 @@ final class Publisher {
     private final Agent.Parts parts;
     private final Supplier<Listing> listing;
     private final Predicate<Key> isScheduled;
+    private final Supplier<Set<Key>> claimed;
     private final Runnable renewTerms;
     /** Has two threads, so that a slow store does not delay the listing. */
     private final ScheduledExecutorService work =
@@ -39,6 +52,12 @@ final class Publisher {
     private final Map<String, Long> answeredAt = new ConcurrentHashMap<>();
     private final Object marking = new Object();
 
+    /** The latest term of each key that this process has claimed. */
+    private final Map<Key, LastTerm> terms = new ConcurrentHashMap<>();
+
+    private final AtomicBoolean areKeysDue = new AtomicBoolean();
+    private volatile boolean hasStopped;
+
     /** Is prepared beforehand, because the answer must precede that to the roll call. */
     private volatile Function<String, List<String>> answers = call -> List.of();
 
@@ -47,7 +66,13 @@ final class Publisher {
     private boolean lacksStore;
 
     /** {@code renewTerms} runs when a missing store has appeared, because a job looks for its store only at the start of a term. */
-    Publisher(Agent.Parts parts, Supplier<Listing> listing, Predicate<Key> isScheduled, Runnable renewTerms) {
+    Publisher(
+            Agent.Parts parts,
+            Supplier<Listing> listing,
+            Predicate<Key> isScheduled,
+            Supplier<Set<Key>> claimed,
+            Runnable renewTerms) {
+        this.claimed = claimed;
         this.renewTerms = renewTerms;
         this.parts = parts;
         this.listing = listing;
@@ -79,6 +104,73 @@ final class Publisher {
         once(isMarkingDue, PAUSE_MILLIS, this::mark);
     }
 
+    /** Stores the token of each new term, because the greatest token shows which agent has held a key last. */
+    void follow(Transition change) {
+        Key key = change.key().normal();
+        LastTerm next = term(key, change.token().orElse(0));
+        if (next.token() > terms.getOrDefault(key, term(key, 0)).token()) {
+            terms.put(key, next);
+            once(areKeysDue, PAUSE_MILLIS, () -> tryToStoreKeys(failure -> jobsChanged()));
+        }
+    }
+
+    /** Stores that this agent has stopped in order. Call this after the release of its keys. */
+    CompletableFuture<Void> stopped() {
+        hasStopped = true;
+        terms.replaceAll((key, last) -> term(key, last.token()));
+        return CompletableFuture.runAsync(
+                () -> tryToStoreKeys(why -> parts.narrator()
+                        .say("this stop can't be stored, so highlander status may take it for a crash. " + why)),
+                work);
+    }
+
+    private LastTerm term(Key key, long token) {
+        return new LastTerm(
+                key,
+                token,
+                End.OPEN,
+                Optional.of(parts.locks().node().name()),
+                Optional.of(Instant.now()),
+                Optional.of(parts.lease().length()));
+    }
+
+    private void tryToStoreKeys(Consumer<String> whenFailed) {
+        try {
+            if (parts.locks().condition().isReached()) {
+                storeKeys();
+            } else {
+                whenFailed.accept("The lock service is not reached.");
+            }
+        } catch (RuntimeException e) {
+            whenFailed.accept(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void storeKeys() {
+        synchronized (marking) {
+            Set<Key> keys = claimed.get();
+            keys.forEach(key -> terms.putIfAbsent(key, term(key, 0)));
+            End end = hasStopped ? End.STOPPED : End.OPEN;
+            List<LastTerm> own = terms.values().stream()
+                    .map(term -> term.with(keys.contains(term.key()) ? end : End.REMOVED))
+                    .toList();
+            KeyRecords.read(parts.locks().jobRecords())
+                    .ifPresent(records ->
+                            records.publish(parts.file(), parts.locks().node().name(), own, this::hasEnded));
+        }
+    }
+
+    /** Agents with the same file on this machine differ in the process id at the end of their names. */
+    private boolean hasEnded(String node) {
+        String pid = node.substring(node.lastIndexOf(':') + 1);
+        return parts.locks()
+                        .node()
+                        .name()
+                        .endsWith(":" + ProcessHandle.current().pid())
+                && pid.matches("\\d{1,18}")
+                && ProcessHandle.of(Long.parseLong(pid)).isEmpty();
+    }
+
     private void once(AtomicBoolean isDue, long millis, Runnable task) {
         if (!isDue.getAndSet(true)) {
             Runnable due = () -> {
@@ -105,6 +197,7 @@ final class Publisher {
                     var unused = work.schedule(renewTerms, LOOK_MILLIS, TimeUnit.MILLISECONDS);
                 }
                 lacksStore = !isStored;
+                storeKeys();
                 hasComplained = false;
             } catch (RuntimeException e) {
                 if (!hasComplained && parts.locks().condition().isReached()) {

@@ -100,7 +100,7 @@ class AgentTablesTest extends Agents {
         assertThat(get(agent, "/health")).contains("JOBS_MISSING");
 
         execute(String.join(";", PostgresLedger.jobRecords("public", List.of(role))));
-        eventually(() -> assertThat(execute("select 1 from highlander_jobs t where t::text like '%report%'"))
+        eventually(() -> assertThat(execute("select 1 from highlander_jobs where record like 'job report %'"))
                 .isEqualTo("1"));
         agent.signal("TERM");
         assertThat(agent.await()).isZero();

@@ -3,6 +3,10 @@ package dev.highlander.cli.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.cli.Wrapper;
+import dev.highlander.internal.files.LocalJobRecords;
+import dev.highlander.internal.shared.KeyShelf;
+import dev.highlander.lock.Namespace;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,6 +21,11 @@ class StatusOfAgentsTest extends Agents {
 
     private void awaitStatus(Consumer<String> check) {
         eventually(() -> check.accept(askHere("status")));
+    }
+
+    private void awaitKeyRecord(String pattern) {
+        KeyShelf shelf = new LocalJobRecords(directory.resolve("locks"), Namespace.DEFAULT, UUID.randomUUID(), true);
+        eventually(() -> assertThat(shelf.readKeyRecords().toString()).containsPattern(pattern));
     }
 
     @Test
@@ -77,17 +86,24 @@ class StatusOfAgentsTest extends Agents {
         assertThat(askHere("history")).contains("stays").doesNotContain("goes", "turns");
         assertThat(askHere("history", "--key", "goes")).contains("goes - - - - removed");
 
+        awaitKeyRecord("turns [1-9]\\d* OPEN");
         a.signal("TERM");
         assertThat(a.await()).isZero();
+        awaitKeyRecord("turns \\d+ STOPPED");
         write(STAYS);
         Wrapper again = agent("a");
         awaitStatus(status -> assertThat(status).contains("stays idle").doesNotContain("later"));
 
+        awaitKeyRecord("turns \\d+ REMOVED");
         again.signal("KILL");
         again.await();
         write("other: {shell: 'true', " + SELDOM + "}");
         agent("b");
         awaitStatus(status -> assertThat(status).contains("other idle b"));
         assertThat(askHere("history")).containsPattern("stays - - - \\d+-02-29T");
+        assertThat(askHere("status")).contains("stays missing").doesNotContain("turns");
+
+        eventually(() -> askHere("forget", "stays"));
+        eventually(() -> assertThat(askHere("status", "--check")).doesNotContain("stays"));
     }
 }

@@ -109,6 +109,7 @@ class PageConnectionsTest {
         try (Access access = visit(settings(kind))) {
             assertSharedConnections(() -> Place.reading(access, false));
             assertThat(sessionStates()).isNotEmpty().doesNotContain("idle in transaction");
+            await().atMost(PATIENCE).until(this::sessionStates, states -> states.size() <= 2);
 
             server.restart(Shutdown.FAST);
 
@@ -126,6 +127,7 @@ class PageConnectionsTest {
         try (Highlander node = node(kind);
                 Access access = new NodeSource(node).open()) {
             assertSharedConnections(access.keys()::roster);
+            await().atMost(PATIENCE).until(this::sessionStates, states -> states.size() == 3); // two are the node's own
 
             server.restart(Shutdown.FAST);
 

@@ -1,5 +1,6 @@
 package dev.highlander.internal.files;
 
+import dev.highlander.internal.shared.KeyShelf;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.LocksUnavailableException;
@@ -26,11 +27,12 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>A writer locks one byte of a shared file, which the record's id selects. So a frozen writer blocks no other job.
  */
-public final class LocalJobRecords implements JobRecords {
+public final class LocalJobRecords implements JobRecords, KeyShelf {
     private static final long WRITER_POLL_MILLIS = 2;
     private static final long WRITER_WAIT_SECONDS = 5;
 
     private final TextFolder folder;
+    private final TextFolder ofKeys;
     private final Path writers;
     private final boolean isVisitor;
     private volatile boolean closed;
@@ -38,6 +40,7 @@ public final class LocalJobRecords implements JobRecords {
     /** A visitor creates no folder, and need not be able to write. */
     public LocalJobRecords(Path directory, Namespace namespace, UUID run, boolean isVisitor) {
         this.folder = new TextFolder(directory, "jobs", namespace, run);
+        this.ofKeys = new TextFolder(directory, "keys", namespace, run);
         this.writers = folder.path().resolve("writer.lock");
         this.isVisitor = isVisitor;
     }
@@ -68,21 +71,25 @@ public final class LocalJobRecords implements JobRecords {
     public Map<String, String> read(Collection<String> ids) {
         requireOpen();
         ids.forEach(id -> NoteBoard.check(id, ""));
-        return texts(ids);
+        return texts(folder, ids);
     }
 
     @Override
     public Map<String, String> readAll() {
+        return readAll(folder);
+    }
+
+    private Map<String, String> readAll(TextFolder from) {
         requireOpen();
         try {
-            return texts(folder.names());
+            return texts(from, from.names());
         } catch (IOException e) {
             throw unavailable(e);
         }
     }
 
-    private Map<String, String> texts(Collection<String> ids) {
-        Map<String, String> texts = folder.readOrMark(ids, (file, e) -> {
+    private Map<String, String> texts(TextFolder from, Collection<String> ids) {
+        Map<String, String> texts = from.readOrMark(ids, (file, e) -> {
             if (e instanceof FileSystemException) { // the file can't be opened, and may be intact
                 throw unavailable(e);
             }
@@ -96,15 +103,19 @@ public final class LocalJobRecords implements JobRecords {
 
     @Override
     public boolean replace(String id, String expected, String text) {
+        return replace(folder, id, expected, text);
+    }
+
+    private boolean replace(TextFolder in, String id, String expected, String text) {
         NoteBoard.check(id, text);
         try {
             create();
             FileLock writer = lock(id);
             try (writer) {
                 requireOpen();
-                boolean isExpected = texts(List.of(id)).getOrDefault(id, "").equals(expected);
+                boolean isExpected = texts(in, List.of(id)).getOrDefault(id, "").equals(expected);
                 if (isExpected) {
-                    folder.writeDurably(id, text);
+                    in.writeDurably(id, text);
                 }
                 return isExpected;
             }
@@ -114,6 +125,16 @@ public final class LocalJobRecords implements JobRecords {
             Thread.currentThread().interrupt();
             throw new LocksUnavailableException("The record of a job is not stored: the writer was interrupted.", e);
         }
+    }
+
+    @Override
+    public Map<String, String> readKeyRecords() {
+        return readAll(ofKeys);
+    }
+
+    @Override
+    public boolean replaceKeyRecord(String id, String expected, String text) {
+        return replace(ofKeys, id, expected, text);
     }
 
     private FileLock lock(String id) throws IOException, InterruptedException {
@@ -142,6 +163,7 @@ public final class LocalJobRecords implements JobRecords {
 
     public void touch(Instant now) throws IOException {
         folder.touch(now);
+        ofKeys.touch(now);
     }
 
     public void close() {

@@ -20,6 +20,7 @@ import dev.highlander.lock.KeyDirectory.Entry;
 import dev.highlander.spi.TermHistory.Recorded;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -185,16 +186,25 @@ final class KeyRules {
                         drained.isEmpty() ? noCopy : PROBLEM.of(noCopy.what(), undrain));
             }
             case PAUSED -> add(NOTE, "Paused on all nodes.", "Resume it when the work on it is done.");
-            case MISSING -> {
-                String node = facts.last
-                        .flatMap(LastTerm::node)
-                        .map(name -> "It ran on " + name + ". ")
-                        .orElse("");
-                add(PROBLEM, "Its last holder has died, and no node has taken over.", node + START_OR_FORGET);
-            }
+            case MISSING ->
+                add(PROBLEM, "Its last holder has died, and no node has taken over.", lastSign() + START_OR_FORGET);
             case GONE -> judgeGone();
             case FAILING, ENDED, UNFIT, FAILED -> {} // the troubles say why
         }
+    }
+
+    /** All keys of a dead node get the same words, so that they share one concern. */
+    private String lastSign() {
+        Optional<String> node = facts.last.flatMap(LastTerm::node);
+        return node.map(name -> "It ran on " + name + ". ").orElse("")
+                + reading.departures().vacant().values().stream()
+                        .filter(term -> term.end() == LastTerm.End.OPEN
+                                && node.isPresent()
+                                && term.node().equals(node))
+                        .flatMap(term -> term.at().stream())
+                        .max(Comparator.naturalOrder())
+                        .map(at -> "That node died after " + at.truncatedTo(ChronoUnit.SECONDS) + ". ")
+                        .orElse("");
     }
 
     private void takeover(boolean isPossible, Concern otherwise) {

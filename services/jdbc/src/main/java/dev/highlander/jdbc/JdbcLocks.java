@@ -169,7 +169,7 @@ public final class JdbcLocks implements Locks {
     /** {@inheritDoc} They are rows of a table of their own, and use a second connection. */
     @Override
     public JobRecords jobRecords() {
-        return session.jobRecords;
+        return session.jobRecords();
     }
 
     /** Each read briefly opens a second connection, and waits for a heartbeat from each holder. */

@@ -1,5 +1,6 @@
 package dev.highlander.postgres;
 
+import dev.highlander.internal.access.LastTerm;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
@@ -15,6 +16,7 @@ import dev.highlander.postgres.internal.session.Admission;
 import dev.highlander.postgres.internal.session.Channels;
 import dev.highlander.postgres.internal.session.Connector;
 import dev.highlander.postgres.internal.session.DatabaseEncoding;
+import dev.highlander.postgres.internal.session.LedgerSql;
 import dev.highlander.postgres.internal.session.Query;
 import dev.highlander.postgres.internal.session.RosterReader;
 import dev.highlander.postgres.internal.session.SessionConnection;
@@ -71,7 +73,8 @@ final class KeyReader {
         return new Directory(new Visits(server, "highlander-status"), namespace);
     }
 
-    private record Directory(Visits server, Namespace namespace) implements VisitorDirectory, TermHistory {
+    private record Directory(Visits server, Namespace namespace)
+            implements VisitorDirectory, TermHistory, LastTerm.Source {
         @Override
         public Subscription keepConnection() {
             return server.keep();
@@ -110,6 +113,23 @@ final class KeyReader {
         public Optional<List<Recorded>> terms(int limit) {
             return server.ask(link -> PostgresLedger.history(link.connection(), namespace, Optional.empty(), limit))
                     .map(terms -> terms.stream().map(Directory::recorded).toList());
+        }
+
+        @Override
+        public Optional<List<LastTerm>> lastTerms() {
+            return server.ask(
+                            link -> PostgresLedger.read(link.connection(), namespace, LedgerSql::lastOfAll, List.of()))
+                    .map(terms -> terms.stream().map(Directory::last).toList());
+        }
+
+        private static LastTerm last(LedgerTerm term) {
+            return new LastTerm(
+                    term.key(),
+                    term.token(),
+                    term.outcome() == LedgerTerm.Outcome.CLEAN ? LastTerm.End.STOPPED : LastTerm.End.OPEN,
+                    Optional.of(term.node()),
+                    Optional.of(term.ended().orElse(term.started())),
+                    Optional.of(term.lease().length()));
         }
 
         private static Recorded recorded(LedgerTerm term) {

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 
 /**
  * The table in which nodes write their terms, if they are configured to do so: see {@link
@@ -116,17 +117,23 @@ public final class PostgresLedger {
     /** Returns empty if there is no ledger. */
     static Optional<List<LedgerTerm>> history(Connection connection, Namespace namespace, Optional<Key> key, int limit)
             throws Exception {
+        LockId lock = key.map(k -> LockId.of(k, namespace)).orElse(LockId.of(0));
+        return read(connection, namespace, LedgerSql::history, List.of(key.isEmpty(), lock, limit));
+    }
+
+    /** Returns empty if there is no ledger. */
+    static Optional<List<LedgerTerm>> read(
+            Connection connection, Namespace namespace, Function<LedgerSql, String> query, List<?> parameters)
+            throws Exception {
         List<LedgerAdmission.Found> found = LedgerAdmission.all(connection, namespace);
         if (found.isEmpty()) {
             return Optional.empty();
         }
-        String sql = LedgerSql.of(found.get(0).table(), Timeline.UNKNOWN).history();
-        LockId lock = key.map(k -> LockId.of(k, namespace)).orElse(LockId.of(0));
+        String sql = query.apply(LedgerSql.of(found.get(0).table(), Timeline.UNKNOWN));
         TableAccess access = TableAccess.of(connection, found.get(0).table());
         try {
-            return Optional.of(terms(connection, sql, List.of(key.isEmpty(), lock, limit)).stream()
-                    .map(Held::term)
-                    .toList());
+            return Optional.of(
+                    terms(connection, sql, parameters).stream().map(Held::term).toList());
         } catch (SQLException e) {
             throw access.explain(connection, e, TableAccess.READ);
         }

@@ -3,23 +3,31 @@ package dev.highlander.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.Highlander;
+import dev.highlander.internal.access.LastTerm;
+import dev.highlander.internal.access.LastTerm.End;
+import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
+import dev.highlander.lock.Loss;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
+import dev.highlander.store.internal.session.StoreDirectory;
 import dev.highlander.store.spi.Content;
 import dev.highlander.store.spi.Item;
 import dev.highlander.store.spi.Store;
 import dev.highlander.store.spi.StoreService;
 import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.time.Time;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -76,6 +84,60 @@ class SharedStoreTest {
         assertThat(hasHolder(later)).isFalse();
         aged.forEach(life -> copy.replace(Store.LOCKS, life, beatAt(2)));
         assertThat(hasHolder(later)).isTrue();
+    }
+
+    @Test
+    void a_key_shows_the_death_of_its_holder_even_after_a_bystander_has_ended_that_life() throws Exception {
+        Locks first = claiming(JOBS, open("orders", store));
+        await(first, () -> hasHolder(first));
+        MemoryStore afterCrash = store.copy();
+        StoreDirectory directory = directory(afterCrash);
+        assertThat(directory.lastTerms().orElseThrow())
+                .extracting(LastTerm::end)
+                .containsExactly(End.OPEN);
+
+        StoreDirectory ofPage = directory(afterCrash.copy());
+        Locks bystander = open("mail", afterCrash);
+        await(
+                bystander,
+                () -> ofPage.glance().isEmpty()
+                        && directory(afterCrash).glance().isEmpty());
+
+        assertThat(directory.lastTerms().orElseThrow())
+                .extracting(LastTerm::end)
+                .containsExactly(End.OPEN);
+        assertThat(ofPage.roster().connected()).contains(List.of());
+    }
+
+    @Test
+    void an_orderly_stop_with_many_keys_is_no_death() throws Exception {
+        Locks locks = open("orders", store);
+        List<Hold> holds = new CopyOnWriteArrayList<>();
+        for (int i = 0; i < 40; i++) {
+            var unused = locks.claim(Key.number(i), new Claimant() {
+                @Override
+                public void granted(Hold hold) {
+                    holds.add(hold);
+                }
+
+                @Override
+                public void startable(Hold hold) {}
+
+                @Override
+                public void lost(Hold hold, Loss why) {}
+            });
+        }
+        await(locks, () -> holds.size() == 40);
+        holds.forEach(Hold::release);
+        locks.close();
+
+        assertThat(directory(store).lastTerms().orElseThrow())
+                .extracting(LastTerm::end)
+                .containsOnly(End.STOPPED);
+    }
+
+    private static StoreDirectory directory(Store of) {
+        return new StoreDirectory(() -> of.list(Store.LOCKS), Namespace.DEFAULT, Time.system());
     }
 
     private static Content beatAt(long micros) {

@@ -1,8 +1,8 @@
 package dev.highlander.internal.job.record;
 
-import dev.highlander.internal.access.KeyShelf;
 import dev.highlander.internal.access.LastTerm;
 import dev.highlander.internal.access.LastTerm.End;
+import dev.highlander.internal.shared.KeyShelf;
 import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.lock.JobRecords;

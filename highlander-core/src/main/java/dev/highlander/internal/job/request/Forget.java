@@ -5,6 +5,7 @@ import static dev.highlander.internal.job.request.RunNowReceipts.failure;
 import dev.highlander.Receipt;
 import dev.highlander.Receipt.Outcome;
 import dev.highlander.Request;
+import dev.highlander.internal.access.LastTerm;
 import dev.highlander.internal.job.JobLog;
 import dev.highlander.internal.job.OpenJob;
 import dev.highlander.internal.job.RunNowHandler;
@@ -12,6 +13,7 @@ import dev.highlander.internal.job.RunNowMessage;
 import dev.highlander.internal.job.RunNowMessage.Find;
 import dev.highlander.internal.job.RunNowMessage.Offer;
 import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.job.record.KeyRecords;
 import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.Requester;
 import dev.highlander.internal.request.Sentences;
@@ -33,12 +35,17 @@ import java.util.UUID;
 /**
  * Removes the stored records of jobs that no running node has. The records are read before the nodes are asked, and are removed only if
  * they are unchanged. So a job that has started meanwhile keeps its record.
+ *
+ * <p>A request for a whole key also retires its last term and its dead agents. That changes only {@link KeyRecords}, which no lock service
+ * reads, so the next holder waits as long as before and gets a greater token.
  */
 public final class Forget {
     private final Key key;
     private final Access access;
     /** A node that has the job, by the id of its record. */
     private final Map<String, String> users = new HashMap<>();
+
+    private List<String> living = List.of();
 
     private Forget(Key key, Access access) {
         this.key = key;
@@ -61,17 +68,20 @@ public final class Forget {
         List<JobRecord> named = ofKey.stream()
                 .filter(record -> name.isEmpty() || record.id().equals(JobRecord.idOf(key, name.get())))
                 .toList();
-        if (named.isEmpty()) {
-            String others = ofKey.isEmpty() ? "" : " The key has: " + labels(ofKey) + ".";
-            String label = JobRecord.label(key, name.orElse(key.toString()));
-            return failure(Outcome.UNKNOWN_NAME, "No record of " + label + " is stored." + others, List.of());
+        if (named.isEmpty() && name.isPresent()) {
+            return unknown(name.get(), ofKey);
         }
-        List<String> silent = findUsers(named);
+        DirectorySnapshot snapshot = DirectorySnapshot.of(access);
+        List<String> silent = findUsers(named, snapshot);
         if (!silent.isEmpty()) {
             return failure(
                     Outcome.NOT_DONE,
                     "Nothing was removed, because a silent node may have the job. Ask again.",
                     silent);
+        }
+        List<String> done = name.isEmpty() ? retire(snapshot) : new ArrayList<>();
+        if (named.isEmpty() && done.isEmpty()) {
+            return unknown(key.toString(), ofKey);
         }
         List<JobRecord> removed = new ArrayList<>();
         List<String> kept = new ArrayList<>();
@@ -85,16 +95,47 @@ public final class Forget {
                         + " has that job.");
             }
         }
-        return removed.isEmpty()
+        if (!removed.isEmpty()) {
+            done.add(0, "Removed the record of " + labels(removed) + ".");
+        }
+        return done.isEmpty()
                 ? failure(Outcome.NOT_DONE, String.join(" ", kept) + " Remove the job from all nodes first.", List.of())
-                : new Receipt(
-                        Outcome.DONE,
-                        "Removed the record of " + labels(removed) + ".",
-                        kept,
-                        List.of(),
-                        List.of(),
-                        List.of(),
-                        true);
+                : new Receipt(Outcome.DONE, String.join(" ", done), kept, List.of(), List.of(), List.of(), true);
+    }
+
+    private Receipt unknown(String job, List<JobRecord> ofKey) {
+        String others = ofKey.isEmpty() ? "" : " The key has: " + labels(ofKey) + ".";
+        return failure(
+                Outcome.UNKNOWN_NAME, "No record of " + JobRecord.label(key, job) + " is stored." + others, List.of());
+    }
+
+    /** Returns a sentence for each thing that it has retired. */
+    private List<String> retire(DirectorySnapshot snapshot) throws InterruptedException {
+        Departures gone = Departures.read(access, snapshot, living);
+        Optional<LastTerm> last = Optional.ofNullable(gone.vacant().get(key.normal()))
+                .filter(term -> term.end() != LastTerm.End.REMOVED
+                        && users.isEmpty()
+                        && snapshot.entries(key).findAny().isEmpty());
+        List<String> dead = gone.deadAgents().getOrDefault(key.normal(), List.of());
+        List<String> done = new ArrayList<>();
+        last.ifPresent(term -> done.add("Retired " + key + ", so nobody misses it until a node holds it again."));
+        if (!dead.isEmpty()) {
+            done.add(key + " is no longer expected on " + Sentences.list(dead) + ".");
+        }
+        return done.isEmpty()
+                ? done
+                : access.withJobRecords(store -> {
+                    KeyRecords records = KeyRecords.read(store)
+                            .orElseThrow(() -> new LocksUnavailableException(
+                                    "A retired key is stored beside the records of jobs. "
+                                            + store.absence()
+                                                    .map(Problem::toString)
+                                                    .orElse("Try again."),
+                                    null));
+                    last.ifPresent(records::retire);
+                    records.retire(key, dead);
+                    return done;
+                });
     }
 
     private static Map<String, String> readAll(JobRecords store) {
@@ -105,9 +146,8 @@ public final class Forget {
         return absence.isEmpty() ? store.readAll() : Map.of();
     }
 
-    /** Fills {@link #users}, and returns the nodes that claim the key and do not answer. */
-    private List<String> findUsers(List<JobRecord> records) throws InterruptedException {
-        DirectorySnapshot snapshot = DirectorySnapshot.of(access);
+    /** Fills {@link #users} and {@link #living}, and returns the nodes that claim the key and do not answer. */
+    private List<String> findUsers(List<JobRecord> records, DirectorySnapshot snapshot) throws InterruptedException {
         if (snapshot.gap().isPresent()) {
             throw new LocksUnavailableException(snapshot.gap().get(), null);
         }
@@ -125,6 +165,7 @@ public final class Forget {
         String call = UUID.randomUUID().toString();
         List<String> question = List.of(RunNowMessage.write(new Find(call, Optional.of(key))));
         Requester.Poll poll = Requester.with(access, "", nodes -> nodes.poll(question, snapshot, Optional.of(key)));
+        living = poll.nodes().living();
         Offer.in(poll.texts(), call)
                 .forEach(offer -> users.put(JobRecord.idOf(offer.key(), offer.job()), offer.node()));
         return entries.stream()

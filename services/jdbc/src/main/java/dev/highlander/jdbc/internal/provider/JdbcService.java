@@ -134,17 +134,13 @@ final class JdbcService implements LockService {
         return new Visitor();
     }
 
-    /** Has up to three connections: one for keys and notes, one for the records of jobs, and one for messages. */
+    /** Has up to two connections: one for keys, notes and the records of jobs, and one for messages. */
     private final class Visitor implements DatabaseAccess {
         private final ConnectingDirectory keys = directory.of(namespace);
 
-        /** These need no check, because they replace a dead connection by themselves. */
-        private final KeptConnection<TableJobRecords> records =
-                new KeptConnection<>(System::nanoTime, any -> true, TableJobRecords::close);
-
         private final KeptConnection<Locks> node = new KeptConnection<>(
                 System::nanoTime, locks -> locks.condition().isReached(), Locks::close);
-        private final List<Subscription> keeping = List.of(keys.keepConnection(), records.keep(), node.keep());
+        private final List<Subscription> keeping = List.of(keys.keepConnection(), node.keep());
 
         @Override
         public KeyDirectory keys() {
@@ -158,10 +154,8 @@ final class JdbcService implements LockService {
 
         @Override
         public <T> T withJobRecords(Function<JobRecords, T> work) throws InterruptedException {
-            try (KeptConnection<TableJobRecords>.Use use =
-                    records.use(() -> TableJobRecords.ofVisitor(connector, namespace, directory.place()))) {
-                return work.apply(use.connection());
-            }
+            return directory.withJobTable(
+                    namespace, table -> work.apply(TableJobRecords.ofVisitor(table, connector.where())));
         }
 
         @Override

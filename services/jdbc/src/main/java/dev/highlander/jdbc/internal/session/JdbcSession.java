@@ -67,9 +67,10 @@ public final class JdbcSession {
     public final Listeners<Check> checks = new Listeners<>();
     public final MessageBoard messages = new MessageBoard(text -> on(new Event.Say(text)), () -> {}, ANSWER_TIME);
     public final NoteBoard notes = new NoteBoard(new Store(), () -> on(new Event.Recall()));
-    public final TableJobRecords jobRecords;
+
     public final Lifelines lifelines;
 
+    private final NodeJobRecords jobRecords;
     private final TableRules rules;
     private final Time time;
     private final Connector connector;
@@ -125,7 +126,7 @@ public final class JdbcSession {
         this.connector = connector;
         this.identity = identity;
         this.logIns = new LogIns(time, connector, identity.name());
-        this.jobRecords = new TableJobRecords(
+        this.jobRecords = new NodeJobRecords(
                 connector,
                 identity.namespace(),
                 identity.name(),
@@ -169,6 +170,10 @@ public final class JdbcSession {
     }
 
     // Called from any thread.
+
+    public TableJobRecords jobRecords() {
+        return jobRecords;
+    }
 
     public Claim claim(Key key, String id, Claimant claimant) {
         boolean isCovered = lifelines.covers(claimant);

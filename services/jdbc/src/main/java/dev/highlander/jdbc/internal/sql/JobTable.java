@@ -15,11 +15,13 @@ public final class JobTable {
 
     private final Statements statements;
     private final TextTable texts;
+    private final TextTable ofKeys;
     private final OutputTable outputs;
 
     public JobTable(Connection connection, TablePlace place, Namespace namespace) throws SQLException {
         this.statements = Statements.at(connection, place);
         this.texts = new TextTable(statements, SideTable.JOBS, "job_id", KeyId.of(namespace));
+        this.ofKeys = new TextTable(statements, SideTable.JOBS, "job_id", KeyId.ofKeyRecords(namespace));
         this.outputs = new OutputTable(statements, namespace);
     }
 
@@ -70,6 +72,14 @@ public final class JobTable {
 
     public boolean replace(String id, String expected, String text) throws SQLException, RefusedException {
         return explained(SideTable.WRITE, () -> texts.replace(id, expected, text));
+    }
+
+    public Map<String, String> readKeyRecords() throws SQLException, RefusedException {
+        return explained(SideTable.READ, () -> ofKeys.unlessHidden(ofKeys.all()));
+    }
+
+    public boolean replaceKeyRecord(String id, String expected, String text) throws SQLException, RefusedException {
+        return explained(SideTable.WRITE, () -> ofKeys.replace(id, expected, text));
     }
 
     /** Repeats work that the database has rolled back, and turns an error about this table into a refusal with a remedy. */

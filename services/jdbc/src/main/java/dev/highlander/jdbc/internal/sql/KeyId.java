@@ -15,6 +15,11 @@ public final class KeyId {
         return of(TEXTS, namespace);
     }
 
+    /** Returns the id under which the table of jobs has the records about the keys of a namespace. */
+    static String ofKeyRecords(Namespace namespace) {
+        return of(Key.of("highlander keys"), namespace);
+    }
+
     public static String of(Key key, Namespace namespace) {
         return Sha256.of(key, namespace);
     }

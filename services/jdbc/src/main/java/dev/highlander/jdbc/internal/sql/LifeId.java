@@ -5,23 +5,33 @@ import java.util.UUID;
 
 /**
  * Makes the ids of lives. The table of nodes has no column for the namespace, so an id begins with a hash of it. Such an id is a
- * UUID of version 8, with 90 random bits. Nodes of 0.2.0 and earlier use version 4.
+ * UUID of version 8, with 88 random bits. Nodes of 0.2.0 and earlier use version 4.
  */
 public final class LifeId {
     private static final int HASH = 8;
     private static final int VERSION = 14;
+    private static final int VARIANT = 19;
 
     private LifeId() {}
 
     public static String random(Namespace namespace) {
         StringBuilder id = new StringBuilder(UUID.randomUUID().toString()).replace(0, HASH, hash(namespace));
         id.setCharAt(VERSION, '8');
+        id.setCharAt(VARIANT, 'c');
         return id.toString();
     }
 
     /** An id that names no namespace may belong to any. */
     static boolean mayBeOf(String life, Namespace namespace) {
         return !life.startsWith("8", VERSION) || life.startsWith(hash(namespace));
+    }
+
+    /**
+     * Whether this life releases its keys before it deletes its row in an orderly stop. Nodes of 0.3.0 and earlier may only delete the
+     * row, and their ids never have this variant.
+     */
+    static boolean releasesItsKeys(String life) {
+        return life.startsWith("c", VARIANT);
     }
 
     private static String hash(Namespace namespace) {

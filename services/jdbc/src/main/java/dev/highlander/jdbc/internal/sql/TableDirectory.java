@@ -2,6 +2,8 @@ package dev.highlander.jdbc.internal.sql;
 
 import dev.highlander.internal.access.ConnectingDirectory;
 import dev.highlander.internal.access.KeptConnection;
+import dev.highlander.internal.access.LastTerm;
+import dev.highlander.internal.access.LastTerm.End;
 import dev.highlander.jdbc.internal.connection.Connector;
 import dev.highlander.jdbc.internal.connection.DataSourceConnector;
 import dev.highlander.jdbc.internal.connection.LogIns;
@@ -22,6 +24,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -35,6 +38,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +60,12 @@ public final class TableDirectory {
     /** The last heartbeat of each life, kept from one reading to the next. */
     private final Map<String, Beat> beats = new HashMap<>();
 
+    private interface Directory extends ConnectingDirectory, LastTerm.Source {}
+
+    private interface Question<T> {
+        T ask(Connection connection) throws SQLException, RefusedException;
+    }
+
     /** A row of {@link TableSql#DIRECTORY}. */
     private record Row(String id, Key key, Holder holder, String life, Lease lease) {
         static Row read(ResultSet row) throws SQLException {
@@ -69,12 +79,23 @@ public final class TableDirectory {
     }
 
     /** A row of {@link TableSql#KEYS}. */
-    private record Claimed(String id, Key key, Optional<String> holder) {
+    private record Claimed(String id, LastTerm term) {
+
+        /** A token is the time of its take, in milliseconds. */
         static Claimed read(ResultSet row) throws SQLException {
+            String id = row.getString(1);
+            Key key = Key.parse(AsciiText.read(row.getString(2)));
+            Optional<String> node = Optional.ofNullable(row.getString(3)).map(AsciiText::read);
+            String life = row.getString(4).strip();
+            long token = row.getLong(5);
+            Duration lease = Duration.ofMillis(row.getLong(6));
+            End end = life.equals("-")
+                    ? End.STOPPED
+                    : node.isPresent() || LifeId.releasesItsKeys(life) ? End.OPEN : End.UNKNOWN;
             return new Claimed(
-                    row.getString(1),
-                    Key.parse(AsciiText.read(row.getString(2))),
-                    Optional.ofNullable(row.getString(3)).map(AsciiText::read));
+                    id,
+                    new LastTerm(
+                            key, token, end, node, Optional.of(Instant.ofEpochMilli(token)), node.map(any -> lease)));
         }
     }
 
@@ -121,7 +142,7 @@ public final class TableDirectory {
      * out, because any node may take its keys.
      */
     public ConnectingDirectory of(Namespace namespace) {
-        return new ConnectingDirectory() {
+        return new Directory() {
             @Override
             public Subscription keepConnection() {
                 return connector.borrows() ? () -> {} : kept.keep();
@@ -141,6 +162,13 @@ public final class TableDirectory {
             public Roster roster() throws InterruptedException {
                 return names(namespace);
             }
+
+            @Override
+            public Optional<List<LastTerm>> lastTerms() throws InterruptedException {
+                return Optional.of(ask(connection -> claimed(on(connection), namespace)).stream()
+                        .filter(term -> term.token() > 0)
+                        .toList());
+            }
         };
     }
 
@@ -150,20 +178,25 @@ public final class TableDirectory {
      * @throws LocksUnavailableException if the database can't be asked, or the table can't be read
      */
     public Optional<Map<String, String>> notes(Namespace namespace) throws InterruptedException {
-        try (KeptConnection<Connection>.Use use = kept.use(this::open)) {
-            return new NoteTable(on(use.connection()), KeyId.of(namespace)).read();
-        } catch (RefusedException e) {
-            throw unavailable(e.problem(), e);
-        } catch (SQLException e) {
-            throw unavailable(Problems.of(e, connector.where()), e);
-        }
+        return ask(connection -> new NoteTable(on(connection), KeyId.of(namespace)).read());
     }
 
-    /** Finds the tables for a visitor's second connection. */
-    public TablePlace place() throws InterruptedException {
+    /** Lets a visitor use the records of jobs on the connection of this directory, until {@code work} returns. */
+    public <T> T withJobTable(Namespace namespace, Function<JobTable, T> work) throws InterruptedException {
+        return ask(connection -> {
+            Statements statements = on(connection);
+            JobTable table = new JobTable(
+                    connection, new TablePlace(statements.dialect(), statements.fullPrefix(), ""), namespace);
+            table.refuseReplica(connector.where());
+            return work.apply(table);
+        });
+    }
+
+    private <T> T ask(Question<T> question) throws InterruptedException {
         try (KeptConnection<Connection>.Use use = kept.use(this::open)) {
-            Statements statements = on(use.connection());
-            return new TablePlace(statements.dialect(), statements.fullPrefix(), "");
+            return question.ask(use.connection());
+        } catch (RefusedException e) {
+            throw unavailable(e.problem(), e);
         } catch (SQLException e) {
             throw unavailable(Problems.of(e, connector.where()), e);
         }
@@ -179,11 +212,9 @@ public final class TableDirectory {
             Statements statements = on(use.connection());
             Set<String> holders = new HashSet<>();
             Set<Key> keys = new HashSet<>();
-            for (Claimed row : first(statements, TableSql.KEYS, Claimed::read)) {
-                if (KeyId.of(row.key, namespace).equals(row.id)) {
-                    keys.add(row.key);
-                    row.holder.ifPresent(holders::add);
-                }
+            for (LastTerm term : claimed(statements, namespace)) {
+                keys.add(term.key());
+                term.node().ifPresent(holders::add);
             }
             List<Member> members = statements.query(Sql.of(TableSql.NODES), Member::read);
             readBeats(statements);
@@ -302,6 +333,13 @@ public final class TableDirectory {
             Set<String> schemas = statements.dialect().hasSchemas() ? statements.schemasWithTables() : Set.of();
             throw unavailable(Problems.unreadable(e, connector.where(), schemas), e);
         }
+    }
+
+    private List<LastTerm> claimed(Statements statements, Namespace namespace) throws SQLException {
+        return first(statements, TableSql.KEYS, Claimed::read).stream()
+                .filter(row -> KeyId.of(row.term.key(), namespace).equals(row.id))
+                .map(Claimed::term)
+                .toList();
     }
 
     private List<Row> rows(Statements statements, Namespace namespace) throws SQLException {

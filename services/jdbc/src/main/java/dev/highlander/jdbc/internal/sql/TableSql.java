@@ -46,7 +46,7 @@ public final class TableSql {
             + " from highlander_key k join highlander_node n on n.run_id = k.holder order by k.name";
 
     /** All keys that were ever claimed. The name of the node is null unless the key is held. */
-    static final String KEYS = "select k.key_id, k.name, n.name from highlander_key k"
+    static final String KEYS = "select k.key_id, k.name, n.name, k.holder, k.token, n.lease_ms from highlander_key k"
             + " left join highlander_node n on n.run_id = k.holder";
 
     static final String NODES = "select run_id, name, lease_ms from highlander_node order by name";

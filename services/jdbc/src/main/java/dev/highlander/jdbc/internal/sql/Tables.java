@@ -114,7 +114,10 @@ public final class Tables {
         } else if (request instanceof Request.Poll) {
             return poll();
         } else if (request instanceof Request.Fence fence) {
-            return rows(Sql.of(TableSql.FENCE, fence.life(), fence.beat()));
+            // A visitor needs no key, and the row of a dead node is the only place that has its name.
+            return identity.name().equals(TableDirectory.VISITOR)
+                    ? new Reply.Rows(0)
+                    : rows(Sql.of(TableSql.FENCE, fence.life(), fence.beat()));
         } else if (request instanceof Request.Leave leave) {
             return rows(Sql.of(TableSql.LEAVE, leave.life()));
         } else if (request instanceof Request.Find find) {

@@ -4,6 +4,7 @@ import static dev.highlander.postgres.internal.session.TableAccess.READ;
 import static dev.highlander.postgres.internal.session.TableAccess.WRITE;
 
 import dev.highlander.internal.access.OptionalRecords;
+import dev.highlander.internal.shared.KeyShelf;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
@@ -34,13 +35,17 @@ import org.jspecify.annotations.Nullable;
  * on one {@link JobConnection}.
  */
 @SuppressWarnings("deprecation") // keeps the table of ticks of 0.2.0
-public final class PostgresJobRecords implements JobRecords, OptionalRecords, OutputStore.Source, AutoCloseable {
+public final class PostgresJobRecords
+        implements JobRecords, KeyShelf, OptionalRecords, OutputStore.Source, AutoCloseable {
     private static final String NAME = "highlander-jobs";
     /** A visitor has no lease. This one gives it the time limits of other visits. */
     private static final Lease OF_VISITOR = Lease.of(Duration.ofSeconds(30));
 
     /** Sets the rows of pauses apart, because 0.3.0 would show them as damaged records. It is part of the stored format. */
     private static final String OF_PAUSES = " pauses";
+
+    /** The same for the records about keys. */
+    private static final String OF_KEYS = " keys";
 
     private final JobConnection connection;
     private final DefaultUse byDefault;
@@ -183,6 +188,16 @@ public final class PostgresJobRecords implements JobRecords, OptionalRecords, Ou
     public boolean beginFormerTick(Key key, String schedule, long token, Instant tick) {
         TickTable table = ticks;
         return table == null || ask((on, again) -> certain(table.begin(on, key, schedule, token, tick), again));
+    }
+
+    @Override
+    public Map<String, String> readKeyRecords() {
+        return new PostgresJobRecords(this, jobs, OF_KEYS).readAll();
+    }
+
+    @Override
+    public boolean replaceKeyRecord(String id, String expected, String text) {
+        return new PostgresJobRecords(this, jobs, OF_KEYS).replace(id, expected, text);
     }
 
     @Override

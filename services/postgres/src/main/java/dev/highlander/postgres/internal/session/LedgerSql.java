@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
  * @param open writes that the namespace is open
  * @param history the latest terms
  * @param terms the last terms of some locks
+ * @param lastOfAll the last term of every lock
  */
 public record LedgerSql(
         String read,
@@ -29,7 +30,8 @@ public record LedgerSql(
         String recognize,
         String open,
         String history,
-        String terms) {
+        String terms,
+        String lastOfAll) {
     /** The number of terms kept for each lock. Older terms are deleted a little later. */
     static final int TERMS_KEPT = 100;
 
@@ -62,7 +64,9 @@ public record LedgerSql(
                 recognize(ledger),
                 open(ledger, timeline.sql()),
                 history(ledger),
-                terms(last));
+                terms(last),
+                "select " + TERM_COLUMNS + " from (select distinct classid, objid, objsubid from " + ledger
+                        + " where objsubid <> 0) k(a, b, s) cross join lateral " + last + " o");
     }
 
     private static String read(String ledger, String last, String timeline) {

@@ -26,6 +26,9 @@ public record Reading(Item item, boolean isSealed, long seenAt) {
     /** Of a life: all its children are down, and it starts none. */
     static final String OVER = "over";
 
+    /** Of a life that is over: its node has closed in order, although keys still name it. It is not sealed, because no lock needs it. */
+    static final String LEFT = "left";
+
     static final String SEAL = "seal";
     /** Of a life: its latest texts. */
     static final String SAID = "said";
@@ -59,6 +62,10 @@ public record Reading(Item item, boolean isSealed, long seenAt) {
 
     public boolean isOver() {
         return isSealed && !content().fact(OVER).isEmpty();
+    }
+
+    public boolean hasLeft() {
+        return !content().fact(LEFT).isEmpty();
     }
 
     public boolean isVisitor() {

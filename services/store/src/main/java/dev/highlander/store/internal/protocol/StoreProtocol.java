@@ -406,7 +406,9 @@ public class StoreProtocol {
                                         >= latest.content().written()
                         ? reading.item()
                         : latest;
-                actions.write(identity.isVisitor() ? new Action.Delete(item) : writes.over(item, now), reading);
+                boolean hasLeft = isClosing && !view.keysOf(old.name).isEmpty();
+                actions.write(
+                        identity.isVisitor() ? new Action.Delete(item) : writes.over(item, hasLeft, now), reading);
             }
         }
     }

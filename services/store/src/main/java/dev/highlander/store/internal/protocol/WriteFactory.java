@@ -43,8 +43,15 @@ final class WriteFactory {
 
     /** The texts of the life stay, for nodes that have not read them yet. */
     Replace over(Item old, Moment now) {
+        return over(old, false, now);
+    }
+
+    Replace over(Item old, boolean hasLeft, Moment now) {
         Map<String, String> facts = new HashMap<>(old.content().facts());
         facts.put(Reading.OVER, "true");
+        if (hasLeft) {
+            facts.put(Reading.LEFT, "true");
+        }
         return sealed(old, content("", old.content().since(), facts, now));
     }
 

@@ -1,5 +1,6 @@
 package dev.highlander.store.internal.session;
 
+import dev.highlander.internal.shared.KeyShelf;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Namespace;
@@ -18,8 +19,9 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /** The notes of a namespace, or the records of its jobs: one text in each record. No view follows them. */
-public final class Shelf implements JobRecords, OutputStore.Source {
+public final class Shelf implements JobRecords, KeyShelf, OutputStore.Source {
     private static final String TEXT = "text";
+    private static final String KEYS = "term";
     /** Beyond this number, one list is cheaper than single reads. */
     private static final int MOST_SINGLE_READS = 3;
 
@@ -88,6 +90,16 @@ public final class Shelf implements JobRecords, OutputStore.Source {
         NoteBoard.check(id, text);
         Optional<Item> old = store.get().read(name, prefix + id);
         return old.map(Shelf::textOf).orElse("").equals(expected) && write(id, old, text);
+    }
+
+    @Override
+    public Map<String, String> readKeyRecords() {
+        return new Shelf(store, KEYS, namespace, time).readAll();
+    }
+
+    @Override
+    public boolean replaceKeyRecord(String id, String expected, String text) {
+        return new Shelf(store, KEYS, namespace, time).replace(id, expected, text);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.highlander.store.internal.session;
 
+import dev.highlander.internal.access.LastTerm;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
@@ -10,6 +11,7 @@ import dev.highlander.store.internal.protocol.RecordNames;
 import dev.highlander.store.internal.protocol.StoreRules;
 import dev.highlander.store.spi.Item;
 import dev.highlander.time.Time;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,13 +29,16 @@ import org.jspecify.annotations.Nullable;
  * Lists the keys of a namespace from their records. A holder counts as alive if its last heartbeat is recent by the wall clock, or if
  * another one arrives. No lock depends on this.
  */
-public final class StoreDirectory implements KeyDirectory {
+public final class StoreDirectory implements KeyDirectory, LastTerm.Source {
     private static final StoreRules RULES = new StoreRules(Lease.DEFAULT);
     private static final long POLL_MILLIS = 200;
 
     private final Supplier<List<Item>> lists;
     private final Namespace namespace;
     private final Time time;
+
+    /** The previous list. It remembers since when each version is known, so that only the first reading waits for a dead holder. */
+    private volatile Map<String, Reading> known = Map.of();
 
     public StoreDirectory(Supplier<List<Item>> lists, Namespace namespace, Time time) {
         this.lists = lists;
@@ -59,7 +64,13 @@ public final class StoreDirectory implements KeyDirectory {
 
     private Map<String, Reading> list() {
         Map<String, Reading> all = new HashMap<>();
-        lists.get().forEach(item -> all.put(item.name(), read(item)));
+        List<Item> items = lists.get();
+        long now = time.nanos();
+        for (Item item : items) {
+            Reading before = known.get(item.name());
+            all.put(item.name(), before != null && before.item().equals(item) ? before : RULES.read(item, now));
+        }
+        known = all;
         return all;
     }
 
@@ -67,9 +78,9 @@ public final class StoreDirectory implements KeyDirectory {
     @Override
     public List<Entry> read() throws InterruptedException {
         Map<String, Reading> first = list();
-        long began = time.nanos();
+
         for (Map<String, Reading> all = first; ; all = list()) {
-            List<Entry> entries = entries(first, all, time.nanos() - began);
+            List<Entry> entries = entries(first, all);
             if (entries.stream().noneMatch(entry -> entry.state() == State.SILENT)) {
                 return entries;
             }
@@ -80,10 +91,10 @@ public final class StoreDirectory implements KeyDirectory {
     @Override
     public List<Entry> glance() {
         Map<String, Reading> all = list();
-        return entries(all, all, 0);
+        return entries(all, all);
     }
 
-    private List<Entry> entries(Map<String, Reading> first, Map<String, Reading> all, long waited) {
+    private List<Entry> entries(Map<String, Reading> first, Map<String, Reading> all) {
         List<Entry> entries = new ArrayList<>();
         for (Reading record : all.values()) {
             Key key = keyOf(record).orElse(null);
@@ -98,11 +109,40 @@ public final class StoreDirectory implements KeyDirectory {
                             || before == null
                             || !before.item().version().equals(life.item().version()))) {
                 entries.add(Entry.held(key, holder.get()));
-            } else if (waited < RULES.stillAfter(record.lease())) {
+            } else if (!standsStill(life == null ? record : life)) {
                 entries.add(new Entry(key, State.SILENT, holder, Optional.empty()));
             }
         }
         return entries;
+    }
+
+    private boolean standsStill(Reading record) {
+        return time.nanos() - record.seenAt() >= RULES.stillAfter(record.lease());
+    }
+
+    @Override
+    public Optional<List<LastTerm>> lastTerms() {
+        Map<String, Reading> all = list();
+        return Optional.of(all.values().stream()
+                .filter(record -> record.isSealed() && record.token() > 0)
+                .flatMap(record ->
+                        keyOf(record)
+                                .map(key -> lastTerm(key, record, all.getOrDefault(record.life(), record)))
+                                .stream())
+                .toList());
+    }
+
+    /** {@code life} is the key's own record if the key is free, or if its life is missing. */
+    private static LastTerm lastTerm(Key key, Reading record, Reading life) {
+        Reading sign =
+                life.isOver() && !life.hasLeft() ? record : life; // another node has ended that life, at any later time
+        return new LastTerm(
+                key,
+                record.token(),
+                record.life().isEmpty() || life.hasLeft() ? LastTerm.End.STOPPED : LastTerm.End.OPEN,
+                Optional.of(record.node()),
+                Optional.of(Instant.ofEpochMilli(sign.content().written() / 1000)),
+                Optional.of(Duration.ofNanos(record.lease())).filter(lease -> !lease.isZero()));
     }
 
     private boolean isRecent(Reading life) {
@@ -134,7 +174,7 @@ public final class StoreDirectory implements KeyDirectory {
             keyOf(record).ifPresent(keys::add);
             if (isOurs(record) && !record.isVisitor() && !record.node().isEmpty()) {
                 nodes.add(record.node());
-                if (RecordNames.isLife(record.name()) && !record.isOver()) {
+                if (RecordNames.isLife(record.name()) && !record.isOver() && !standsStill(record)) {
                     connected.add(record.node());
                 }
             }

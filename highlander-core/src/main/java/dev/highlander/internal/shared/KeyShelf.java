@@ -1,4 +1,4 @@
-package dev.highlander.internal.access;
+package dev.highlander.internal.shared;
 
 import java.util.Map;
 
