@@ -18,8 +18,18 @@ import java.util.stream.Collectors;
  */
 public final class Document {
     /** Each script may use those before it. */
-    private static final List<String> SCRIPTS =
-            List.of("dom.js", "words.js", "api.js", "requests.js", "timeline.js", "views.js", "main.js");
+    private static final List<String> SCRIPTS = List.of(
+            "dom.js",
+            "words.js",
+            "cron.js",
+            "api.js",
+            "menu.js",
+            "requests.js",
+            "moves.js",
+            "timeline.js",
+            "keys.js",
+            "views.js",
+            "main.js");
 
     private static final String HTML = read("page.html");
     private static final Map<String, Reply> PARTS = Map.of(

@@ -41,7 +41,9 @@ function h(selector, ...children) {
 // Changes the children of "parent" in place, so that the focus, a selection and a screen reader keep their places.
 // An element with "data-id" is reused only for the same id.
 function show(parent, ...children) {
+  const focused = document.activeElement;
   morphChildren(parent, h('div', children));
+  if (focused !== document.activeElement) focused?.focus({ preventScroll: true }); // an element loses the focus when it moves
 }
 
 function morphChildren(parent, model) {
@@ -69,9 +71,11 @@ function morph(node, model) {
 const byId = id => document.getElementById(id);
 
 // The roles keep a table readable for screen readers when a phone shows its rows as cards.
-function table(kind, label, columns, rows) {
+// "headerOf" returns the further attributes and the content of a column's header.
+function table(kind, label, columns, rows, headerOf = name => [{}, name]) {
   return h('table.' + kind, { role: 'table', 'aria-label': label },
-    h('thead', h('tr', { role: 'row' }, columns.map(name => h('th', { role: 'columnheader', scope: 'col' }, name)))),
-    h('tbody', rows.map(({ id, cells }) => h('tr', { role: 'row', 'data-id': id },
+    h('thead', h('tr', { role: 'row' }, columns.map(headerOf).map(([attributes, content]) =>
+      h('th', { role: 'columnheader', scope: 'col', ...attributes }, content)))),
+    h('tbody', rows.map(({ id, level, cells }) => h('tr', { role: 'row', 'data-id': id, 'data-level': level },
       cells.map((cell, at) => h('td', { role: 'cell', 'data-label': columns[at] }, cell))))));
 }

@@ -8,6 +8,9 @@ const state = {
   output: null,
   filter: '',
   group: 'all',
+  selected: null, // the keys of the group "selected"
+  order: storedOrder(), // null puts the problems first
+  menu: null, // the row whose menu is open
   rows: ROWS_AT_ONCE,
   allConcerns: false,
   span: null,
@@ -51,8 +54,8 @@ function render() {
   picture.nodes.forEach(node => colorOf(node.name));
   show(byId('view'), route.key ? keyView() : overview(), h('p.remark', { 'data-id': 'footer' },
     `Times are in ${Intl.DateTimeFormat().resolvedOptions().timeZone}. `, picture.site.control === 'off' && picture.site.controlHint));
-  document.title = `${visible(route.key ?? headline())} · ${visible(picture.site.namespace)} · Highlander`;
-  show(byId('spoken'), !route.key && headline());
+  document.title = `${visible(route.key ?? verdict().headline)} · ${visible(picture.site.namespace)} · Highlander`;
+  show(byId('spoken'), !route.key && verdict().headline);
 }
 
 function forgetToken() {
@@ -106,7 +109,7 @@ async function loadOutput(isAsked) {
 
 function follow() {
   const before = state.route;
-  Object.assign(state, { route: Object.fromEntries(new URLSearchParams(location.hash.slice(1))), output: null });
+  Object.assign(state, { route: Object.fromEntries(new URLSearchParams(location.hash.slice(1))), output: null, menu: null });
   const isOtherView = before.key !== state.route.key;
   if (isOtherView && lastOverview) Object.assign(state, { picture: lastOverview, pictureOf: undefined });
   render();

@@ -27,6 +27,7 @@ function actionButton(request, targets) {
 }
 
 function confirmRequest(request, subject, targets, error) {
+  closeMenu();
   const [label, effect] = ACTIONS[request.action];
   ask({
     title: [label, ': ', h('bdi', subject)],

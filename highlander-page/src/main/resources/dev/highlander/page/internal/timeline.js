@@ -6,7 +6,7 @@ const MOST_DRAWN = 12;
 const NOT_SEEN = 'The page has not seen this time.';
 
 function timeline(keys, isOneKey) {
-  const drawn = keys.slice(0, MOST_DRAWN);
+  const drawn = keys.toSorted(byLevel).slice(0, MOST_DRAWN);
   const [, length, step] = state.span ?? fittingSpan(drawn);
   const scale = { from: now() - length, length };
   const byNode = isOneKey || state.byNode;
@@ -26,7 +26,7 @@ function timeline(keys, isOneKey) {
         .map(node => h('span', h('i.term.' + colorOf(node)), 'term on ', h('bdi', node))),
       h('span', h('i.gap'), 'no copy'), h('span', h('i.unknown'), 'not seen'),
       ['good', 'bad', 'warn', 'busy'].map((tone, at) => h('span', h('i.run.' + tone), ['run succeeded', 'failed', 'cut short or missed', 'running'][at])),
-      keys.length > drawn.length && h('span', `${drawn.length} of ${count(keys.length, 'key')} are drawn. Use the filter to choose others.`)),
+      keys.length > drawn.length && h('span', `${drawn.length} of ${count(keys.length, 'key')} are drawn, problems first. Use the filter to choose others.`)),
     limitsOfHistory(),
     !isOneKey && moves(keys));
 }
@@ -43,14 +43,16 @@ function fittingSpan(keys) {
   return SPANS.find(([, length]) => age < 0.95 * length || length === DAY);
 }
 
+const keyLabel = key => h(isUrgent(key.level) ? 'bdi.flagged.' + TONES[key.level] : 'bdi', key.key);
+
 function laneOfKey(key, scale) {
-  return { label: h('bdi', key.key), marks: [gaps(key, scale), terms(key, scale), runs(key, scale)].flat() };
+  return { label: keyLabel(key), marks: [gaps(key, scale), terms(key, scale), runs(key, scale)].flat() };
 }
 
 function lanesByNode(keys, scale, isOneKey) {
   const nodes = new Set(keys.flatMap(key => [...key.terms, ...key.jobs.flatMap(job => job.runs)].map(each => each.node)));
   const group = (title, marksOf) => {
-    const lanes = keys.map(key => ({ label: isOneKey ? title : h('bdi', key.key), marks: marksOf(key) }));
+    const lanes = keys.map(key => ({ label: isOneKey ? title : keyLabel(key), marks: marksOf(key) }));
     return { title: !isOneKey && title, lanes: lanes.filter(lane => lane.marks.length) };
   };
   return [
@@ -86,7 +88,7 @@ function gaps(key, scale) {
     const knownFrom = term.precision === 'exact' ? endTime(term) : Math.min(until, Date.parse(term.missed));
     return [
       ...(knownFrom > endTime(term) ? mark('div.unknown', endTime(term), knownFrom, scale, { title: NOT_SEEN }) : []),
-      ...(knownFrom < until ? mark('div.gap', knownFrom, until, scale, { title }) : []),
+      ...(knownFrom < until ? mark(!next && isUrgent(key.level) ? 'div.gap.' + TONES[key.level] : 'div.gap', knownFrom, until, scale, { title }) : []),
     ];
   });
 }
@@ -124,18 +126,4 @@ function limitsOfHistory() {
     shortened && 'Older terms and runs are left out here. Open a key to see more.',
   ].filter(Boolean);
   return sentences.length > 0 && h('p.remark', sentences.join(' '));
-}
-
-// Answers why a key has moved.
-function moves(keys) {
-  const latest = keys
-    .flatMap(key => key.terms.slice(1).map((term, at) => ({ key: key.key, term, next: key.terms[at] })))
-    .filter(({ term, next }) => term.lost || term.node !== next.node)
-    .sort((one, other) => Date.parse(other.next.began) - Date.parse(one.next.began))
-    .slice(0, 8);
-  return latest.length > 0 && [h('h3', 'Latest moves'), table('list', 'Latest moves', ['Time', 'Key', 'From', 'To', 'Without a copy', 'Earlier term'],
-    latest.map(({ key, term, next }) => ({
-      id: key + next.began,
-      cells: [clock(next.began), keyLink(key), nodeName(term.node), nodeName(next.node), gapBetween(term, next), endOf(term)],
-    })))];
 }

@@ -1,18 +1,35 @@
-// Puts states, times and outcomes into words.
+// Puts states, times and outcomes into words. The server judges them, and the scripts only show its levels.
 
-// Each has a label, a tone and a meaning.
+// The tones of the server's levels and verdicts.
+const TONES = { problem: 'bad', warning: 'warn', note: 'plain', unknown: 'plain', well: 'good' };
+const LEVELS = ['problem', 'warning', 'note', undefined];
+const isUrgent = level => ['problem', 'warning'].includes(level);
+const byLevel = (one, other) => LEVELS.indexOf(one.level) - LEVELS.indexOf(other.level);
+
+// Each has a meaning, and may have a tone for the time in which it needs no person.
 const STATES = {
-  running: ['Running', 'good', 'It runs on its holder.'],
-  idle: ['Idle', 'plain', 'It waits for its next run.'],
-  held: ['Held', 'busy', 'The holder is about to start it, or is stopping it.'],
-  silent: ['Silent', 'bad', 'The holder does not answer.'],
-  paused: ['Paused', 'warn', 'Nothing runs until somebody resumes the key.'],
-  wanted: ['No copy', 'bad', 'No node holds the key.'],
-  failing: ['Failing', 'bad', 'It has failed, and waits for its restart.'],
-  ended: ['Ended', 'bad', 'No agent restarts the daemon.'],
-  unfit: ['Unfit', 'bad', 'No machine can run the job.'],
-  gone: ['Gone', 'plain', 'No node holds or wants the key.'],
+  failed: ['Its last run has failed.'],
+  failing: ['It has failed, and waits for its restart.'],
+  ended: ['No agent restarts the daemon.'],
+  unfit: ['No machine can run the job.'],
+  missing: ['Its last holder has died, and no node has taken over.'],
+  running: ['It runs on its holder.', 'good'],
+  idle: ['It waits for its next run.'],
+  held: ['The holder is about to start it, or is stopping it.', 'busy'],
+  silent: ['The holder does not answer.', 'busy'],
+  paused: ['Nothing runs until somebody resumes the key.'],
+  wanted: ['No node holds the key.', 'busy'],
+  gone: ['No node holds or wants the key.'],
 };
+
+// "highlander status" also prints "held" for a healthy holder, so the page avoids that word.
+const labelOf = state => (state === 'held' ? 'Starting or stopping' : capitalized(state));
+
+function stateBadge({ state, level }) {
+  const [meaning, tone = 'plain'] = STATES[state] ?? [];
+  return badge([labelOf(state), isUrgent(level) ? TONES[level] + '.urgent' : tone, meaning]);
+}
+
 const OUTCOMES = {
   running: ['Running', 'busy'],
   succeeded: ['Succeeded', 'good'],
@@ -27,6 +44,8 @@ const PRESENCES = { up: ['Up', 'good'], silent: ['Silent', 'bad'], refused: ['Re
 
 const badge = ([label, tone, meaning]) => h('span.badge.' + tone, { title: meaning }, label);
 const count = (number, noun) => `${number.toLocaleString('en')} ${noun}${number === 1 ? '' : 's'}`;
+const capitalized = text => text[0].toUpperCase() + text.slice(1);
+const listed = parts => [parts.slice(0, -1).join(', '), parts.at(-1)].filter(Boolean).join(' and ');
 const faint = (...children) => h('span.faint', children);
 const below = (...children) => h('span.below', children);
 
@@ -71,6 +90,16 @@ function linkTo(key, job, run) {
 }
 
 const keyLink = key => h('a', { href: linkTo(key) }, h('bdi', key));
+
+// Draws the first names, and counts the others. "drawRest" gets the words for these.
+function some(names, most, draw, drawRest = words => words) {
+  return [names.slice(0, most).map((name, at, shown) => [h('span.whole', draw(name), at < shown.length - 1 && ','), at < shown.length - 1 && ' ']),
+    names.length > most && [' and ', drawRest(`${(names.length - most).toLocaleString('en')} more`)]];
+}
+
+const someKeys = (keys, most) => some(keys, most, keyLink, words =>
+  h('button.link', { type: 'button', title: `Show these ${count(keys.length, 'key')} in the table`, do: () => selectKeys(keys) }, words));
+
 const idOfRun = run => `${run.tick}/${run.attempt}`;
 const timeOfRun = run => run.began ?? run.lastTick;
 
@@ -79,6 +108,11 @@ const lastRun = job => job.runs.find(run => run.outcome !== 'skipped') ?? job.ru
 
 // This prefix is part of the stored format: see CommandRuns.ONCE_PER.
 const isOfCron = job => job.schedule.startsWith('--once-per');
+
+function scheduleOf(job) {
+  const words = cronInWords(job.schedule);
+  return words ? [h('span.words', words), ' ', h('code.whole', job.schedule)] : job.schedule;
+}
 
 function remarksOn(run) {
   return [
@@ -97,8 +131,8 @@ function endOf(term) {
 }
 
 // The time without a copy between two terms.
-function gapBetween(term, next) {
+function gapBetween(term, next, isLongestOfSeveral) {
   if (!term.ended) return 'none';
   if (term.precision === 'at_latest') return 'unknown';
-  return (term.precision === 'last_seen' ? 'up to ' : '') + duration(Date.parse(next.began) - Date.parse(term.ended));
+  return (term.precision === 'last_seen' || isLongestOfSeveral ? 'up to ' : '') + duration(Date.parse(next.began) - Date.parse(term.ended));
 }

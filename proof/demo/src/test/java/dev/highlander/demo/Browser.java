@@ -78,6 +78,10 @@ final class Browser implements AutoCloseable {
         driver.get(address.toString());
     }
 
+    void reload() {
+        driver.navigate().refresh();
+    }
+
     void emulate(int width, String scheme) {
         driver.executeCdpCommand(
                 "Emulation.setDeviceMetricsOverride",

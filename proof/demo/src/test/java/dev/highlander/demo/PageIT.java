@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -81,6 +83,19 @@ class PageIT {
         return "button[aria-label='" + label + "']";
     }
 
+    /** Presses the button of a node, or an item in the menu of a key. */
+    private void choose(String label) {
+        if (!label.startsWith("Drain") && !label.startsWith("Undrain")) {
+            browser.click(button("Actions" + label.substring(label.indexOf(':'))));
+        }
+        browser.click(button(label));
+    }
+
+    private void filter(String word) {
+        browser.click("#filter");
+        browser.press(word);
+    }
+
     private String holderOf(String key) {
         return browser.text(row(key) + " .node");
     }
@@ -94,6 +109,8 @@ class PageIT {
     void a_failed_run_comes_first_and_opens_to_its_output() throws Exception {
         open();
         browser.awaitText(".summary", "a person", "invoices: The last run failed: exit status 3.", "run the job now");
+        browser.awaitText(row("invoices") + ":first-child .badge.bad", "Failed");
+        browser.awaitText(row("invoices"), "At 00:00 on the 1st of January", "@yearly");
         browser.screenshot("overview");
         browser.click("button[data-id=urgent]");
         browser.awaitNone(row("relay"));
@@ -116,19 +133,98 @@ class PageIT {
         browser.screenshot("output");
     }
 
+    private void showTwoHundredJobs(String changes) throws IOException {
+        browser.run(Files.readString(Path.of("src/test/resources/two-hundred-jobs.js")) + changes);
+        browser.awaitText(".summary", "200 jobs");
+    }
+
+    @Test
+    void problems_come_first_among_200_jobs_until_a_column_is_sorted() throws Exception {
+        open();
+        showTwoHundredJobs("addConcern('problem', 'failed', 170); addConcern('warning', 'idle', 120)");
+        assertThat(browser.text(".name a")).startsWith("job-170 job-120 job-0 job-1 job-2 ");
+
+        browser.click("th [data-id='Next run']");
+        assertThat(browser.text("[aria-sort=ascending]")).isEqualTo("Next run");
+        assertThat(browser.text(".name a")).startsWith("job-199 job-198 ");
+        browser.press(Keys.ENTER);
+        assertThat(browser.text(".name a")).as("job-0 has no next run").startsWith("job-1 job-2 ");
+        assertThat(browser.text(".chart .label")).startsWith("job-170 job-120 ");
+
+        browser.reload();
+        browser.awaitText("[aria-sort=descending]", "Next run");
+        browser.click("[aria-sort] button");
+        assertThat(browser.count("[aria-sort]")).isZero();
+    }
+
+    @Test
+    void a_takeover_of_150_keys_looks_calm_and_the_balance_hides_no_crash() throws Exception {
+        open();
+        showTwoHundredJobs("addConcern('note', 'wanted', 50, 199)");
+
+        assertThat(browser.text("h1.good")).isEqualTo("The headline of the server");
+        assertThat(browser.count(":is(.summary, .keys, .chart) :is(.bad, .warn)"))
+                .isZero();
+        assertThat(browser.text(".moves tbody tr:first-child")).contains("148 more", "crashed");
+        assertThat(browser.count(".moves tbody tr")).isEqualTo(4);
+
+        assertThat(browser.text(".concerns button")).isEqualTo("147 more");
+        browser.click(".concerns button");
+        assertThat(browser.focused()).isEqualTo("Selected 150");
+    }
+
+    @Test
+    void an_open_menu_keeps_its_place_and_its_focus_on_a_phone() throws Exception {
+        open();
+        showTwoHundredJobs("");
+        browser.emulate(360, "light");
+        browser.click(button("Actions: job-1"));
+        browser.press(Keys.ARROW_UP);
+
+        browser.run("addConcern('problem', 'failed', 1)");
+        browser.awaitText(row("job-1"), "Failed");
+        assertThat(browser.text(".name a")).startsWith("job-0 job-1 ");
+        assertThat(browser.focused()).isEqualTo("Pause: job-1");
+
+        browser.press(Keys.ESCAPE);
+        assertThat(browser.text(".name a")).startsWith("job-1 job-0 ");
+        assertThat(browser.focused()).isEqualTo("Actions: job-1");
+
+        browser.press(Keys.ENTER, Keys.ARROW_DOWN);
+        assertThat(browser.focused()).isEqualTo("Move: job-1");
+        browser.click("h2#keys");
+        assertThat(browser.count("[role=menu]")).isZero();
+    }
+
+    @Test
+    void cron_gets_exact_words_or_none() throws Exception {
+        Path scripts = Path.of("../../highlander-page/src/main/resources/dev/highlander/page/internal");
+        List<String> table = Files.readAllLines(Path.of("src/test/resources/cron-in-words.txt")).stream()
+                .filter(line -> !line.startsWith("#"))
+                .toList();
+
+        String answer = browser.run(
+                Files.readString(scripts.resolve("words.js")) + Files.readString(scripts.resolve("cron.js")) + """
+                return arguments[0].map(line => line.split(' | ')[0]).map(cron => `${cron} | ${cronInWords(cron) ?? '-'}`).join('\\n');
+                """,
+                table);
+
+        assertThat(answer.lines()).isNotEmpty().containsExactlyElementsOf(table);
+    }
+
     /** Each text of a real answer gets markup and an escape sequence, also those that no node could send. */
     @Test
     void all_texts_stay_text() throws Exception {
         open();
         browser.awaitText(".keys", ODD_KEY, ODD_NODE);
-        browser.click(".keys tr:first-child .name a");
+        browser.click(".keys tr[data-id^='<img'] .name a");
         browser.awaitText("h1", ODD_KEY);
         browser.awaitText(".facts", ODD_NODE);
         assertThat(browser.count("img, b")).isZero();
 
         browser.run("""
                 const [markup, real] = [arguments[0] + '\\x1b[31m\\u202e', fetch];
-                const texts = /^(namespace|source|.*Hint|error|what|remedy|node|name|address|token|schedule|detail|reason|asker|message|\\d+)$/;
+                const texts = /^(namespace|source|.*Hint|error|headline|what|remedy|node|name|address|token|schedule|detail|reason|asker|message|\\d+)$/;
                 const spoil = (name, value) => typeof value === 'string' && texts.test(name) ? markup + value : value;
                 window.fetch = async (...request) => new Response(JSON.stringify(await (await real(...request)).json(), spoil));
                 """, MARKUP);
@@ -145,7 +241,7 @@ class PageIT {
     /** Presses a button without the token and then with it. Returns the answer. */
     private String pressTwice(String label) throws Exception {
         open();
-        browser.click(button(label));
+        choose(label);
         enterToken("a wrong token");
         browser.awaitText("dialog[open]", "The token is wrong.");
         assertThat(browser.count(".answer")).isZero();
@@ -171,14 +267,15 @@ class PageIT {
 
         String holder = holderOf("poller");
         assertThat(pressTwice("Move: poller")).startsWith("Done");
-        browser.awaitText("[aria-label='Latest moves']", "poller " + holder, "Its node released the key");
+        filter("poller");
+        browser.awaitText(".moves", "poller " + holder, "Its node released the key");
 
         assertThat(pressTwice("Drain: b")).startsWith("Done");
         browser.awaitText(".nodes [data-id=b]", "Drained", "It holds no key.");
         assertThat(pressTwice("Undrain: b")).startsWith("Done");
         browser.awaitText(".nodes [data-id=b]", "Up");
 
-        browser.click(button("Run now: report"));
+        choose("Run now: report");
         assertThat(stage.request("pause", "report").statusCode()).isEqualTo(200);
         browser.click("dialog[open] .primary");
         browser.awaitText(".answer", "Not done", "paused");
@@ -191,7 +288,7 @@ class PageIT {
         browser.open(stage.page("b"));
 
         browser.awaitText("body", "Read-only", "relay", "invoices");
-        assertThat(browser.count(".keys button, .nodes button")).isZero();
+        assertThat(browser.count(".menu, .nodes button")).isZero();
         browser.click(row("invoices") + " a.outcome");
         browser.awaitText(".opened", "Output is switched off.", "--token-file");
     }
@@ -214,7 +311,9 @@ class PageIT {
     @Test
     void it_fits_a_phone_and_passes_the_accessibility_check_in_light_and_dark() throws Exception {
         open();
+        browser.click(button("Actions: invoices"));
         check("overview");
+        browser.press(Keys.ESCAPE);
         browser.click(row("invoices") + " a.outcome");
         browser.click(".opened button");
         check("dialog");
@@ -250,16 +349,16 @@ class PageIT {
         browser.tabTo("Filter");
         browser.press("invo");
         browser.awaitNone(row("relay"));
-        browser.tabTo("Run now: invoices");
-        browser.press(Keys.ENTER);
+        browser.tabTo("Actions: invoices");
+        browser.press(Keys.ENTER, Keys.ENTER);
         browser.awaitText("dialog[open]", "Run now");
         browser.press(Keys.ESCAPE);
-        assertThat(browser.focused()).isEqualTo("Run now: invoices");
+        assertThat(browser.focused()).isEqualTo("Actions: invoices");
 
-        browser.press(Keys.SPACE, stage.token(), Keys.ENTER);
+        browser.press(Keys.SPACE, Keys.SPACE, stage.token(), Keys.ENTER);
         browser.awaitText(".answer", "Done");
         await().atMost(Duration.ofMinutes(1)).until(() -> browser.count(".recent i.bad") == 2);
-        assertThat(browser.focused()).isEqualTo("Run now: invoices");
+        assertThat(browser.focused()).isEqualTo("Actions: invoices");
 
         browser.tabTo("invoices");
         browser.press(Keys.ENTER);
@@ -298,11 +397,8 @@ class PageIT {
         browser.click("fieldset:nth-of-type(" + (stage.nodes().indexOf(holder) + 1) + ") [value=FREEZE]");
         browser.enterFrame();
 
-        browser.awaitText(
-                "[aria-label='Latest moves'] tr[data-id^=relay]",
-                "relay " + holder,
-                "up to ",
-                "Its node crashed, hung or lost its connection.");
+        filter("relay");
+        browser.awaitText(".moves", "relay " + holder, "up to ", "Its node crashed, hung or lost its connection.");
         browser.awaitText(row("relay"), "Running");
         assertThat(holderOf("relay")).isNotEqualTo(holder);
         browser.click("[aria-label=Rows] button:nth-child(2)");

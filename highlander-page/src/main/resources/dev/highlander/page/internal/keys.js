@@ -1,0 +1,155 @@
+// The table of singletons and jobs, with its filters and its order.
+
+const ROWS_AT_ONCE = 15;
+
+// Each column has the value by which it sorts a row. Rows without a value come last in both directions.
+const COLUMNS = {
+  'Name': row => row.name,
+  'State': row => `${LEVELS.indexOf(row.level)} ${labelOf(row.state)}`,
+  'Node': ({ key }) => key.holder?.node,
+  'Standing by': ({ key }) => key.standbys?.length,
+  'Last run': ({ job }) => (job?.runs.length ? Date.parse(timeOfRun(lastRun(job))) : undefined),
+  'Next run': ({ key, job }) => (job?.next && !key.pause ? Date.parse(job.next) : undefined),
+};
+const ORDER_STORAGE = API + 'order';
+const collator = new Intl.Collator('en', { numeric: true });
+
+function rowsOf(keys) {
+  return keys.flatMap(key => (key.jobs.length ? key.jobs : [null]).map(job => ({
+    id: key.key + '/' + (job?.name ?? ''),
+    name: job && job.name !== key.key ? `${key.key}/${job.name}` : key.key,
+    state: (job ?? key).state ?? key.state, // during an upgrade, a node of 0.3.0 may answer
+    level: (job ?? key).level,
+    key,
+    job,
+  })));
+}
+
+// Groups the rows that match the filter. The chosen group stays when it becomes empty.
+function groupsOf(all) {
+  const word = state.filter.trim().toLowerCase();
+  const wordsOf = row => [row.name, row.key.holder?.node, labelOf(row.state), row.job && OUTCOMES[lastRun(row.job)?.outcome]?.[0]];
+  const rows = all.filter(row => wordsOf(row).some(text => text?.toLowerCase().includes(word)));
+  return [
+    { id: 'all', label: 'All', rows },
+    { id: 'selected', label: 'Selected', rows: rows.filter(row => state.selected?.has(row.key.key)) },
+    { id: 'urgent', label: 'Needs a person', rows: rows.filter(row => isUrgent(row.level)) },
+    ...Object.keys(STATES).map(id => ({ id, label: labelOf(id), rows: rows.filter(row => row.state === id) })),
+  ].filter(group => group.rows.length || ['all', state.group].includes(group.id));
+}
+
+function selectKeys(keys) {
+  Object.assign(state, { selected: new Set(keys), group: 'selected', filter: '', rows: ROWS_AT_ONCE });
+  byId('filter').value = '';
+  render();
+  document.querySelector('.choice [data-id=selected]').focus();
+}
+
+function storedOrder() {
+  const order = attempt(() => JSON.parse(sessionStorage.getItem(ORDER_STORAGE)));
+  return COLUMNS[order?.column] ? order : null;
+}
+
+// The first press sorts upwards, the second downwards, and the third puts the problems first again.
+function sortBy(column) {
+  const isSame = state.order?.column === column;
+  setOrder(isSame && state.order.isDescending ? null : { column, isDescending: isSame });
+}
+
+function setOrder(order) {
+  state.order = order;
+  attempt(() => sessionStorage.setItem(ORDER_STORAGE, JSON.stringify(order)));
+  render();
+}
+
+function byColumn(one, other) {
+  if (!state.order) return 0;
+  const [left, right] = [one, other].map(COLUMNS[state.order.column]);
+  if (left === undefined || right === undefined) return (left === undefined) - (right === undefined);
+  return (typeof left === 'number' ? left - right : collator.compare(left, right)) * (state.order.isDescending ? -1 : 1);
+}
+
+function headerOf(column) {
+  if (!COLUMNS[column]) return [{}, h('span.unseen', column)];
+  const direction = state.order?.column === column && (state.order.isDescending ? 'descending' : 'ascending');
+  return [{ 'aria-sort': direction }, h('button', { type: 'button', 'data-id': column, do: () => sortBy(column) }, column)];
+}
+
+let shownRows = [];
+
+// The rows keep their places while a menu is open, or the menu would slip away under the pointer.
+function arrange(rows) {
+  const current = new Map(state.menu && rowsOf(state.picture.keys).map(row => [row.id, row]));
+  if (!current.has(state.menu)) state.menu = null;
+  shownRows = state.menu ? shownRows.flatMap(row => current.get(row.id) ?? [])
+    : rows.toSorted((one, other) => byColumn(one, other) || byLevel(one, other) || collator.compare(one.name, other.name)).slice(0, state.rows);
+}
+
+function keyCard(rows, groups) {
+  arrange(rows);
+  const filter = h('input', { id: 'filter', type: 'search', placeholder: 'Filter by name, node or state', 'aria-label': 'Filter by name, node or state' });
+  filter.value = state.filter;
+  filter.oninput = event => {
+    Object.assign(state, { filter: event.target.value, rows: ROWS_AT_ONCE });
+    render();
+  };
+  const columns = [...Object.keys(COLUMNS), ...(mayControl() ? ['Actions'] : [])];
+  return h('section.card', { 'aria-labelledby': 'keys' },
+    h('div.heading', h('h2', { id: 'keys' }, 'Singletons and jobs'),
+      state.order && h('button.link', { type: 'button', do: () => setOrder(null) }, 'Put problems first'),
+      filter,
+      h('div.line.groups', choice('Keys shown', groups.map(group => [[group.label, ' ', h('span.number', group.rows.length.toLocaleString('en'))], group.id]), state.group,
+        group => Object.assign(state, { group, selected: group === 'selected' ? state.selected : null, rows: ROWS_AT_ONCE })))),
+    shownRows.length > 0 && table('list.keys', 'Singletons and jobs', columns,
+      shownRows.map(row => ({ ...row, cells: keyCells(row).slice(0, columns.length) })), headerOf),
+    !shownRows.length && h('p.remark', state.picture.keys.length ? 'Nothing matches the filter.'
+      : `No node holds or wants a key in the namespace ${state.picture.site.namespace}. Check that the nodes use this lock service and namespace.`),
+    rows.length > state.rows && more(`Show more (${state.rows} of ${rows.length.toLocaleString('en')})`, () => { state.rows += 100; }));
+}
+
+function keyCells(row) {
+  const { key, job } = row;
+  const actions = [job && key.holder && actionButton({ action: 'start', name: key.key, job: job.name }), ...keyButtons(key)];
+  return [
+    h('div.name', h('a', { href: linkTo(key.key) }, h('bdi', key.key), job && job.name !== key.key && [' / ', h('bdi', job.name)]),
+      below(job ? scheduleOf(job) || 'job' : 'singleton')),
+    stateBadge(row),
+    key.holder && h('div', nodeName(key.holder.node), key.holder.since && below('since ', clock(key.holder.since))),
+    standbys(key),
+    job && lastRunOf(key, job),
+    job && nextRunOf(key, job),
+    menu(row.id, row.name, actions.filter(Boolean)),
+  ];
+}
+
+function standbys(key) {
+  if (!key.standbys) return key.holder && h('span.faint', { title: 'Neither the lock service nor the nodes list all standbys.' }, 'unknown');
+  return key.standbys.length ? h('div', some(key.standbys, 3, node => h('bdi', node))) : faint('nobody');
+}
+
+function lastRunOf(key, job) {
+  const run = lastRun(job);
+  if (!run) return faint('never');
+  const [outcome, tone] = OUTCOMES[run.outcome];
+  return h('div',
+    h('a.outcome.' + tone, { href: linkTo(key.key, job, run) }, outcome),
+    h('span.recent', { 'aria-hidden': 'true' }, job.runs.slice(0, 8).reverse().map(each => h('i.' + OUTCOMES[each.outcome][1]))),
+    below(relative(timeOfRun(run))));
+}
+
+function nextRunOf(key, job) {
+  if (key.pause) return faint('when resumed');
+  if (isOfCron(job)) return faint('by cron');
+  if (!job.next) return faint(job.overdue ? 'overdue' : job.runs.length ? 'none' : 'not known yet');
+  const isDue = Date.parse(job.next) < now();
+  return h('div', job.overdue ? h('span.outcome.' + (TONES[job.level] ?? 'plain'), 'Overdue') : isDue ? 'due' : relative(job.next), below(clock(job.next)));
+}
+
+function keyButtons(key) {
+  const up = state.picture.nodes.filter(node => node.state === 'up' && !node.drain).map(node => node.name);
+  const targets = (key.standbys ?? up).filter(node => node !== key.holder?.node);
+  return [
+    key.holder && targets.length > 0 && actionButton({ action: 'move', name: key.key }, targets),
+    actionButton({ action: key.pause ? 'resume' : 'pause', name: key.key }),
+  ];
+}

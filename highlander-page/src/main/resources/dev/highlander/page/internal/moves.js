@@ -1,0 +1,56 @@
+// Lists why keys have moved. A crash moves many keys, and the balance moves as many back, so moves with one cause share a row.
+
+const SAME_EVENT_WITHIN = 30 * SECOND;
+
+function moves(keys) {
+  const rows = latestOfEachCause(eventsOf(keys));
+  return rows.length > 0 && [h('h3', 'Latest moves'),
+    table('list.moves', 'Latest moves', ['Time', 'Keys', 'From', 'To', 'Without a copy', 'Cause'], rows.map(rowOfEvent))];
+}
+
+// An event is a list of moves that have left one node for one cause, each soon after the other. The latest come first.
+function eventsOf(keys) {
+  const all = keys
+    .flatMap(key => key.terms.slice(1).map((term, at) => ({ key: key.key, term, next: key.terms[at], time: Date.parse(key.terms[at].began) })))
+    .filter(({ term, next }) => term.lost || term.node !== next.node)
+    .sort((one, other) => other.time - one.time);
+  const events = [];
+  const earliest = new Map();
+  for (const move of all) {
+    const id = `${causeOf(move.term)} ${move.term.node}`;
+    if (!earliest.has(id) || earliest.get(id).at(-1).time - move.time > SAME_EVENT_WITHIN) {
+      events.push([]);
+      earliest.set(id, events.at(-1));
+    }
+    earliest.get(id).push(move);
+  }
+  return events;
+}
+
+const causeOf = term => term.lost || term.reason;
+
+// Each cause has its own share of the rows, so a frequent cause can't push out a rare one. Crashes come first.
+function latestOfEachCause(events) {
+  const numbers = new Map();
+  return events.filter(([{ term }]) => {
+    numbers.set(causeOf(term), (numbers.get(causeOf(term)) ?? 0) + 1);
+    return numbers.get(causeOf(term)) <= (term.reason ? 3 : 8);
+  }).sort(([one], [other]) => other.term.lost - one.term.lost);
+}
+
+function rowOfEvent(event) {
+  const distinct = part => [...new Set(event.map(part))].sort();
+  const gapOf = ({ term, time }) => (term.precision === 'at_latest' ? Infinity : term.ended ? time - Date.parse(term.ended) : 0);
+  const { term, next } = event.reduce((longest, move) => (gapOf(move) > gapOf(longest) ? move : longest));
+  return {
+    id: event.at(-1).key + event.at(-1).next.began,
+    cells: [
+      clock(event[0].time),
+      someKeys(distinct(move => move.key), 2),
+      nodeName(term.node),
+      some(distinct(move => move.next.node), 3, nodeName),
+      gapBetween(term, next, event.length > 1),
+      term.lost ? h('strong', endOf(term)) : endOf(term),
+    ],
+  };
+}
