@@ -21,7 +21,7 @@ window.picture = {
   history: { storesTerms: true, storesRuns: true },
   concerns: [],
   keys,
-  nodes: [{ name: 'a', state: 'up' }, { name: 'b', state: 'up' }],
+  nodes: [{ name: 'a', state: 'up' }, { name: 'b', state: 'up' }, { name: 'c', state: 'silent' }],
 };
 
 window.addConcern = (level, state, first, last = first) => {

@@ -40,7 +40,7 @@ const OUTCOMES = {
   missed: ['Missed', 'warn'],
   unknown: ['Unknown', 'warn'],
 };
-const PRESENCES = { up: ['Up', 'good'], silent: ['Silent', 'bad'], refused: ['Refused', 'bad'], gone: ['Gone', 'plain'] };
+const PRESENCES = { up: ['Up', 'good'], silent: ['Silent', 'busy'], refused: ['Refused', 'bad'], gone: ['Gone', 'plain'] };
 
 const badge = ([label, tone, meaning]) => h('span.badge.' + tone, { title: meaning }, label);
 const count = (number, noun) => `${number.toLocaleString('en')} ${noun}${number === 1 ? '' : 's'}`;

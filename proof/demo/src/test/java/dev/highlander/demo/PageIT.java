@@ -163,7 +163,7 @@ class PageIT {
         showTwoHundredJobs("addConcern('note', 'wanted', 50, 199)");
 
         assertThat(browser.text("h1.good")).isEqualTo("The headline of the server");
-        assertThat(browser.count(":is(.summary, .keys, .chart) :is(.bad, .warn)"))
+        assertThat(browser.count(":is(.summary, .columns, .chart) :is(.bad, .warn)"))
                 .isZero();
         assertThat(browser.text(".moves tbody tr:first-child")).contains("148 more", "crashed");
         assertThat(browser.count(".moves tbody tr")).isEqualTo(4);
