@@ -1,6 +1,7 @@
 // Lists why keys have moved. A crash moves many keys, and the balance moves as many back, so moves with one cause share a row.
 
 const SAME_EVENT_WITHIN = 30 * SECOND;
+const LONG_GAP = 5 * SECOND;
 
 function moves(keys) {
   const rows = latestOfEachCause(eventsOf(keys));
@@ -17,7 +18,7 @@ function eventsOf(keys) {
   const events = [];
   const earliest = new Map();
   for (const move of all) {
-    const id = `${causeOf(move.term)} ${move.term.node}`;
+    const id = `${causeOf(move)} ${move.term.node}`;
     if (!earliest.has(id) || earliest.get(id).at(-1).time - move.time > SAME_EVENT_WITHIN) {
       events.push([]);
       earliest.set(id, events.at(-1));
@@ -27,20 +28,22 @@ function eventsOf(keys) {
   return events;
 }
 
-const causeOf = term => term.lost || term.reason;
+const gapOf = ({ term, time }) => (term.precision === 'at_latest' ? Infinity : term.ended ? time - Date.parse(term.ended) : 0);
+
+// Without a ledger no cause is recorded, and only its longer gap tells a takeover from a handover.
+const causeOf = move => (move.term.lost ? 'lost' : move.term.reason ?? (gapOf(move) > LONG_GAP ? 'long gap' : 'short gap'));
 
 // Each cause has its own share of the rows, so a frequent cause can't push out a rare one. Crashes come first.
 function latestOfEachCause(events) {
   const numbers = new Map();
-  return events.filter(([{ term }]) => {
-    numbers.set(causeOf(term), (numbers.get(causeOf(term)) ?? 0) + 1);
-    return numbers.get(causeOf(term)) <= (term.reason ? 3 : 8);
+  return events.filter(([move]) => {
+    numbers.set(causeOf(move), (numbers.get(causeOf(move)) ?? 0) + 1);
+    return numbers.get(causeOf(move)) <= (['lost', 'long gap'].includes(causeOf(move)) ? 8 : 3);
   }).sort(([one], [other]) => other.term.lost - one.term.lost);
 }
 
 function rowOfEvent(event) {
   const distinct = part => [...new Set(event.map(part))].sort();
-  const gapOf = ({ term, time }) => (term.precision === 'at_latest' ? Infinity : term.ended ? time - Date.parse(term.ended) : 0);
   const { term, next } = event.reduce((longest, move) => (gapOf(move) > gapOf(longest) ? move : longest));
   return {
     id: event.at(-1).key + event.at(-1).next.began,

@@ -207,7 +207,7 @@ final class Stage implements AutoCloseable {
     void awaitCalm(int keys) throws IOException, InterruptedException {
         await(
                 "the agents",
-                state -> count(state, "\"state\":\"(running|idle)\"") == keys
+                state -> count(state, "\"key\":\"[^\"]*\",\"state\":\"(running|idle)\"") == keys
                         && count(state, "\"state\":\"up\"") == nodes.size());
     }
 

@@ -168,6 +168,11 @@ class PageIT {
         assertThat(browser.text(".moves tbody tr:first-child")).contains("148 more", "crashed");
         assertThat(browser.count(".moves tbody tr")).isEqualTo(4);
 
+        browser.run(
+                "picture.keys.forEach(key => Object.assign(key.terms[1], {lost: false, reason: undefined}))"); // no
+                                                                                                               // ledger
+        assertThat(browser.awaitText(".moves", "not recorded")).contains("148 more");
+
         assertThat(browser.text(".concerns button")).isEqualTo("147 more");
         browser.click(".concerns button");
         assertThat(browser.focused()).isEqualTo("Selected 150");
