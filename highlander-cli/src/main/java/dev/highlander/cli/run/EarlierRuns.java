@@ -20,38 +20,21 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the earlier runs of a command for {@code --once-per}, from the job's record and from the ledger. */
-final class EarlierRuns {
+/**
+ * Reads the earlier runs of a command for {@code --once-per}, from the job's record and from the ledger.
+ *
+ * @param tick when this process was started
+ * @param patience how long to try if the runs can't be read
+ */
+record EarlierRuns(
+        JobRecords store,
+        @Nullable PostgresRuns ledger,
+        Duration window,
+        Instant tick,
+        Duration patience,
+        String program,
+        Narrator narrator) {
     private static final long PAUSE_MILLIS = 500;
-
-    private final JobRecords store;
-    private final @Nullable PostgresRuns ledger;
-    private final Duration window;
-    private final Instant tick;
-    private final Duration patience;
-    private final String program;
-    private final Narrator narrator;
-
-    /**
-     * @param tick when this process was started
-     * @param patience how long to try if the runs can't be read
-     */
-    EarlierRuns(
-            JobRecords store,
-            @Nullable PostgresRuns ledger,
-            Duration window,
-            Instant tick,
-            Duration patience,
-            String program,
-            Narrator narrator) {
-        this.store = store;
-        this.ledger = ledger;
-        this.window = window;
-        this.tick = tick;
-        this.patience = patience;
-        this.program = program;
-        this.narrator = narrator;
-    }
 
     /**
      * Says why the command need not run; empty if it has to.

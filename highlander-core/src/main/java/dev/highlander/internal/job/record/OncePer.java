@@ -14,28 +14,21 @@ import java.util.stream.Stream;
  *
  * <p>A <em>tick</em> is here the time at which a process was started, by its machine's clock. The rule compares ticks, so neither a
  * settle nor a long run changes its answer. Cron starts a line at the same reading of each clock, so clocks need not agree either.
+ *
+ * @param tick when the process that asks was started
  */
-public final class OncePer {
+public record OncePer(Duration window, Instant tick) {
     /** A day has 23 hours when daylight saving time begins, and cron is not punctual. */
     private static final Duration MOST_TOLERANCE = Duration.ofMinutes(65);
 
     /** A time that is further ahead than this comes from a wrong clock. */
     private static final Duration FURTHEST_AHEAD = Duration.ofMinutes(1);
 
-    private final Duration window;
-    private final Instant tick;
-
     /** A run that has succeeded. */
     public record Success(long token, String node, Instant tick, Instant began) {
         static Success of(RunRecord run) {
             return new Success(run.token(), run.node(), run.tick(), run.began().orElse(run.tick()));
         }
-    }
-
-    /** The rule for the process that was started at {@code tick}. */
-    public OncePer(Duration window, Instant tick) {
-        this.window = window;
-        this.tick = tick;
     }
 
     /**
