@@ -1,8 +1,8 @@
 package dev.highlander.supervisor;
 
-import dev.highlander.internal.supervisor.ChildThreads;
 import dev.highlander.internal.supervisor.CommandChild;
 import dev.highlander.internal.supervisor.ProcessStart;
+import dev.highlander.internal.thread.Daemons;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -103,7 +103,7 @@ public final class Command implements Start {
         ProcessStart start = ProcessBuilder::start;
         Process process = start.startOrKill(builder);
         String name = words.get(0);
-        CommandChild child = new CommandChild(name, process, ChildThreads.named(name + "-descendants"));
+        CommandChild child = new CommandChild(name, process, Daemons.factory(name + "-descendants"));
         ChildRun.announce(child);
         if (silent) {
             process.getOutputStream().close();

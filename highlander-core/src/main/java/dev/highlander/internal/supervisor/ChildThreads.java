@@ -38,20 +38,12 @@ public final class ChildThreads implements Time {
     }
 
     /**
-     * Returns a factory of platform daemon threads. A child is stopped by its supervisor, and must not keep the process
-     * alive.
-     */
-    public static ThreadFactory named(String name) {
-        return work -> Daemons.thread(name, work);
-    }
-
-    /**
      * Returns the factory of the child that {@code time} starts. Without one, makes daemon threads with the child's
      * class loader.
      */
     public static ThreadFactory of(Time time, String name) {
         if (!(time instanceof ChildThreads threads)) {
-            return named(name);
+            return Daemons.factory(name);
         }
         if (threads.factory != null) {
             return threads.factory;

@@ -1,5 +1,6 @@
 package dev.highlander.internal.supervisor;
 
+import dev.highlander.internal.thread.Daemons;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.Service;
 import dev.highlander.supervisor.Start;
@@ -13,7 +14,7 @@ import dev.highlander.time.Time;
 public record ServiceStart<S>(String id, Service<S> service) implements Start {
     @Override
     public Child start() throws Exception {
-        return ServiceChild.start(id, service, ChildThreads.named(id + "-stop"));
+        return ServiceChild.start(id, service, Daemons.factory(id + "-stop"));
     }
 
     @Override

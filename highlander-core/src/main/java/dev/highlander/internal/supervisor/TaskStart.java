@@ -1,5 +1,6 @@
 package dev.highlander.internal.supervisor;
 
+import dev.highlander.internal.thread.Daemons;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.Start;
 import dev.highlander.supervisor.Task;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public record TaskStart(String id, Task task, @Nullable ThreadFactory threads) implements Start {
     @Override
     public Child start() {
-        return TaskChild.start(task, threads != null ? threads : ChildThreads.named(id));
+        return TaskChild.start(task, threads != null ? threads : Daemons.factory(id));
     }
 
     @Override
