@@ -1,12 +1,13 @@
 package dev.highlander.internal.job;
 
+import static dev.highlander.internal.shared.MessageCodec.word;
+
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.schedule.ByHand;
 import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.lock.Key;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -156,10 +157,6 @@ public sealed interface RunNowMessage {
         return MessageCodec.message("job-echo", ((Echo) message).secret);
     }
 
-    private static String word(Enum<?> constant) {
-        return constant.name().toLowerCase(Locale.ROOT);
-    }
-
     /** Reads the messages of a text. Ignores other kinds, including those of later versions. */
     static List<RunNowMessage> parse(String text) {
         return MessageCodec.read(text, RunNowMessage::parse);
@@ -177,21 +174,21 @@ public sealed interface RunNowMessage {
                         Key.parse(words[5]),
                         words[6],
                         words[7].equals("here"),
-                        Kept.valueOf(words[8].toUpperCase(Locale.ROOT)));
+                        MessageCodec.constant(Kept.class, words[8]));
             case "job-start" ->
                 new Start(
                         words[1],
                         new Ticket(words[2], Long.parseLong(words[3])),
                         Key.parse(words[4]),
                         words[5],
-                        Proof.valueOf(words[6].toUpperCase(Locale.ROOT)),
+                        MessageCodec.constant(Proof.class, words[6]),
                         words[7]);
             case "job-answer" ->
                 new Answer(
                         words[1],
                         Key.parse(words[2]),
                         words[3],
-                        Verdict.valueOf(words[4].toUpperCase(Locale.ROOT)),
+                        MessageCodec.constant(Verdict.class, words[4]),
                         words[5]);
             case "job-echo" -> new Echo(words[1]);
             default -> null;

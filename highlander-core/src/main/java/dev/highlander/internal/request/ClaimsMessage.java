@@ -7,7 +7,6 @@ import dev.highlander.lock.Messages;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -47,10 +46,7 @@ public record ClaimsMessage(String id, String node, boolean isWhole, List<Claim>
         StringBuilder words = new StringBuilder();
         for (Claim claim : listed) {
             String next = MessageCodec.message(
-                    "",
-                    claim.key.toString(),
-                    claim.share.name().toLowerCase(Locale.ROOT),
-                    MessageCodec.fitted(claim.trouble));
+                    "", claim.key.toString(), MessageCodec.word(claim.share), MessageCodec.fitted(claim.trouble));
             if (words.length() + next.length() > room) {
                 return MessageCodec.message(ANSWER, id, node, "part") + words + end;
             }
@@ -77,7 +73,7 @@ public record ClaimsMessage(String id, String node, boolean isWhole, List<Claim>
         }
         List<Claim> claims = new ArrayList<>();
         for (int i = 4; i < words.length; i += 3) {
-            Share share = Share.valueOf(words[i + 1].toUpperCase(Locale.ROOT));
+            Share share = MessageCodec.constant(Share.class, words[i + 1]);
             claims.add(new Claim(Key.parse(words[i]), share, words[i + 2], claims.size() < grave));
         }
         return new ClaimsMessage(words[1], words[2], words[3].equals("whole"), claims);

@@ -1,9 +1,10 @@
 package dev.highlander.internal.request;
 
+import static dev.highlander.internal.shared.MessageCodec.word;
+
 import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.lock.Key;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -78,11 +79,6 @@ public sealed interface MoveMessage {
                 leave.asker);
     }
 
-    /** The names of the enum constants are part of the message format, so they must not change. */
-    private static String word(Enum<?> constant) {
-        return constant.name().toLowerCase(Locale.ROOT);
-    }
-
     /** Reads the messages of a text. Ignores other kinds, including those of later versions. */
     static List<MoveMessage> parse(String text) {
         return MessageCodec.read(text, MoveMessage::parse);
@@ -95,7 +91,7 @@ public sealed interface MoveMessage {
                 new Contends(
                         words[1],
                         Key.parse(words[2]),
-                        Share.valueOf(words[3].toUpperCase(Locale.ROOT)),
+                        MessageCodec.constant(Share.class, words[3]),
                         words[4],
                         words.length > 6 ? words[6] : "",
                         words.length > 6 && words[5].equals("refuses"),

@@ -1,5 +1,7 @@
 package dev.highlander.internal.request;
 
+import static dev.highlander.internal.shared.MessageCodec.word;
+
 import dev.highlander.Standstill;
 import dev.highlander.Standstill.Kind;
 import dev.highlander.internal.shared.MessageCodec;
@@ -8,7 +10,6 @@ import dev.highlander.lock.Key;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -170,10 +171,6 @@ public sealed interface StandstillMessage {
         };
     }
 
-    private static String word(Enum<?> constant) {
-        return constant.name().toLowerCase(Locale.ROOT);
-    }
-
     /** Reads the messages of a text. Ignores other kinds, including those of later versions. */
     static List<StandstillMessage> parse(String text) {
         return MessageCodec.read(text, StandstillMessage::parse);
@@ -203,7 +200,7 @@ public sealed interface StandstillMessage {
                 words[3],
                 words[4],
                 Long.parseLong(words[5]),
-                Stand.valueOf(words[6].toUpperCase(Locale.ROOT)),
+                MessageCodec.constant(Stand.class, words[6]),
                 words[7],
                 List.of(words).subList(9, afterDrains),
                 words.length > afterDrains ? words[afterDrains] : "",
@@ -215,7 +212,7 @@ public sealed interface StandstillMessage {
     }
 
     private static Kind kind(String word) {
-        return Kind.valueOf(word.toUpperCase(Locale.ROOT));
+        return MessageCodec.constant(Kind.class, word);
     }
 
     private static Instant instant(String millis) {

@@ -1,7 +1,6 @@
 package dev.highlander.internal.shared;
 
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** The messages of {@link Gossip}, in the format of {@link MessageCodec}. */
@@ -24,8 +23,7 @@ public sealed interface GossipMessage {
 
     static String write(GossipMessage message) {
         if (message instanceof Digest digest) {
-            return MessageCodec.message(
-                    "digest", digest.sender, digest.purpose.name().toLowerCase(Locale.ROOT), digest.hash);
+            return MessageCodec.message("digest", digest.sender, MessageCodec.word(digest.purpose), digest.hash);
         }
         SharedRecord record = ((Copy) message).record;
         return MessageCodec.message("copy", record.name(), record.text());
@@ -38,7 +36,7 @@ public sealed interface GossipMessage {
 
     private static @Nullable GossipMessage parse(String[] words) {
         return switch (words[0]) {
-            case "digest" -> new Digest(words[1], Purpose.valueOf(words[2].toUpperCase(Locale.ROOT)), words[3]);
+            case "digest" -> new Digest(words[1], MessageCodec.constant(Purpose.class, words[2]), words[3]);
             case "copy" -> new Copy(SharedRecord.of(words[1], words[2]));
             default -> null;
         };

@@ -7,6 +7,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,16 @@ public final class MessageCodec {
             encoded.add(URLEncoder.encode(word, StandardCharsets.UTF_8));
         }
         return String.join(" ", encoded);
+    }
+
+    /** Returns the word for a constant: its name in lower case. So renaming such a constant changes the format. */
+    public static String word(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Reads what {@link #word} writes. An unknown word throws, so {@link #read} ignores its message. */
+    public static <E extends Enum<E>> E constant(Class<E> type, String word) {
+        return Enum.valueOf(type, word.toUpperCase(Locale.ROOT));
     }
 
     /** Packs the messages into as few texts as possible. */

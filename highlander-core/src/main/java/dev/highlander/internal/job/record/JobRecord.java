@@ -10,7 +10,6 @@ import dev.highlander.lock.Messages;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -274,7 +273,7 @@ public record JobRecord(
                         name,
                         schedule,
                         Long.toString(term),
-                        word(ending),
+                        MessageCodec.word(ending),
                         word(due),
                         word(retryAt),
                         word(owed),
@@ -297,7 +296,7 @@ public record JobRecord(
                 word(entry.tick().toEpochMilli()),
                 word(entry.lastTick().toEpochMilli()),
                 Long.toString(entry.ticks()),
-                word(entry.outcome()),
+                MessageCodec.word(entry.outcome()),
                 Integer.toString(entry.attempt()),
                 entry.byHand() ? "hand" : "tick",
                 entry.node(),
@@ -309,10 +308,6 @@ public record JobRecord(
 
     private static String word(long millis) {
         return millis == NEVER ? "-" : Long.toString(millis);
-    }
-
-    private static String word(Enum<?> value) {
-        return value.name().toLowerCase(Locale.ROOT);
     }
 
     /** Whether {@code text} is meant as the record of a job. */
@@ -332,7 +327,7 @@ public record JobRecord(
                     words[2],
                     printable(words[3]),
                     Long.parseLong(words[4]),
-                    Ending.valueOf(words[5].toUpperCase(Locale.ROOT)),
+                    MessageCodec.constant(Ending.class, words[5]),
                     millis(words[6]),
                     millis(words[7]),
                     success,
@@ -353,7 +348,7 @@ public record JobRecord(
                 Instant.ofEpochMilli(millis(words[1])),
                 Instant.ofEpochMilli(millis(words[2])),
                 Long.parseLong(words[3]),
-                Outcome.valueOf(words[4].toUpperCase(Locale.ROOT)),
+                MessageCodec.constant(Outcome.class, words[4]),
                 Integer.parseInt(words[5]),
                 words[6].equals("hand"),
                 printable(words[7]),
