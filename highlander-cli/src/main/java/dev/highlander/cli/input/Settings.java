@@ -256,6 +256,14 @@ public final class Settings {
         return origin(name).compareTo(origin(other)) < 0;
     }
 
+    /** Refuses two given options that exclude each other, unless one outranks the other. */
+    public void refuseTie(String name, String other) {
+        if (origin(name) == origin(other)) {
+            throw FailedException.usage(
+                    "Both " + shown(name) + " and " + shown(other) + " are given. Give one of them.");
+        }
+    }
+
     /** The file that an option came from, if it came from one. */
     public Optional<Path> file(String name) {
         return origin(name) == Origin.FILE ? Optional.ofNullable(file).map(ConfigFile::path) : Optional.empty();

@@ -111,9 +111,8 @@ final class ClusterOptions {
      * @throws FailedException if the options contradict each other, or expose the secret
      */
     LockSettings addTo(LockSettings given, boolean named, Settings settings) {
-        if (!peers.isEmpty() && dns != null && settings.origin("peers") == settings.origin("dns")) {
-            throw FailedException.usage("Both " + settings.shown("peers") + " and " + settings.shown("dns")
-                    + " are given. Give one of them.");
+        if (!peers.isEmpty() && dns != null) {
+            settings.refuseTie("peers", "dns");
         }
         LockSettings all = named && cluster != null ? given.set("name", cluster) : given;
         if (dns != null && !settings.outranks("peers", "dns")) {
@@ -139,9 +138,8 @@ final class ClusterOptions {
                     "--secret is on the command line, which every user of this machine can read. Put"
                             + " the secret into HIGHLANDER_SECRET, or into a file that --secret-file names.");
         }
-        if (secret != null && secretFile != null && settings.origin("secret") == settings.origin("secret-file")) {
-            throw FailedException.usage("Both " + settings.shown("secret") + " and " + settings.shown("secret-file")
-                    + " are given. Give one of them.");
+        if (secret != null && secretFile != null) {
+            settings.refuseTie("secret", "secret-file");
         }
         if (secretFile != null && (secret == null || settings.outranks("secret-file", "secret"))) {
             Passwords.refuseReadable("The secret file", secretFile, "");

@@ -312,9 +312,8 @@ public final class PlaceOptions implements Settings.Aware {
     private void refuseTwo() {
         String first = chosen();
         for (String other : given()) {
-            if (!other.equals(first) && settings.origin(other) == settings.origin(first)) {
-                throw FailedException.usage("Both " + settings.shown(first) + " and " + settings.shown(other)
-                        + " are given. Give one of them.");
+            if (!other.equals(first)) {
+                settings.refuseTie(first, other);
             }
         }
         if (first.equals("cluster") && locks != null && locks.matches("(?is)\\s*cluster:.*\\?.*")) {
