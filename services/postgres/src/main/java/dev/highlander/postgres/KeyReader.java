@@ -30,7 +30,6 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -157,9 +156,7 @@ final class KeyReader {
     private void ask(Connection connection, Duration patience) throws SQLException {
         String channel = Channels.channel(namespace);
         Admission.limitSilence(connection, patience);
-        try (Statement listen = connection.createStatement()) {
-            Admission.listen(listen, channel);
-        }
+        Admission.listen(connection, channel);
         look(connection);
         long end = System.nanoTime() + patience.toNanos();
         do {

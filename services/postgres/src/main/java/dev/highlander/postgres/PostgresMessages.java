@@ -19,7 +19,6 @@ import dev.highlander.spi.LockService;
 import dev.highlander.spi.MessageBoard;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,9 +91,7 @@ public final class PostgresMessages {
 
     /** The result throws the visit's own exception, which must not be taken for a failure of the connection. */
     private <T> Supplier<T> carryFor(LockService.Visit<T> visit) throws SQLException, InterruptedException {
-        try (Statement listen = connection.createStatement()) {
-            Admission.listen(listen, channel);
-        }
+        Admission.listen(connection, channel);
         Thread carrier = Daemons.thread("highlander-messages", this::carry);
         carrier.start();
         Supplier<T> outcome;

@@ -23,7 +23,7 @@ final class Visits implements PostgresNotes.Server {
 
     private final Connector connector;
     private final String name;
-    private final KeptConnection<Link> kept = new KeptConnection<>(System::nanoTime, Visits::resume, Visits::close);
+    private final KeptConnection<Link> kept = new KeptConnection<>(System::nanoTime, Visits::resume, Link::discard);
 
     /** A question to a server. */
     interface Question<T> {
@@ -65,7 +65,7 @@ final class Visits implements PostgresNotes.Server {
             try {
                 return question.ask(link);
             } catch (InterruptedException e) {
-                close(link); // a thread of the question may still use it
+                link.discard(); // a thread of the question may still use it
                 throw e;
             } finally {
                 if (kept.isKept()) {
@@ -88,7 +88,7 @@ final class Visits implements PostgresNotes.Server {
             Admission.callServersOwn(link.connection());
             return link;
         } catch (SQLException | RuntimeException e) {
-            close(link);
+            link.discard();
             throw e;
         }
     }
@@ -114,14 +114,6 @@ final class Visits implements PostgresNotes.Server {
             return true;
         } catch (SQLException e) {
             return false;
-        }
-    }
-
-    private static void close(Link link) {
-        try {
-            link.close();
-        } catch (SQLException e) {
-            // The connection is being discarded anyway.
         }
     }
 }

@@ -175,15 +175,7 @@ public final class JobConnection implements AutoCloseable {
 
     private Connector.Link connect() throws Exception {
         session = sessions.getAsLong();
-        long began = System.nanoTime();
-        Connector.Link made;
-        try {
-            made = connector.connect(logInLimit.millis());
-            logInLimit.succeededAfter((System.nanoTime() - began) / 1_000_000);
-        } catch (Exception e) {
-            logInLimit.failedAfter((System.nanoTime() - began) / 1_000_000);
-            throw e;
-        }
+        Connector.Link made = connector.connectWithin(logInLimit, System::nanoTime);
         link = made;
         try {
             if (worker.isShutdown()) {
@@ -241,11 +233,7 @@ public final class JobConnection implements AutoCloseable {
         connector.cancel();
         Connector.Link present = link;
         if (!busy && present != null) {
-            try {
-                present.close(); // otherwise the server logs a broken connection
-            } catch (SQLException e) {
-                // The connection is being discarded anyway.
-            }
+            present.discard(); // otherwise the server logs a broken connection
         }
         drop();
     }

@@ -60,9 +60,7 @@ public final class Admission {
         takeLeaseLock();
         Timeline timeline = timeline();
         LedgerAccess access = ledger(timeline);
-        try (Statement statement = connection.createStatement()) {
-            listen(statement, settings.channel());
-        }
+        listen(connection, settings.channel());
         return new Admitted(backend, timeline, access);
     }
 
@@ -83,10 +81,10 @@ public final class Admission {
      * server ends the session if its client is cut off.
      */
     public static void callServersOwn(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("select pg_catalog.set_config('search_path', pg_catalog.concat_ws(', ', 'pg_catalog',"
-                    + " nullif(pg_catalog.current_setting('search_path'), '')), false)");
-        }
+        Query.run(
+                connection,
+                "select pg_catalog.set_config('search_path', pg_catalog.concat_ws(', ', 'pg_catalog',"
+                        + " nullif(pg_catalog.current_setting('search_path'), '')), false)");
         limitSilence(connection, Duration.ZERO);
     }
 
@@ -101,11 +99,11 @@ public final class Admission {
         Query.one(connection, Sql.LIMIT_SILENCE + " and pg_backend_pid() = ?", Long.toString(millis), backend);
     }
 
-    public static void listen(Statement statement, String channel) throws SQLException {
+    public static void listen(Connection connection, String channel) throws SQLException {
         // This call drops notifications that no session still needs. Without it, older servers such as 14.20 and 17.7
         // fail the LISTEN (58P01) if the transaction of a queued notification has been frozen.
-        statement.execute("select pg_notification_queue_usage()");
-        statement.execute("listen \"" + channel + "\"");
+        Query.run(connection, "select pg_notification_queue_usage()");
+        Query.run(connection, "listen \"" + channel + "\"");
     }
 
     /** Finds the ledger, or checks that there is none: nodes with a ledger rely on every node to write there. */
@@ -123,9 +121,7 @@ public final class Admission {
 
     /** Tries the functions that a start needs, so that a refusal shows before a key is taken. */
     private Timeline timeline() throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(Sql.EMIT);
-        }
+        Query.run(connection, Sql.EMIT);
         return Timeline.of(connection);
     }
 

@@ -1,14 +1,29 @@
 package dev.highlander.postgres.internal.session;
 
+import dev.highlander.postgres.internal.protocol.LogInLimit;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.Callable;
+import java.util.function.LongSupplier;
 import org.postgresql.PGConnection;
 
 /** Makes new connections. One session uses each of them and closes it. */
 public interface Connector {
     /** May block for {@code timeoutMillis}. A function of the user may take longer. */
     Link connect(long timeoutMillis) throws Exception;
+
+    /** Connects within {@code limit}, and tells it how long the attempt took by the clock {@code nanos}. */
+    default Link connectWithin(LogInLimit limit, LongSupplier nanos) throws Exception {
+        long began = nanos.getAsLong();
+        try {
+            Link link = connect(limit.millis());
+            limit.succeededAfter((nanos.getAsLong() - began) / 1_000_000);
+            return link;
+        } catch (Exception e) {
+            limit.failedAfter((nanos.getAsLong() - began) / 1_000_000);
+            throw e;
+        }
+    }
 
     /** Aborts another thread's attempt to connect, if possible, and makes all later attempts fail. */
     default void cancel() {}
@@ -43,6 +58,15 @@ public interface Connector {
                 }
             } finally {
                 giveBack();
+            }
+        }
+
+        /** Like {@link #close}, but ignores a failure. */
+        public void discard() {
+            try {
+                close();
+            } catch (SQLException e) {
+                // Nobody needs the connection any more.
             }
         }
 

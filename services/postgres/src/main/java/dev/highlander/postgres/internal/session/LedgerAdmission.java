@@ -67,18 +67,16 @@ public final class LedgerAdmission {
     }
 
     private void prepareSession() throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            // Plans are made once, on a table that may be empty then.
-            statement.execute("set enable_seqscan = off");
-            // Each statement sees all earlier commits, and never fails because of a concurrent session.
-            statement.execute("set default_transaction_isolation = 'read committed'");
-            // Another session's lock on the table must not end this session: running keys don't need the table.
-            statement.execute("set lock_timeout = " + lockMillis);
-            // Rows that a policy hides must cause an error, and not look like missing rows.
-            statement.execute("set row_security = off");
-            // The types of columns are compared by their names.
-            statement.execute("set quote_all_identifiers = off");
-        }
+        // Plans are made once, on a table that may be empty then.
+        Query.run(connection, "set enable_seqscan = off");
+        // Each statement sees all earlier commits, and never fails because of a concurrent session.
+        Query.run(connection, "set default_transaction_isolation = 'read committed'");
+        // Another session's lock on the table must not end this session: running keys don't need the table.
+        Query.run(connection, "set lock_timeout = " + lockMillis);
+        // Rows that a policy hides must cause an error, and not look like missing rows.
+        Query.run(connection, "set row_security = off");
+        // The types of columns are compared by their names.
+        Query.run(connection, "set quote_all_identifiers = off");
     }
 
     private @Nullable LedgerTable find() throws SQLException, RefusedException {

@@ -36,15 +36,7 @@ final class LogIns {
     }
 
     Connector.Link once() throws Exception {
-        long began = time.nanos();
-        try {
-            Connector.Link link = connector.connect(limit.millis());
-            limit.succeededAfter((time.nanos() - began) / 1_000_000);
-            return link;
-        } catch (Exception e) {
-            limit.failedAfter((time.nanos() - began) / 1_000_000);
-            throw e;
-        }
+        return connector.connectWithin(limit, time::nanos);
     }
 
     /**

@@ -55,8 +55,13 @@ public final class Query {
 
     /** Executes statements as one transaction in one round trip, so that a client that is cut off leaves no lock behind. */
     static void together(Connection connection, long lockMillis, List<String> statements) throws SQLException {
+        run(connection, within(lockMillis, String.join(";\n", statements)));
+    }
+
+    /** Executes {@code sql} without preparing it, and ignores its result. */
+    static void run(Connection connection, String sql) throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            statement.execute(within(lockMillis, String.join(";\n", statements)));
+            statement.execute(sql);
         }
     }
 
