@@ -71,8 +71,6 @@ import java.util.concurrent.TimeUnit;
  * <p>Methods may be called from any thread. Counters and timers of a key stay when its singleton is closed.
  */
 public final class HighlanderMetrics implements SingletonListener, AutoCloseable {
-    private final MeterRegistry registry;
-    private final Tags tags;
     private final Time time;
     private final Map<Key, KeyMeters> keys = new HashMap<>(); // guarded by itself
     private final Timer checks;
@@ -82,8 +80,6 @@ public final class HighlanderMetrics implements SingletonListener, AutoCloseable
     private final Subscription subscription;
 
     private HighlanderMetrics(MeterRegistry registry, Locks locks, Tags tags) {
-        this.registry = registry;
-        this.tags = tags;
         this.time = locks.time();
         this.ofNode = new Meters(registry, tags);
         ofNode.flag(
@@ -121,7 +117,7 @@ public final class HighlanderMetrics implements SingletonListener, AutoCloseable
     @Override
     public void opened(Singleton singleton) {
         synchronized (keys) {
-            keys.computeIfAbsent(singleton.key(), key -> new KeyMeters(registry, tags.and("key", key.toString()), time))
+            keys.computeIfAbsent(singleton.key(), key -> new KeyMeters(ofNode.part("key", key.toString()), time))
                     .add(singleton);
         }
         singleton.closed().whenComplete((exit, broken) -> {
@@ -141,7 +137,7 @@ public final class HighlanderMetrics implements SingletonListener, AutoCloseable
         synchronized (keys) {
             meters = keys.get(transition.key());
         }
-        new Transitions(registry, tags.and("key", transition.key().toString())).count(transition);
+        new Transitions(ofNode.and("key", transition.key().toString())).count(transition);
         if (meters != null) {
             meters.time(transition);
         }

@@ -21,7 +21,7 @@ final class JobMeters {
     private final Supplier<Optional<JobStatus>> status;
 
     JobMeters(Meters ofKey, Time time, Singleton singleton, String name) {
-        this.meters = new Meters(ofKey.registry(), ofKey.tags().and("name", name));
+        this.meters = ofKey.part("name", name);
         this.status = () -> singleton.job(name);
         millis(
                 "last.success",

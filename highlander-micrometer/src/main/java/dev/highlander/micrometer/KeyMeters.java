@@ -5,8 +5,6 @@ import dev.highlander.Standstill.Kind;
 import dev.highlander.State;
 import dev.highlander.Transition;
 import dev.highlander.time.Time;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,9 +33,9 @@ final class KeyMeters {
     private final Timer takeover;
     private volatile @Nullable Instant grantedAt;
 
-    KeyMeters(MeterRegistry registry, Tags tags, Time time) {
+    KeyMeters(Meters meters, Time time) {
         this.time = time;
-        this.meters = new Meters(registry, tags);
+        this.meters = meters;
         meters.flag("highlander.held", "Whether this node holds the key", any(each -> holds(each.state())));
         for (State state : EnumSet.complementOf(EnumSet.of(State.CLOSED))) {
             String description = "Whether this is the state of the singleton on this node";
@@ -56,7 +54,7 @@ final class KeyMeters {
                 any(each -> each.labelProblem().isPresent()));
         settle = meters.timer("highlander.settle", "From a grant of the key to the start that it allowed");
         takeover = meters.timer("highlander.takeover", "From a grant of the key until the child ran here");
-        new Transitions(registry, tags).show();
+        new Transitions(meters).show();
     }
 
     private static boolean holds(State state) {

@@ -1,5 +1,6 @@
 package dev.highlander.micrometer;
 
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -23,6 +24,11 @@ record Meters(MeterRegistry registry, Tags tags, List<Meter> passing) {
         return new Meters(registry, tags.and(tag, value), passing);
     }
 
+    /** Adds a tag, for a part that is closed on its own. */
+    Meters part(String tag, String value) {
+        return new Meters(registry, tags.and(tag, value));
+    }
+
     void flag(String name, String description, BooleanSupplier holds) {
         var gauge = Gauge.builder(name, () -> holds.getAsBoolean() ? 1 : 0);
         passing.add(gauge.description(description).tags(tags).register(registry));
@@ -36,6 +42,11 @@ record Meters(MeterRegistry registry, Tags tags, List<Meter> passing) {
     /** A timer stays after {@link #close}. */
     Timer timer(String name, String description) {
         return Timer.builder(name).description(description).tags(tags).register(registry);
+    }
+
+    /** A counter stays too. */
+    Counter counter(String name, String description) {
+        return Counter.builder(name).description(description).tags(tags).register(registry);
     }
 
     void close() {

@@ -4,12 +4,10 @@ import dev.highlander.Reason;
 import dev.highlander.State;
 import dev.highlander.Transition;
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.Tags;
 import java.util.Locale;
 
 /** The counters of one key's transitions, which the registry keeps. */
-record Transitions(MeterRegistry registry, Tags tags) {
+record Transitions(Meters meters) {
     /** Registers the counters whose first step raises an alert, at zero. Prometheus sees no increase in a series that begins at 1. */
     void show() {
         conflicts();
@@ -25,17 +23,12 @@ record Transitions(MeterRegistry registry, Tags tags) {
     }
 
     private Counter counter(State to, Reason reason) {
-        return Counter.builder("highlander.transitions")
-                .description("Steps from one state to another")
-                .tags(tags.and("to", word(to), "reason", word(reason)))
-                .register(registry);
+        Meters tagged = meters.and("to", word(to)).and("reason", word(reason));
+        return tagged.counter("highlander.transitions", "Steps from one state to another");
     }
 
     private Counter conflicts() {
-        return Counter.builder("highlander.conflicts")
-                .description("Another node held the key as well, and won")
-                .tags(tags)
-                .register(registry);
+        return meters.counter("highlander.conflicts", "Another node held the key as well, and won");
     }
 
     static String word(Enum<?> constant) {

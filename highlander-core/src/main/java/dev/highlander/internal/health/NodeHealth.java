@@ -57,6 +57,7 @@ public class NodeHealth implements AutoCloseable {
     /** Lists what is wrong on this node. A problem alone leaves it healthy, because a restart would not help. */
     public List<String> problems(List<Singleton> singletons) {
         List<String> all = new ArrayList<>();
+        verdict().problem().ifPresent(problem -> all.add(problem.toString())); // it stays known between two attempts
         locks.problems().forEach(problem -> all.add(problem.toString()));
         for (Singleton singleton : singletons) {
             if (singleton instanceof OpenSingleton open) {

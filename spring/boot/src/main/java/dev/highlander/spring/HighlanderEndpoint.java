@@ -26,7 +26,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.Access;
@@ -76,15 +75,10 @@ public final class HighlanderEndpoint {
         List<Singleton> all = highlander.singletons().stream()
                 .sorted(Comparator.comparing(singleton -> singleton.key().toString()))
                 .toList();
-        Reachability.Verdict verdict = watch.verdict();
+        String condition = watch.verdict().text() + " " + String.join(" ", watch.problems(List.of()));
         return new Overview(
                 locks.node().name(),
-                verdict.text()
-                        + Stream.concat(
-                                        verdict.problem().stream(),
-                                        locks.problems().stream().skip(1))
-                                .map(problem -> " " + problem)
-                                .collect(Collectors.joining()),
+                condition.strip(),
                 locks.guarantee()
                         .lease()
                         .map(lease -> lease.length().toString())
