@@ -12,7 +12,7 @@
   <artifactId>highlander-web-stacks</artifactId>
 
   <name>Highlander on WebFlux and Jersey</name>
-  <description>Tests the endpoint with WebFlux, Jersey and Spring Security, which would change the sample if they were on its class path. Not published.</description>
+  <description>Tests the endpoint with WebFlux, Jersey and Spring Security, which would change the sample if they were on its class path. Also compares its page with the command and the alerts. Not published.</description>
 
   <properties>
     <!-- An application has starters, and uses what comes with them. -->
@@ -70,6 +70,25 @@
       <groupId>org.springframework</groupId>
       <artifactId>spring-webflux</artifactId>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.highlander</groupId>
+      <artifactId>highlander-embedded-postgres</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- OneTruthIT starts its jar, so it is built first. -->
+    <dependency>
+      <groupId>dev.highlander</groupId>
+      <artifactId>highlander-cli</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.awaitility</groupId>
