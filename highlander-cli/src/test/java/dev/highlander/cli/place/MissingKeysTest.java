@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.Highlander;
 import dev.highlander.Request;
-import dev.highlander.Singleton;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.internal.access.LastTerm;
 import dev.highlander.internal.access.LastTerm.End;
@@ -66,8 +65,13 @@ class MissingKeysTest {
 
     private static Highlander holder(LockSettings settings) {
         Highlander node = Highlander.connect(settings);
-        Singleton singleton = node.start(KEY, ChildSpec.service("idle", () -> () -> {}));
-        await().atMost(PATIENCE).until(() -> singleton.term().isPresent());
+        // With many keys, a node on tables leaves before it has released them all.
+        for (int i = 0; i < 20; i++) {
+            var unused = node.start(i == 0 ? KEY : Key.number(i), ChildSpec.service("idle-" + i, () -> () -> {}));
+        }
+        await().atMost(PATIENCE)
+                .until(() ->
+                        node.singletons().stream().allMatch(each -> each.term().isPresent()));
         return node;
     }
 
@@ -114,7 +118,9 @@ class MissingKeysTest {
 
             holder(settings).close();
             LastTerm next = awaitVacancy(access);
-            assertThat(next.end()).isEqualTo(End.STOPPED);
+            assertThat(((LastTerm.Source) access.keys()).lastTerms().orElseThrow())
+                    .extracting(LastTerm::end)
+                    .containsOnly(End.STOPPED);
             assertThat(next.token()).isGreaterThan(lost.token());
         }
     }

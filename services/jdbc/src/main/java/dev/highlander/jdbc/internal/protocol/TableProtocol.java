@@ -424,13 +424,6 @@ public final class TableProtocol {
             }
         }
         if (closing && life != null && rules.mayLeave(holds.size())) {
-            // Leaving frees all keys, but a key that still names its life looks like a death. Each release gets one
-            // attempt.
-            SortedMap<String, Long> last = setbacks.batch(Request.Release.class, givenUp, now.at());
-            if (!last.isEmpty() && failures == 0 && !life.isInterrupted) {
-                givenUp.keySet().removeAll(last.keySet());
-                return new Request.Release(life.id, last);
-            }
             end(life, Loss.DISCONNECTED);
         }
         for (Life each : over) {

@@ -27,7 +27,7 @@ public final class LifeId {
     }
 
     /**
-     * Whether this life releases its keys before it deletes its row in an orderly stop. Nodes of 0.3.0 and earlier may only delete the
+     * Whether this life clears the holder of its keys when it leaves in an orderly stop. Nodes of 0.3.0 and earlier may only delete the
      * row, and their ids never have this variant.
      */
     static boolean releasesItsKeys(String life) {

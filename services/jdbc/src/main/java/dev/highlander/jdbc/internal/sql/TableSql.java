@@ -36,6 +36,9 @@ public final class TableSql {
 
     static final String LEAVE = "delete from highlander_node where run_id = ?";
 
+    /** Only for a life without a row. A take treats its keys like those without a holder, so this changes no lock. */
+    static final String CLEAR = "update highlander_key set holder = '-' where holder = ?";
+
     static final String COUNT = "select count(*) from highlander_key where holder = ?";
 
     static final String ASK = "select n.name, k.token from highlander_key k"

@@ -119,7 +119,7 @@ public final class Tables {
                     ? new Reply.Rows(0)
                     : rows(Sql.of(TableSql.FENCE, fence.life(), fence.beat()));
         } else if (request instanceof Request.Leave leave) {
-            return rows(Sql.of(TableSql.LEAVE, leave.life()));
+            return leave(leave.life());
         } else if (request instanceof Request.Find find) {
             return find(find.keys());
         } else if (request instanceof Request.Take take) {
@@ -169,6 +169,19 @@ public final class Tables {
                             .findFirst());
         }
         throw new IllegalArgumentException("No statement for " + request + ".");
+    }
+
+    /** The deletion frees all keys of the life. They are cleared afterwards, because a key that names a missing life looks like a death. */
+    private Reply leave(String life) throws SQLException {
+        long deleted = statements.update(Sql.of(TableSql.LEAVE, life));
+        if (deleted > 0
+                && statements
+                                .query(Sql.of(TableSql.COUNT, life), row -> row.getLong(1))
+                                .get(0)
+                        > 0) {
+            statements.update(Sql.of(TableSql.CLEAR, life));
+        }
+        return new Reply.Rows(deleted);
     }
 
     private Server look() throws SQLException, RefusedException {

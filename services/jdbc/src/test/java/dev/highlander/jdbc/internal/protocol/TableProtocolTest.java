@@ -92,19 +92,6 @@ final class TableProtocolTest {
     }
 
     @Test
-    void a_closing_node_releases_its_last_key_once_and_leaves_even_if_that_fails() {
-        on(new Event.Claim(1, "a", "a"));
-        awaitFirstGrants();
-        on(new Event.Close());
-        lost = request -> request instanceof Request.Release;
-        on(new Event.Release(all(Action.Grant.class).get(0).hold(), false));
-        pass(L);
-
-        assertThat(count(Request.Release.class)).isOne();
-        assertThat(tables.lives()).isEmpty();
-    }
-
-    @Test
     void all_notes_are_told_before_a_key_is_granted() {
         on(new Event.Recall());
         on(new Event.Claim(1, "a", "a"));
