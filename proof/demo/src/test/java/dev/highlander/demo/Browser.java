@@ -141,6 +141,12 @@ final class Browser implements AutoCloseable {
         });
     }
 
+    /** Unlike a click, this can't miss an element that an update moves at the same moment. */
+    void type(String selector, CharSequence keys) {
+        patiently().untilAsserted(() -> run("document.querySelector(arguments[0]).focus()", selector));
+        press(keys);
+    }
+
     void press(CharSequence... keys) {
         new Actions(driver).sendKeys(keys).perform();
     }

@@ -86,14 +86,9 @@ class PageIT {
     /** Presses the button of a node, or an item in the menu of a key. */
     private void choose(String label) {
         if (!label.startsWith("Drain") && !label.startsWith("Undrain")) {
-            browser.click(button("Actions" + label.substring(label.indexOf(':'))));
+            browser.type(button("Actions" + label.substring(label.indexOf(':'))), Keys.ENTER);
         }
-        browser.click(button(label));
-    }
-
-    private void filter(String word) {
-        browser.click("#filter");
-        browser.press(word);
+        browser.type(button(label), Keys.ENTER);
     }
 
     private String holderOf(String key) {
@@ -168,9 +163,8 @@ class PageIT {
         assertThat(browser.text(".moves tbody tr:first-child")).contains("148 more", "crashed");
         assertThat(browser.count(".moves tbody tr")).isEqualTo(4);
 
-        browser.run(
-                "picture.keys.forEach(key => Object.assign(key.terms[1], {lost: false, reason: undefined}))"); // no
-                                                                                                               // ledger
+        browser.run("picture.keys.forEach(key => Object.assign(key.terms[1], {lost: false, reason: undefined}))"); // no
+        // ledger
         assertThat(browser.awaitText(".moves", "not recorded")).contains("148 more");
 
         assertThat(browser.text(".concerns button")).isEqualTo("147 more");
@@ -272,7 +266,7 @@ class PageIT {
 
         String holder = holderOf("poller");
         assertThat(pressTwice("Move: poller")).startsWith("Done");
-        filter("poller");
+        browser.type("#filter", "poller");
         browser.awaitText(".moves", "poller " + holder, "Its node released the key");
 
         assertThat(pressTwice("Drain: b")).startsWith("Done");
@@ -402,7 +396,7 @@ class PageIT {
         browser.click("fieldset:nth-of-type(" + (stage.nodes().indexOf(holder) + 1) + ") [value=FREEZE]");
         browser.enterFrame();
 
-        filter("relay");
+        browser.type("#filter", "relay");
         browser.awaitText(".moves", "relay " + holder, "up to ", "Its node crashed, hung or lost its connection.");
         browser.awaitText(row("relay"), "Running");
         assertThat(holderOf("relay")).isNotEqualTo(holder);
