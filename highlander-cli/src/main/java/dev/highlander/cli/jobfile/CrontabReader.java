@@ -46,7 +46,10 @@ final class CrontabReader {
 
     private static final List<String> ALWAYS = List.of(
             "The job file may hold secrets, because it has all commands and variables. Keep it private, with mode 600.",
-            "Unlike cron, a job skips a tick while its previous run goes on. Add overlap: wait to run that tick afterwards.",
+            "Unlike cron, a job skips a tick while its previous run goes on, so give each job a time-limit. Add"
+                    + " overlap: wait to run that tick afterwards.",
+            "Only the exit status makes a run fail, so pg_dump | gzip succeeds even if pg_dump fails. Run such a line"
+                    + " with bash -o pipefail.",
             "Unlike cron, the agent does not read /etc/environment or limits.conf. If a line needs them, use environment-file"
                     + " and the limits of the agent's unit.");
 

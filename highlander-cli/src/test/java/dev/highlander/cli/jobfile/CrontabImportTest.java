@@ -105,6 +105,8 @@ class CrontabImportTest {
                         "overlap",
                         "/etc/environment",
                         "crontab:11: CRON_TZ",
+                        "time-limit",
+                        "pipefail",
                         "crontab:1: MAILTO is dropped",
                         "crontab:3: HIGHLANDER_LOCKS is left out",
                         "no use for them: --once-per.",

@@ -73,7 +73,7 @@ class JobFileTest {
         assertThat(relay.keepsOutput()).isTrue();
         JobDefinition backup = jobs.get(1);
         assertThat(backup.line()).isEqualTo(14);
-        assertThat(backup.words()).containsExactly("/bin/sh", "-c", "pg_dump app | gzip > app.gz");
+        assertThat(backup.words()).containsExactly("/bin/sh", "-c", "pg_dump --compress=6 app > app.gz");
         assertThat(backup.workingDirectory()).contains(Path.of("/srv/backup"));
         assertThat(backup.child().meaning()).contains("NEVER");
         JobDefinition.Timing timing = backup.timing().orElseThrow();

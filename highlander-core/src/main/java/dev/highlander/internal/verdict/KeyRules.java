@@ -253,7 +253,7 @@ final class KeyRules {
             add(
                     WARNING,
                     "Its last standby has died.",
-                    "Restart " + Sentences.list(dead) + ", or accept the loss with highlander forget.");
+                    "Restart " + Sentences.list(dead) + ", or accept the loss with highlander forget KEY.");
         }
         long losses = facts.terms.stream()
                 .filter(term -> term.lost() && !isOver(term.ended().orElse(Instant.EPOCH), LATELY))

@@ -120,6 +120,11 @@ class VerdictTest {
     }
 
     @Test
+    void the_remedy_for_a_dead_standby_says_that_forget_takes_a_key() {
+        assertThat(running().deadAgent().verdict().concerns().get(0).remedy()).contains("forget KEY");
+    }
+
+    @Test
     void an_unknown_verdict_has_its_cause() {
         assertThat(running().outage().verdict().concerns()).map(Concern::remedy).containsExactly("the cause");
         assertThat(running().gap(Gap.Part.JOBS).verdict().concerns())
