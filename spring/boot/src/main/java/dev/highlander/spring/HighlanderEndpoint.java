@@ -121,7 +121,7 @@ public final class HighlanderEndpoint {
      * @param to the instance that should get the key, only for {@code move}
      * @param force whether to take a name that nobody knows. The default is false
      * @param job the job that {@code start} runs now, if the key has several
-     * @throws InvalidEndpointRequestException if there is no such action, {@code to} is missing, or {@code name} can't be a key
+     * @throws InvalidEndpointRequestException if there is no such action, or another parameter does not fit it
      */
     @WriteOperation
     @SuppressWarnings("deprecation") // Boot 3.5 takes a parameter as optional by this annotation only
@@ -152,8 +152,8 @@ public final class HighlanderEndpoint {
         if (job != null && !action.equals("start")) { // a pause of one job would stop all jobs of its key
             throw invalid("The action " + action + " takes no job.", "job is only for the action start");
         }
-        if (to != null && action.equals("start")) {
-            throw invalid("A job runs on the holder of its key, not on " + to + ".", "to is only for the action move");
+        if (to != null && !to.isBlank() && !action.equals("move")) {
+            throw invalid("The action " + action + " can't send work to " + to + ".", "to is only for the action move");
         }
         try {
             return switch (action) {

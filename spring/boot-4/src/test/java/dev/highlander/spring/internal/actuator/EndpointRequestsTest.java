@@ -89,6 +89,15 @@ class EndpointRequestsTest {
     }
 
     @Test
+    void an_invalid_request_is_answered_with_its_reason() {
+        application().run(context -> {
+            Answer answer = post(context, Map.of("action", "drain", "name", "web-1", "to", "web-2"));
+            assertThat(answer.status()).isEqualTo(400);
+            assertThat(answer.body().toString()).contains("web-2", "move");
+        });
+    }
+
+    @Test
     void a_store_that_cannot_be_used_is_named() {
         application().run(context -> {
             context.getBean(Highlander.class)
@@ -137,12 +146,16 @@ class EndpointRequestsTest {
                         .invoke(new InvocationContext(SecurityContext.NONE, body));
         WebEndpointResponse<?> response =
                 result instanceof WebEndpointResponse<?> withStatus ? withStatus : new WebEndpointResponse<>(result);
-        return new Answer(response.getStatus(), (RequestReport) Objects.requireNonNull(response.getBody()));
+        return new Answer(response.getStatus(), Objects.requireNonNull(response.getBody()));
     }
 
-    private record Answer(int status, RequestReport report) {
+    private record Answer(int status, Object body) {
+        RequestReport report() {
+            return (RequestReport) body;
+        }
+
         String summary() {
-            return status + " " + report.outcome();
+            return status + " " + report().outcome();
         }
     }
 

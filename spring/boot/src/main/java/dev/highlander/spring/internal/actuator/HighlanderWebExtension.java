@@ -5,6 +5,7 @@ import dev.highlander.spring.RequestReport;
 import dev.highlander.spring.SingletonReport;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
@@ -83,10 +84,16 @@ public final class HighlanderWebExtension {
 
     /** Gives a failed request a failing status, because {@code curl --fail} and deployment hooks look at nothing else. */
     @WriteOperation
-    public WebEndpointResponse<RequestReport> request(
+    public WebEndpointResponse<Object> request(
             String action, String name, @Nullable String to, @Nullable Boolean force, @Nullable String job) {
         refuseOtherSites();
-        RequestReport report = endpoint.request(action, name, to, force, job);
+        RequestReport report;
+        try {
+            report = endpoint.request(action, name, to, force, job);
+        } catch (InvalidEndpointRequestException e) { // Boot's own answer hides the reason by default
+            String message = e.getMessage() + " Hint: " + e.getReason() + ".";
+            return new WebEndpointResponse<>(Map.of("message", message), WebEndpointResponse.STATUS_BAD_REQUEST);
+        }
         int status = switch (report.outcome()) {
             case "DONE" -> WebEndpointResponse.STATUS_OK;
             case "UNAVAILABLE" -> WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE;
