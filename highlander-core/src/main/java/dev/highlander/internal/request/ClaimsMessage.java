@@ -2,6 +2,7 @@ package dev.highlander.internal.request;
 
 import dev.highlander.internal.request.MoveMessage.Share;
 import dev.highlander.internal.shared.MessageCodec;
+import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Messages;
 import java.util.ArrayList;
@@ -18,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id identifies the sender, because a process may have several
  * @param isWhole false if singletons are left out. All nodes hear the list, so it takes one text at most
+ * @param problems those problems of the node that concern the whole namespace
  */
-public record ClaimsMessage(String id, String node, boolean isWhole, List<Claim> claims) {
+public record ClaimsMessage(String id, String node, boolean isWhole, List<Claim> claims, List<Problem> problems) {
     /** Asks each node for its list. */
     public static final String QUESTION = "list-claims";
 
@@ -28,11 +30,14 @@ public record ClaimsMessage(String id, String node, boolean isWhole, List<Claim>
     /** Follows a list, and says how many of its first claims are grave. It is a message of its own, so that 0.3.0 ignores it. */
     private static final String GRAVE = "claims-grave";
 
+    /** Follows a list too, with a code, a finding and a remedy. */
+    private static final String PROBLEM = "claims-problem";
+
     /** {@code trouble} is the text of {@link LocalSingleton#trouble}, or empty. For {@code isGrave}, see {@link LocalSingleton#isBroken}. */
     public record Claim(Key key, Share share, String trouble, boolean isGrave) {}
 
     /** Writes a node's answer. Troubles come first and plain standbys last, because the end may be cut off. */
-    static String write(String id, String node, Stream<Claim> all) {
+    static String write(String id, String node, Stream<Claim> all, List<Problem> problems) {
         List<Claim> listed = all.filter(claim -> claim.share != Share.HAS || !claim.trouble.isEmpty())
                 .sorted(Comparator.comparing((Claim claim) -> !claim.isGrave)
                         .thenComparing(claim -> claim.trouble.isEmpty())
@@ -40,6 +45,11 @@ public record ClaimsMessage(String id, String node, boolean isWhole, List<Claim>
                 .toList();
         long grave = listed.stream().filter(Claim::isGrave).count();
         String end = grave == 0 ? "" : ";" + MessageCodec.message(GRAVE, Long.toString(grave));
+        end += problems.stream()
+                .filter(problem -> problem.code().equals("SHARED_KEY"))
+                .findFirst()
+                .map(it -> ";" + MessageCodec.message(PROBLEM, it.code(), MessageCodec.fitted(it.what()), it.remedy()))
+                .orElse("");
         int room = Messages.MAX_LENGTH
                 - end.length()
                 - MessageCodec.message(ANSWER, id, node, "whole").length();
@@ -61,13 +71,15 @@ public record ClaimsMessage(String id, String node, boolean isWhole, List<Claim>
         for (String text : texts) {
             List<Integer> grave =
                     MessageCodec.read(text, words -> words[0].equals(GRAVE) ? Integer.valueOf(words[1]) : null);
-            MessageCodec.read(text, words -> parse(words, grave.isEmpty() ? 0 : grave.get(0)))
+            List<Problem> problems = MessageCodec.read(
+                    text, words -> words[0].equals(PROBLEM) ? new Problem(words[1], words[2], words[3]) : null);
+            MessageCodec.read(text, words -> parse(words, grave.isEmpty() ? 0 : grave.get(0), problems))
                     .forEach(list -> latest.put(list.id, list));
         }
         return List.copyOf(latest.values());
     }
 
-    private static @Nullable ClaimsMessage parse(String[] words, int grave) {
+    private static @Nullable ClaimsMessage parse(String[] words, int grave, List<Problem> problems) {
         if (!words[0].equals(ANSWER)) {
             return null;
         }
@@ -76,6 +88,6 @@ public record ClaimsMessage(String id, String node, boolean isWhole, List<Claim>
             Share share = MessageCodec.constant(Share.class, words[i + 1]);
             claims.add(new Claim(Key.parse(words[i]), share, words[i + 2], claims.size() < grave));
         }
-        return new ClaimsMessage(words[1], words[2], words[3].equals("whole"), claims);
+        return new ClaimsMessage(words[1], words[2], words[3].equals("whole"), claims, problems);
     }
 }

@@ -53,10 +53,9 @@ public final class MoveHandler {
     /** Runs on the thread of the lock service. */
     private void hear(Messages nodes, String text) {
         if (text.equals(ClaimsMessage.QUESTION)) {
+            Stream<Claim> claims = singletons.get().stream().flatMap(MoveHandler::claim);
             MessageCodec.send(
-                    nodes,
-                    List.of(ClaimsMessage.write(
-                            id, locks.node().name(), singletons.get().stream().flatMap(MoveHandler::claim))));
+                    nodes, List.of(ClaimsMessage.write(id, locks.node().name(), claims, locks.problems())));
             return;
         }
         List<MoveMessage> answers = new ArrayList<>();

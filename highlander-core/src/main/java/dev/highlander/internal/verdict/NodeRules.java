@@ -53,6 +53,11 @@ final class NodeRules {
     static List<Concern> concerns(Reading reading, List<KeyVerdict> keys) {
         List<Concern> all = new ArrayList<>();
         reading.own().ifPresent(own -> all.addAll(ofOwn(own)));
+        reading.claims().stream()
+                .filter(list -> reading.own()
+                        .filter(own -> own.node().equals(list.node()))
+                        .isEmpty())
+                .forEach(list -> all.addAll(ofOwn(new Reading.Own(list.node(), Condition.ready(), list.problems()))));
         reading.nodes().hindered().forEach((node, why) -> {
             if (reading.own().filter(own -> own.node().equals(node)).isEmpty()) {
                 all.add(PROBLEM.of(node + " can get no key.", why));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.internal.request.ClaimsMessage.Claim;
 import dev.highlander.internal.request.MoveMessage.Share;
+import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Messages;
 import java.util.List;
@@ -20,10 +21,10 @@ class ClaimsMessageTest {
         String text = "claims 7 web-1 whole mail+relay has Failed. poller leaves ;claims-grave 1";
         Claim healthy = new Claim(Key.of("healthy"), Share.HAS, "", false);
 
-        assertThat(ClaimsMessage.write("7", "web-1", Stream.of(DRAINED, healthy, FAILED)))
+        assertThat(ClaimsMessage.write("7", "web-1", Stream.of(DRAINED, healthy, FAILED), List.of()))
                 .isEqualTo(text);
         assertThat(ClaimsMessage.in(List.of("claims 7 web-1 whole", text, "claims 8 b whole broken", "roll 9 all")))
-                .containsExactly(new ClaimsMessage("7", "web-1", true, List.of(FAILED, DRAINED)));
+                .containsExactly(new ClaimsMessage("7", "web-1", true, List.of(FAILED, DRAINED), List.of()));
     }
 
     @Test
@@ -31,10 +32,12 @@ class ClaimsMessageTest {
         Stream<Claim> standbys =
                 IntStream.range(0, 1000).mapToObj(i -> new Claim(Key.of("key-" + i), Share.WAITS, "", false));
 
-        String text = ClaimsMessage.write("7", "web-1", Stream.concat(standbys, Stream.of(DRAINED, FAILED)));
+        List<Problem> problems = List.of(new Problem("SHARED_KEY", "Billing claims it; too.", "Use a namespace."));
+        String text = ClaimsMessage.write("7", "web-1", Stream.concat(standbys, Stream.of(DRAINED, FAILED)), problems);
 
         assertThat(text).hasSizeLessThanOrEqualTo(Messages.MAX_LENGTH);
         ClaimsMessage read = ClaimsMessage.in(List.of(text)).get(0);
+        assertThat(read.problems()).isEqualTo(problems);
         assertThat(read.isWhole()).isFalse();
         assertThat(read.claims()).startsWith(FAILED, DRAINED);
     }

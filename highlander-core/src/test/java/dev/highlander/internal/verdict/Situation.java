@@ -13,6 +13,7 @@ import dev.highlander.internal.verdict.Reading.Gap;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
+import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
@@ -98,7 +99,11 @@ final class Situation {
     }
 
     Situation says(String node, boolean isWhole, ClaimsMessage.Claim... all) {
-        return with(claims, new ClaimsMessage(node, node, isWhole, List.of(all)));
+        return with(claims, new ClaimsMessage(node, node, isWhole, List.of(all), List.of()));
+    }
+
+    Situation reports(String node, String code) {
+        return with(claims, new ClaimsMessage(node, node, true, List.of(), List.of(new Problem(code, "what", "how"))));
     }
 
     Situation standby(String node) {

@@ -80,6 +80,7 @@ class VerdictTest {
                 row("a crash loop on 0.3.0", nothing().trouble("a", LEAVES, false), "problem failing problem"),
                 row("looping or never ready", running().trouble("a", HAS, true), "problem running problem"),
                 row("stuck in a pause", running().paused("relay").trouble("a", HAS, true), "problem running problem"),
+                row("two applications", running().reports("a", "SHARED_KEY"), "warning running"),
                 row("one crash", running().trouble("a", HAS, false), "warning running warning"),
                 row("a loop that has moved away", running().trouble("b", LEAVES, true), "warning running warning"),
                 row("a failure without a restart", ended(STOPPED, 0).reason("failed"), "problem gone problem"),
