@@ -48,8 +48,8 @@ module dev.highlander.core {
             dev.highlander.postgres,
             dev.highlander.spring;
     exports dev.highlander.internal.verdict to
- dev.highlander.page;
-exports dev.highlander.time;
+            dev.highlander.page;
+    exports dev.highlander.time;
 
     uses dev.highlander.spi.LockServiceProvider;
     uses dev.highlander.spi.PodLabel.Provider;

@@ -50,7 +50,7 @@ class PromisedActuatorTest {
             for (Receipt.Outcome outcome : Receipt.Outcome.values()) {
                 Receipt receipt = new Receipt(outcome, "", List.of(), List.of(), List.of(), List.of(), false);
                 lines.add("write .outcome may be "
-                        + RequestReport.of(request, receipt).outcome());
+                        + RequestReport.of(request, receipt, null).outcome());
             }
         }
         lines.add("write .outcome may be " + RequestReport.unavailable("").outcome());

@@ -134,7 +134,7 @@ public final class HighlanderEndpoint {
         Request request = requestOf(action, name, to, job);
         try {
             return RequestReport.of(
-                    request, highlander.request(Boolean.TRUE.equals(force) ? request.force() : request));
+                    request, highlander.request(Boolean.TRUE.equals(force) ? request.force() : request), to);
         } catch (LocksUnavailableException | UnsupportedOperationException e) {
             return RequestReport.unavailable(String.valueOf(e.getMessage()));
         } catch (InterruptedException e) {
@@ -152,8 +152,8 @@ public final class HighlanderEndpoint {
         if (job != null && !action.equals("start")) { // a pause of one job would stop all jobs of its key
             throw invalid("The action " + action + " takes no job.", "job is only for the action start");
         }
-        if (to != null && !to.isBlank() && !action.equals("move")) {
-            throw invalid("The action " + action + " can't send work to " + to + ".", "to is only for the action move");
+        if (to != null && action.equals("start")) {
+            throw invalid("A job runs on the holder of its key, not on " + to + ".", "to is only for the action move");
         }
         try {
             return switch (action) {

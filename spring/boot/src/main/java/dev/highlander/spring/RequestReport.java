@@ -3,6 +3,7 @@ package dev.highlander.spring;
 import dev.highlander.Receipt;
 import dev.highlander.Request;
 import dev.highlander.Request.Action;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +33,11 @@ public record RequestReport(
         this(outcome, nodes, lasting, "", List.of(), List.of(), List.of());
     }
 
-    static RequestReport of(Request request, Receipt receipt) {
+    static RequestReport of(Request request, Receipt receipt, @Nullable String to) {
+        List<String> warnings = new ArrayList<>(receipt.warnings());
+        if (to != null && !to.isBlank() && request.action() != Action.MOVE) {
+            warnings.add("\"to\" was ignored. Use the action move to give a key to " + to + ".");
+        }
         boolean isHandover = request.action() == Action.STEP_DOWN || request.action() == Action.MOVE;
         boolean isRun = request.action() == Action.RUN_NOW;
         String hint = receipt.outcome() == Receipt.Outcome.UNKNOWN_NAME && !isRun
@@ -43,7 +48,7 @@ public record RequestReport(
                 receipt.nodes(),
                 (isHandover || isRun) ? null : receipt.lasting(),
                 receipt.message() + hint,
-                receipt.warnings(),
+                List.copyOf(warnings),
                 receipt.busy(),
                 receipt.silent());
     }

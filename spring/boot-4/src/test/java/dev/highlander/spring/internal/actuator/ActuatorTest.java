@@ -121,8 +121,6 @@ class ActuatorTest {
 
             assertThatThrownBy(() -> endpoint.request("move", "here", null))
                     .isInstanceOf(InvalidEndpointRequestException.class);
-            assertThatThrownBy(() -> endpoint.request("step-down", "here", "web-2"))
-                    .isInstanceOf(InvalidEndpointRequestException.class);
             assertThatThrownBy(() -> endpoint.request("halt", "here", null))
                     .isInstanceOf(InvalidEndpointRequestException.class)
                     .hasMessageContaining("no action halt");

@@ -89,9 +89,18 @@ class EndpointRequestsTest {
     }
 
     @Test
+    void a_drain_with_a_target_is_done_with_a_warning() {
+        application().run(context -> {
+            Answer answer = post(context, Map.of("action", "drain", "name", "web-1", "to", "web-2", "force", "true"));
+            assertThat(answer.summary()).isEqualTo("200 DONE");
+            assertThat(answer.report().warnings()).anyMatch(warning -> warning.contains("web-2"));
+        });
+    }
+
+    @Test
     void an_invalid_request_is_answered_with_its_reason() {
         application().run(context -> {
-            Answer answer = post(context, Map.of("action", "drain", "name", "web-1", "to", "web-2"));
+            Answer answer = post(context, Map.of("action", "start", "name", "report", "to", "web-2"));
             assertThat(answer.status()).isEqualTo(400);
             assertThat(answer.body().toString()).contains("web-2", "move");
         });
