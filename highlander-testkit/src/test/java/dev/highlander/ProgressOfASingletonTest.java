@@ -4,6 +4,8 @@ import static dev.highlander.supervisor.Supervisor.oneForOne;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.highlander.internal.singleton.OpenSingleton;
+import dev.highlander.internal.singleton.SingletonHints;
 import dev.highlander.lock.Loss;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildSpec;
@@ -38,6 +40,36 @@ class ProgressOfASingletonTest {
     private void pass(Duration time) {
         stage.hold().confirm();
         stage.time.advance(time);
+    }
+
+    @Test
+    void a_node_calls_its_child_broken_at_the_second_failure_and_for_five_minutes() {
+        stage.highlander = stage.highlander.restartInPlace(1, Duration.ofHours(1));
+        SingletonHints hints = ((OpenSingleton) stage.run(reporting())).runner().hints();
+        pass(ALLOWED);
+        puppets.last().end(Exit.stopped());
+        assertThat(hints.isBroken()).isFalse();
+
+        puppets.last().end(Stage.failed("again"));
+        assertThat(hints.isBroken()).isTrue();
+
+        stage.time.advance(Duration.ofMinutes(5));
+        assertThat(hints.isBroken()).isFalse();
+    }
+
+    @Test
+    void a_node_calls_its_child_broken_if_it_never_gets_ready() {
+        Stage plain = Stage.simple();
+        plain.isReady = false;
+        SingletonHints hints =
+                ((OpenSingleton) plain.start(plain.puppets().spec())).runner().hints();
+        plain.locks.grant(Stage.KEY);
+        plain.time.advance(Duration.ofSeconds(119));
+        assertThat(hints.isBroken()).isFalse();
+
+        plain.time.advance(Duration.ofSeconds(2));
+        assertThat(hints.isBroken()).isTrue();
+        assertThat(hints.trouble()).isPresent();
     }
 
     @Test

@@ -32,6 +32,9 @@ final class Stage {
     final Halts halts;
     Highlander highlander;
 
+    /** Whether puppets get ready. */
+    boolean isReady = true;
+
     private Stage(ManualTime time, FakeLocks locks) {
         this.time = time;
         this.locks = locks;
@@ -155,6 +158,11 @@ final class Stage {
         final List<String> asked = new ArrayList<>();
         private final long startedAt = time.nanos();
         private final CompletableFuture<Exit> ended = new CompletableFuture<>();
+
+        @Override
+        public CompletionStage<?> started() {
+            return isReady ? Child.super.started() : new CompletableFuture<>();
+        }
 
         @Override
         public CompletionStage<Exit> ended() {

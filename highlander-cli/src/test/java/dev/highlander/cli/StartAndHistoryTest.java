@@ -139,7 +139,8 @@ class StartAndHistoryTest {
         Highlander a = holder(url, job("invoices", run -> mayEnd.acquire()));
 
         ask(stranger, "start", "billing").has(1, "a refuses to run billing/invoices", "highlander_jobs");
-        ask(stranger, "history").has(0, "billing/invoices: a stores the record, and this program can't read it");
+        ask(stranger, "history").has(69, "billing/invoices: a stores the record, and this program can't read it");
+        ask(stranger, "status", "--check").has(69, "incomplete", "highlander_jobs");
         execute(server, database, "grant select on highlander_jobs to of_" + database);
         ask(stranger, "start", "billing").has(1, "could not store the request", "highlander_jobs");
         ask(stranger, "history", "--succeeded-within", "26h").has(1, "No success is known");

@@ -15,6 +15,7 @@ import dev.highlander.internal.job.request.History;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Locks;
+import dev.highlander.lock.Node;
 import dev.highlander.page.internal.NodeSource;
 import dev.highlander.postgres.PostgresLocks;
 import dev.highlander.postgres.internal.session.Query;
@@ -100,6 +101,20 @@ class PageConnectionsTest {
         }
         assertThat(before).isPositive();
         assertThat(logIns() - before).isLessThan(READINGS);
+    }
+
+    @Test
+    void an_application_without_a_singleton_is_not_silent() {
+        try (Highlander node = Highlander.connect(
+                        settings("postgres").set("application", "shop").node(Node.named("shop-1")));
+                Access access = visit(settings("postgres"))) {
+            String name = node.locks().node().name();
+            await().atMost(PATIENCE)
+                    .until(
+                            () -> Place.reading(access, false).nodes(),
+                            nodes -> nodes.living().contains(name)
+                                    && nodes.silent().isEmpty());
+        }
     }
 
     @ParameterizedTest

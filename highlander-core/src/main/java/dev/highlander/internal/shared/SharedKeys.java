@@ -11,6 +11,7 @@ import dev.highlander.lock.Namespace;
 import dev.highlander.spi.Conditions;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * reports a text or a confirmed check.
  */
 public final class SharedKeys {
+    /** Asks for the nodes that claim no key. Nothing else listens in a node without a singleton, so it would seem frozen. */
+    public static final String WHO_IS_IDLE = "list-idle";
+
     private static final int HASH_DIGITS = 16;
 
     private final Namespace namespace;
@@ -52,6 +56,8 @@ public final class SharedKeys {
             if (text.startsWith(Applications.INTRODUCTION)) {
                 applications.heard(text, hashed(), locks.time().nanos());
                 act(applications, locks, messages);
+            } else if (text.equals(WHO_IS_IDLE) && hashed().isEmpty()) {
+                MessageCodec.send(messages, List.of(idle(locks.node().name())));
             }
         });
         locks.listen(this::note);
@@ -61,6 +67,11 @@ public final class SharedKeys {
             }
             act(applications, locks, messages);
         });
+    }
+
+    /** The answer of {@code node} to {@link #WHO_IS_IDLE}. */
+    public static String idle(String node) {
+        return MessageCodec.message("node-idle", node);
     }
 
     /** Counts {@code key} until the returned claim is withdrawn. Numeric keys don't count, because they exist to be shared. */

@@ -7,6 +7,7 @@ import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.LivingNodes;
 import dev.highlander.internal.request.Requester;
 import dev.highlander.internal.request.Sentences;
+import dev.highlander.internal.shared.SharedKeys;
 import dev.highlander.internal.status.StatusReader;
 import dev.highlander.internal.verdict.Reading.Gap;
 import dev.highlander.job.JobStatus;
@@ -25,9 +26,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Collects a {@link Reading}, with one roll call for all its parts. A part that can't be read becomes a gap. */
 public final class NamespaceReader {
@@ -124,9 +125,8 @@ public final class NamespaceReader {
                 .isEmpty()) { // a node that has ended since the listing, as after a run from cron, is not silent
             List<String> still =
                     snapshot(access.keys().glance(), access.keys().roster()).living();
-            List<String> silent = new ArrayList<>(nodes.silent());
-            silent.retainAll(still);
-            listings.forEach(listing -> silent.remove(listing.node())); // an agent may have no singleton
+            List<String> silent =
+                    nodes.silent().stream().filter(still::contains).toList();
             nodes = new LivingNodes(nodes.living(), silent, nodes.hindered());
         }
     }
@@ -134,7 +134,8 @@ public final class NamespaceReader {
     private LivingNodes poll(Requester requester, int tries) throws InterruptedException {
         String call = UUID.randomUUID().toString();
         List<String> questions = new ArrayList<>(jobs.questions(snapshot));
-        questions.addAll(List.of(Listing.question(call), ClaimsMessage.QUESTION, StatusReader.QUESTION));
+        questions.addAll(
+                List.of(Listing.question(call), ClaimsMessage.QUESTION, StatusReader.QUESTION, SharedKeys.WHO_IS_IDLE));
         Requester.Poll poll = requester.poll(questions, snapshot, Optional.empty());
         Listing.Answers answers = Listing.answersTo(call, poll.texts());
         if (!answers.isWhole() && tries > 1) {
@@ -148,11 +149,18 @@ public final class NamespaceReader {
         claims = ClaimsMessage.in(poll.texts());
         add(Gap.Part.REQUESTS, Sentences.troubles(poll.answers().nodes()));
         add(Gap.Part.OBEDIENCE, status.hear(poll.answers(), snapshot));
-        jobs.hear(poll, requester, snapshot);
-        Set<String> living = new TreeSet<>(poll.nodes().living());
-        listings.forEach(listing -> living.add(listing.node()));
-        return new LivingNodes(
-                List.copyOf(living), poll.nodes().silent(), poll.nodes().hindered());
+        LivingNodes all = withIdle(poll);
+        jobs.hear(new Requester.Poll(poll.texts(), all, poll.answers()), requester, snapshot);
+        return all;
+    }
+
+    /** A node without a singleton misses the roll call, but gives another sign of life. */
+    private LivingNodes withIdle(Requester.Poll poll) {
+        List<String> agents = listings.stream().map(Listing::node).toList();
+        List<String> silent = new ArrayList<>(poll.nodes().silent());
+        silent.removeIf(node -> agents.contains(node) || poll.texts().contains(SharedKeys.idle(node)));
+        Stream<String> living = Stream.concat(poll.nodes().living().stream(), agents.stream());
+        return new LivingNodes(living.distinct().toList(), silent, poll.nodes().hindered());
     }
 
     private void attempt(Gap.Part part, String failure, Step step) throws InterruptedException {

@@ -134,7 +134,7 @@ public record History(
                     }
                     return absence;
                 });
-            } catch (LocksUnavailableException e) {
+            } catch (LocksUnavailableException | UnsupportedOperationException e) {
                 failure = Optional.of(String.valueOf(e.getMessage()));
                 throw e;
             } finally {
