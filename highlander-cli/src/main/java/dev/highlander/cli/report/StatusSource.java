@@ -40,7 +40,7 @@ public interface StatusSource {
     /**
      * A key with its holder and its standbys, in the form of the JSON output.
      *
-     * @param state a {@link KeyState} in lower case
+     * @param state a {@code KeyState} in lower case
      * @param node the holder, if there is one
      * @param waiting the standbys; absent if the lock service does not know them
      */

@@ -66,7 +66,9 @@ final class KeyFacts {
                 .orElse(List.of())
                 .forEach(term -> of.apply(term.key()).terms.add(term));
         reading.departures().vacant().values().forEach(term -> of.apply(term.key()).last = Optional.of(term));
-        earlier.forEach(key -> of.apply(key.key()).earlier = Optional.of(key));
+        earlier.stream()
+                .filter(key -> key.state() != KeyState.UNFIT) // its removal leaves no trace
+                .forEach(key -> of.apply(key.key()).earlier = Optional.of(key));
         for (Entry entry : reading.keys()) { // Postgres lists a key by its number if the holder has not named it
             Stream<Key> names = entry.key() instanceof Key.Numbered ? all.keySet().stream() : Stream.empty();
             Key key = names.filter(name ->

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * All that could be read about a namespace at one time.
  *
  * @param at when the reading began
- * @param isListedAs see {@link KeyDirectory#isListedAs}
+ * @param isListedAs see {@code KeyDirectory.isListedAs}
  * @param jobs includes the jobs that have left their job file
  * @param terms the recorded terms, the latest first; empty if the lock service has none
  * @param own the reading node. Other nodes can't see that the lock service refuses it

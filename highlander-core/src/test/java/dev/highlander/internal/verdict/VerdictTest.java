@@ -144,6 +144,15 @@ class VerdictTest {
     }
 
     @Test
+    void an_open_page_drops_a_removed_job_that_never_ran() {
+        Verdict unfit = nothing().agent("a", "1", UNFIT).verdict();
+
+        assertThat(Verdict.of(nothing().reading(NOW, Departures.Scope.ALL_KEYS), unfit)
+                        .keys())
+                .isEmpty();
+    }
+
+    @Test
     void a_check_waits_only_for_a_takeover_that_is_not_late() {
         assertThat(List.of(running(), settling(), settling().lasting(121)))
                 .map(each -> each.verdict().isPending())
