@@ -17,6 +17,7 @@ import java.util.Optional;
 /** Decides the state and the concerns of one job. */
 final class JobRules {
     private static final String IF_NEEDED = "Check whether its work is done. If not, run the job now.";
+    private static final String AT_REST = "The job is paused or stopped, so this can wait until it should run again.";
 
     private JobRules() {}
 
@@ -30,13 +31,12 @@ final class JobRules {
         if (!reading.lacks(Gap.Part.JOBS)) { // or each job would repeat that gap
             job.problem().ifPresent(why -> concerns.add(WARNING.of("The record of a job has a problem.", why)));
         }
-        Optional<RunRecord> last = job.history().stream()
-                .filter(run -> run.outcome() != Outcome.SKIPPED && run.outcome() != Outcome.RUNNING)
-                .findFirst();
+        Optional<RunRecord> last =
+                job.history().stream().filter(JobRules::isResult).findFirst();
         boolean isQuiet =
                 rests && (ofKey != KeyState.GONE || job.next().isPresent()); // a failed command has stopped by itself
-        last.flatMap(run -> ofRun(run, of))
-                .ifPresent(found -> concerns.add(isQuiet ? NOTE.of(found.what(), found.remedy()) : found));
+        last.flatMap(run -> ofRun(run, of, isNew(job)))
+                .ifPresent(found -> concerns.add(isQuiet ? NOTE.of(found.what(), AT_REST) : found));
         boolean hasFailed = last.filter(run -> run.outcome() == Outcome.FAILED || run.outcome() == Outcome.TIMED_OUT)
                 .isPresent();
         if (!rests) {
@@ -62,7 +62,17 @@ final class JobRules {
                 .map(any -> PROBLEM.of("No run" + of + " has succeeded for over an hour.", IF_NEEDED));
     }
 
-    private static Optional<Concern> ofRun(RunRecord run, String of) {
+    /** A tick in the wait of a very first start is unknown, because the node can't tell that it is the first. */
+    private static boolean isNew(JobStatus job) {
+        return job.lastSuccess().isEmpty()
+                && job.history().stream().filter(JobRules::isResult).count() == 1;
+    }
+
+    private static boolean isResult(RunRecord run) {
+        return run.outcome() != Outcome.SKIPPED && run.outcome() != Outcome.RUNNING;
+    }
+
+    private static Optional<Concern> ofRun(RunRecord run, String of, boolean isNew) {
         String detail = run.detail().isEmpty() ? "." : ": " + run.detail() + ".";
         String last = "The last run" + of;
         return Optional.ofNullable(
@@ -77,7 +87,10 @@ final class JobRules {
                                 last + " reached its time limit.", "Find out why it took so long, or raise the limit.");
                     case MISSED -> PROBLEM.of("The last tick" + of + " was missed" + detail, IF_NEEDED);
                     case LOST -> WARNING.of(last + " was cut short" + detail, IF_NEEDED);
-                    case UNKNOWN -> WARNING.of("Nothing shows whether the last tick" + of + " ran.", IF_NEEDED);
+                    case UNKNOWN ->
+                        isNew
+                                ? NOTE.of("A tick" + of + " was due before the job had started.", IF_NEEDED)
+                                : WARNING.of("Nothing shows whether the last tick" + of + " ran.", IF_NEEDED);
                 });
     }
 }

@@ -212,8 +212,8 @@ final class KeyRules {
                 !isPossible || isLate()
                         ? otherwise
                         : NOTE.of(
-                                "A takeover is under way.",
-                                "The next copy starts when the earlier one has surely stopped."));
+                                "A node is about to start it.",
+                                "The node waits until no earlier copy can be running, even at a very first start."));
     }
 
     /** Notes that the key is changing hands, and says whether that has taken too long. */

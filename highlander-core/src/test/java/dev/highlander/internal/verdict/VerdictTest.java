@@ -21,6 +21,7 @@ import static dev.highlander.job.RunRecord.Outcome.MISSED;
 import static dev.highlander.job.RunRecord.Outcome.RUNNING;
 import static dev.highlander.job.RunRecord.Outcome.SKIPPED;
 import static dev.highlander.job.RunRecord.Outcome.SUCCEEDED;
+import static dev.highlander.job.RunRecord.Outcome.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.internal.access.LastTerm.End;
@@ -68,6 +69,9 @@ class VerdictTest {
                         ended(STOPPED, 0).job("--once-per 1h", false, 0, FAILED),
                         "problem idle problem"),
                 row("a first start", settling().lasting(13), "well held note"),
+                row("a tick during a first start", running().job(UNKNOWN), "well idle note"),
+                row("no run has followed it", running().job("daily", false, 2, UNKNOWN), "problem idle problem"),
+                row("a tick during a takeover", running().job(UNKNOWN, SUCCEEDED), "warning idle warning"),
                 row("a takeover", ended(OPEN, 30).standby("b").lasting(13), "well wanted note"),
                 row("a lease runs out", expiring().standby("b").silent("a"), "well silent note"),
                 row("a late takeover", ended(OPEN, 0).standby("b").lasting(121), "problem wanted problem"),
@@ -118,6 +122,14 @@ class VerdictTest {
                     .as("%s: %s", name, verdict.concerns())
                     .isEqualToIgnoringCase(expected);
         });
+    }
+
+    @Test
+    void a_note_claims_no_takeover_and_demands_no_fix() {
+        assertThat(settling().verdict().concerns().toString()).doesNotContain("takeover");
+        assertThat(ended(STOPPED, 0).job(FAILED).verdict().concerns().toString())
+                .contains("failed")
+                .doesNotContain("Fix");
     }
 
     @Test
