@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id identifies the sender, because a process may have several
  * @param isWhole false if singletons are left out. All nodes hear the list, so it takes one text at most
- * @param problems those problems of the node that concern the whole namespace
+ * @param problems the node's warnings about its lock service. A node that can get no key says so in the roll call instead
  */
 public record ClaimsMessage(String id, String node, boolean isWhole, List<Claim> claims, List<Problem> problems) {
     /** Asks each node for its list. */
@@ -37,19 +37,20 @@ public record ClaimsMessage(String id, String node, boolean isWhole, List<Claim>
     public record Claim(Key key, Share share, String trouble, boolean isGrave) {}
 
     /** Writes a node's answer. Troubles come first and plain standbys last, because the end may be cut off. */
-    static String write(String id, String node, Stream<Claim> all, List<Problem> problems) {
+    public static String write(String id, String node, Stream<Claim> all, List<Problem> problems) {
         List<Claim> listed = all.filter(claim -> claim.share != Share.HAS || !claim.trouble.isEmpty())
                 .sorted(Comparator.comparing((Claim claim) -> !claim.isGrave)
                         .thenComparing(claim -> claim.trouble.isEmpty())
                         .thenComparing(claim -> claim.share == Share.WAITS))
                 .toList();
         long grave = listed.stream().filter(Claim::isGrave).count();
-        String end = grave == 0 ? "" : ";" + MessageCodec.message(GRAVE, Long.toString(grave));
-        end += problems.stream()
-                .filter(problem -> problem.code().equals("SHARED_KEY"))
-                .findFirst()
-                .map(it -> ";" + MessageCodec.message(PROBLEM, it.code(), MessageCodec.fitted(it.what()), it.remedy()))
-                .orElse("");
+        StringBuilder end =
+                new StringBuilder(grave == 0 ? "" : ";" + MessageCodec.message(GRAVE, Long.toString(grave)));
+        for (Problem problem : problems) {
+            String whole = MessageCodec.message(PROBLEM, problem.code(), problem.what(), problem.remedy());
+            String brief = MessageCodec.message(PROBLEM, problem.code(), "It has a problem.", "Read its log.");
+            end.append(';').append(end.length() + whole.length() <= Messages.MAX_LENGTH / 2 ? whole : brief);
+        }
         int room = Messages.MAX_LENGTH
                 - end.length()
                 - MessageCodec.message(ANSWER, id, node, "whole").length();

@@ -54,8 +54,9 @@ public final class MoveHandler {
     private void hear(Messages nodes, String text) {
         if (text.equals(ClaimsMessage.QUESTION)) {
             Stream<Claim> claims = singletons.get().stream().flatMap(MoveHandler::claim);
+            List<Condition.Problem> warnings = locks.condition().isReached() ? locks.problems() : List.of();
             MessageCodec.send(
-                    nodes, List.of(ClaimsMessage.write(id, locks.node().name(), claims, locks.problems())));
+                    nodes, List.of(ClaimsMessage.write(id, locks.node().name(), claims, warnings)));
             return;
         }
         List<MoveMessage> answers = new ArrayList<>();

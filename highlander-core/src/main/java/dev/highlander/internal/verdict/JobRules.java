@@ -4,6 +4,7 @@ import static dev.highlander.internal.verdict.Concern.Level.NOTE;
 import static dev.highlander.internal.verdict.Concern.Level.PROBLEM;
 import static dev.highlander.internal.verdict.Concern.Level.WARNING;
 
+import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.Stall;
 import dev.highlander.internal.verdict.Reading.Gap;
 import dev.highlander.job.JobStatus;
@@ -35,15 +36,30 @@ final class JobRules {
                 job.history().stream().filter(JobRules::isResult).findFirst();
         boolean isQuiet =
                 rests && (ofKey != KeyState.GONE || job.next().isPresent()); // a failed command has stopped by itself
+        boolean isRetried = last.filter(run -> isRetried(run, job, reading)).isPresent();
         last.flatMap(run -> ofRun(run, of, isNew(job)))
+                .map(found -> isRetried ? NOTE.of(found.what(), "A retry is pending or running.") : found)
                 .ifPresent(found -> concerns.add(isQuiet ? NOTE.of(found.what(), AT_REST) : found));
-        boolean hasFailed = last.filter(run -> run.outcome() == Outcome.FAILED || run.outcome() == Outcome.TIMED_OUT)
-                .isPresent();
+        boolean hasFailed = last.filter(JobRules::isFailure).isPresent();
         if (!rests) {
-            lateness(job, of, hasFailed, reading.at()).ifPresent(concerns::add);
+            lateness(job, of, hasFailed && !isRetried, reading.at()).ifPresent(concerns::add);
         }
         KeyState own = job.running().isPresent() ? KeyState.RUNNING : hasFailed ? KeyState.FAILED : KeyState.IDLE;
         return new KeyVerdict.Job(job, ofKey == KeyState.RUNNING || ofKey == KeyState.IDLE ? own : ofKey, concerns);
+    }
+
+    private static boolean isFailure(RunRecord run) {
+        return run.outcome() == Outcome.FAILED || run.outcome() == Outcome.TIMED_OUT;
+    }
+
+    /** A retry is no excuse if the tick before has failed too, or each new tick would hide a lasting failure. */
+    private static boolean isRetried(RunRecord last, JobStatus job, Reading reading) {
+        boolean hasTryLeft = reading.pendingRetries().contains(JobRecord.idOf(job.key(), job.name()))
+                || job.running().filter(run -> run.attempt() > last.attempt()).isPresent();
+        Optional<RunRecord> before = job.history().stream()
+                .filter(run -> run.tick().isBefore(last.tick()) && run.outcome() != Outcome.SKIPPED)
+                .findFirst();
+        return hasTryLeft && before.filter(JobRules::isFailure).isEmpty();
     }
 
     private static Optional<Concern> lateness(JobStatus job, String of, boolean hasFailed, Instant now) {

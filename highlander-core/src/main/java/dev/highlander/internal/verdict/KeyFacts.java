@@ -123,6 +123,25 @@ final class KeyFacts {
         return file.map(JobFiles.Job::troubles).orElse(List.of());
     }
 
+    /** Returns a new map of what the singletons report, sorted by node. */
+    Map<String, String> troublesOfCopies() {
+        Map<String, String> all = new TreeMap<>();
+        claims.forEach((node, claim) -> all.put(node, claim.trouble()));
+        all.values().removeIf(String::isEmpty);
+        return all;
+    }
+
+    /** A crash loop may move on after each end, so that no node sees two. The troubles of other nodes therefore count too. */
+    boolean hasBrokenHolder() {
+        boolean hasSpread = troublesOfCopies().size() > 1;
+        return claims.entrySet().stream()
+                .filter(each ->
+                        each.getValue().share() == Share.HAS || holders().contains(each.getKey()))
+                .map(Map.Entry::getValue)
+                .anyMatch(claim ->
+                        claim.isGrave() || (hasSpread && !claim.trouble().isEmpty()));
+    }
+
     /** The nodes other than the holder that have this key and could run it, even if they are drained. */
     List<String> candidates() {
         Set<String> nodes = new TreeSet<>();

@@ -8,7 +8,6 @@ import dev.highlander.Standstill;
 import dev.highlander.internal.access.LastTerm;
 import dev.highlander.internal.job.record.CommandRuns;
 import dev.highlander.internal.request.ClaimsMessage;
-import dev.highlander.internal.request.MoveMessage.Share;
 import dev.highlander.internal.request.Sentences;
 import dev.highlander.internal.singleton.Endings;
 import dev.highlander.internal.verdict.Concern.Level;
@@ -22,13 +21,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -87,9 +83,7 @@ final class KeyRules {
         List<Kind> kinds = facts.troubles().stream().map(JobFiles.Trouble::kind).toList();
         if (facts.isPaused()) {
             return KeyState.PAUSED;
-        } else if (kinds.contains(Kind.FAILING)
-                || facts.claims.values().stream()
-                        .anyMatch(claim -> !claim.trouble().isEmpty())) {
+        } else if (kinds.contains(Kind.FAILING) || !facts.troublesOfCopies().isEmpty()) {
             return KeyState.FAILING;
         } else if (!facts.entries.isEmpty() || !facts.candidates().isEmpty()) {
             return KeyState.WANTED;
@@ -162,7 +156,7 @@ final class KeyRules {
                     String what = "It is paused, but " + holder + " still holds it.";
                     String remedy = "A stop may take a while. If this lasts, read the log of that node.";
                     add(!facts.isAtWork() && isLate() ? WARNING : NOTE, what, remedy);
-                } else if (state == KeyState.HELD) {
+                } else if (state == KeyState.HELD && !facts.hasBrokenHolder()) {
                     takeover(true, noCopy);
                 }
             }
@@ -263,40 +257,24 @@ final class KeyRules {
         }
     }
 
-    /** A trouble on one node is a problem only if no other node runs the key. */
+    /** A trouble on one node is a problem only if no other node runs the key well. */
     private void judgeTroubles() {
-        Level level = switch (state) {
-            case FAILING, UNFIT -> PROBLEM;
-            case PAUSED -> NOTE;
-            default -> WARNING;
-        };
-        Map<String, List<String>> nodesByTrouble = new TreeMap<>();
-        Set<String> grave = new HashSet<>();
-        facts.claims.forEach((node, claim) -> {
-            // An agent that gives a reason has said it better than its singleton.
-            if (!claim.trouble().isEmpty()
-                    && facts.troubles().stream().map(JobFiles.Trouble::node).noneMatch(node::equals)) {
-                nodesByTrouble
-                        .computeIfAbsent(claim.trouble(), any -> new ArrayList<>())
-                        .add(node);
-            }
-            if (claim.isGrave()
-                    && (claim.share() == Share.HAS || facts.holders().contains(node))) {
-                grave.add(node);
-            }
-        });
+        Map<String, String> troubles = facts.troublesOfCopies();
         for (JobFiles.Trouble trouble : facts.troubles()) {
-            String what = switch (trouble.kind()) {
-                case UNFIT -> "it can't run, because " + trouble.why() + ".";
-                case ENDED -> "it " + trouble.why() + ", and will not be restarted.";
-                case FAILING, READY -> "it " + trouble.why() + ", and waits for its restart.";
-            };
-            nodesByTrouble.computeIfAbsent(what, any -> new ArrayList<>()).add(trouble.node());
+            switch (trouble.kind()) {
+                case UNFIT -> troubles.put(trouble.node(), "it can't run, because " + trouble.why() + ".");
+                case ENDED -> troubles.put(trouble.node(), "it " + trouble.why() + ", and will not be restarted.");
+                // The singleton's words come first, because they stay the same throughout a crash loop.
+                case FAILING, READY ->
+                    troubles.putIfAbsent(trouble.node(), "it " + trouble.why() + ", and waits for its restart.");
+            }
         }
-        nodesByTrouble.forEach((what, nodes) -> add(
-                Collections.disjoint(nodes, grave) ? level : PROBLEM,
-                "On " + Sentences.list(nodes) + ", " + what,
-                READ_LOG));
+        boolean isProblem = state == KeyState.FAILING || state == KeyState.UNFIT || facts.hasBrokenHolder();
+        Level level = isProblem ? PROBLEM : state == KeyState.PAUSED ? NOTE : WARNING;
+        Map<String, List<String>> nodesByTrouble = new TreeMap<>();
+        troubles.forEach((node, what) ->
+                nodesByTrouble.computeIfAbsent(what, any -> new ArrayList<>()).add(node));
+        nodesByTrouble.forEach((what, nodes) -> add(level, "On " + Sentences.list(nodes) + ", " + what, READ_LOG));
     }
 
     private void judgeFiles(JobFiles.Job job) {

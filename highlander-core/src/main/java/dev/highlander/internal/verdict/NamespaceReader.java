@@ -102,6 +102,7 @@ public final class NamespaceReader {
                 access.keys()::isListedAs,
                 status.status().standstills(),
                 history.jobs(),
+                jobs.pendingRetries(at),
                 history.stored(),
                 terms,
                 departures,

@@ -5,23 +5,28 @@ import static dev.highlander.internal.verdict.Concern.Level.PROBLEM;
 import static dev.highlander.internal.verdict.Concern.Level.WARNING;
 
 import dev.highlander.Standstill;
+import dev.highlander.internal.request.ClaimsMessage;
 import dev.highlander.internal.request.Sentences;
 import dev.highlander.internal.verdict.Concern.Level;
 import dev.highlander.internal.verdict.NodeVerdict.Presence;
 import dev.highlander.internal.verdict.Reading.Gap;
 import dev.highlander.lock.Condition;
+import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Holder;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /** Decides the states of the nodes, and the concerns that belong to no key. */
 final class NodeRules {
-    /** These problems describe a choice, so the alerts leave them out too. */
-    private static final Set<String> HARMLESS = Set.of("ALONE", "UNTESTED");
+    /** These problems describe a choice or a normal start. */
+    private static final Set<String> HARMLESS = Set.of("ALONE", "UNTESTED", "FIRST_WAIT");
 
     private NodeRules() {}
 
@@ -51,13 +56,8 @@ final class NodeRules {
     }
 
     static List<Concern> concerns(Reading reading, List<KeyVerdict> keys) {
-        List<Concern> all = new ArrayList<>();
-        reading.own().ifPresent(own -> all.addAll(ofOwn(own)));
-        reading.claims().stream()
-                .filter(list -> reading.own()
-                        .filter(own -> own.node().equals(list.node()))
-                        .isEmpty())
-                .forEach(list -> all.addAll(ofOwn(new Reading.Own(list.node(), Condition.ready(), list.problems()))));
+        List<Concern> all = new ArrayList<>(warnings(reading));
+        reading.own().filter(own -> !own.condition().isReached()).ifPresent(own -> all.addAll(ofOwn(own)));
         reading.nodes().hindered().forEach((node, why) -> {
             if (reading.own().filter(own -> own.node().equals(node)).isEmpty()) {
                 all.add(PROBLEM.of(node + " can get no key.", why));
@@ -91,10 +91,29 @@ final class NodeRules {
         String who = condition.phase() == Condition.Phase.REFUSED
                 ? "The lock service refuses " + own.node() + ". "
                 : own.node() + (condition.isReached() ? ": " : " is not connected. ");
-        Level level = !condition.isReached() ? PROBLEM : condition.phase() == Condition.Phase.READY ? WARNING : NOTE;
         return own.problems().stream()
-                .map(problem -> (HARMLESS.contains(problem.code()) ? NOTE : level)
-                        .of(who + problem.what(), problem.remedy() + " [" + problem.code() + "]"))
+                .map(problem -> concern(condition.isReached() ? WARNING : PROBLEM, who, problem))
                 .toList();
+    }
+
+    /** Nodes with the same warning share a concern. The reading node counts by its answer if it gave one, as in all other views. */
+    private static List<Concern> warnings(Reading reading) {
+        Map<Problem, Set<String>> nodes = new TreeMap<>(Comparator.comparing(Problem::toString));
+        BiConsumer<String, List<Problem>> add = (node, problems) -> problems.forEach(problem ->
+                nodes.computeIfAbsent(problem, any -> new TreeSet<>()).add(node));
+        reading.claims().forEach(list -> add.accept(list.node(), list.problems()));
+        reading.own()
+                .filter(own -> own.condition().isReached())
+                .filter(own ->
+                        reading.claims().stream().map(ClaimsMessage::node).noneMatch(own.node()::equals))
+                .ifPresent(own -> add.accept(own.node(), own.problems()));
+        return nodes.entrySet().stream()
+                .map(each -> concern(WARNING, Sentences.list(List.copyOf(each.getValue())) + ": ", each.getKey()))
+                .toList();
+    }
+
+    private static Concern concern(Level level, String who, Problem problem) {
+        return (HARMLESS.contains(problem.code()) ? NOTE : level)
+                .of(who + problem.what(), problem.remedy() + " [" + problem.code() + "]");
     }
 }

@@ -14,6 +14,7 @@ import dev.highlander.spi.TermHistory.Recorded;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
  * @param at when the reading began
  * @param isListedAs see {@code KeyDirectory.isListedAs}
  * @param jobs includes the jobs that have left their job file
+ * @param pendingRetries the ids of the records of the jobs that wait for a retry
  * @param terms the recorded terms, the latest first; empty if the lock service has none
  * @param own the reading node. Other nodes can't see that the lock service refuses it
  */
@@ -32,6 +34,7 @@ public record Reading(
         BiPredicate<Key, Key> isListedAs,
         List<Standstill> standstills,
         List<JobStatus> jobs,
+        Set<String> pendingRetries,
         boolean storesRuns,
         Optional<List<Recorded>> terms,
         Departures departures,

@@ -119,8 +119,15 @@ public record Verdict(
         return knowsNothing() || all.stream().anyMatch(Concern::unknown) ? Overall.UNKNOWN : Overall.WELL;
     }
 
+    /** Counts the rows of the page that need a person, which are singletons and jobs, and the concerns that have no row. */
     public String headline() {
-        long urgent = concerns().stream().filter(Verdict::needsPerson).count();
+        Stream<List<Concern>> rows = keys.stream()
+                .flatMap(key -> key.jobs().isEmpty()
+                        ? Stream.of(key.concerns())
+                        : key.jobs().stream().map(KeyVerdict.Job::concerns));
+        long urgent = rows.filter(row -> row.stream().anyMatch(Verdict::needsPerson))
+                        .count()
+                + general.stream().distinct().filter(Verdict::needsPerson).count();
         return switch (overall()) {
             case PROBLEM, WARNING -> urgent + (urgent == 1 ? " thing needs" : " things need") + " a person";
             case UNKNOWN ->

@@ -28,6 +28,16 @@ class ClaimsMessageTest {
     }
 
     @Test
+    void a_problem_keeps_its_form_and_a_long_one_keeps_its_code() {
+        List<Problem> problems =
+                List.of(new Problem("EVICTION", "It evicts.", "Stop it."), new Problem("LONG", "", "?".repeat(2000)));
+
+        assertThat(ClaimsMessage.write("7", "a", Stream.empty(), problems))
+                .startsWith("claims 7 a whole;claims-problem EVICTION It+evicts. Stop+it.;claims-problem LONG ")
+                .hasSizeLessThan(Messages.MAX_LENGTH);
+    }
+
+    @Test
     void a_long_list_loses_its_plain_standbys_and_says_so() {
         Stream<Claim> standbys =
                 IntStream.range(0, 1000).mapToObj(i -> new Claim(Key.of("key-" + i), Share.WAITS, "", false));

@@ -3,6 +3,7 @@ package dev.highlander.internal.verdict;
 import dev.highlander.Standstill;
 import dev.highlander.internal.access.LastTerm;
 import dev.highlander.internal.access.LastTerm.End;
+import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.request.Departures;
 import dev.highlander.internal.request.ClaimsMessage;
 import dev.highlander.internal.request.DirectorySnapshot;
@@ -45,6 +46,7 @@ final class Situation {
     private final List<Gap> gaps = new ArrayList<>();
     private final Map<Key, LastTerm> vacant = new HashMap<>();
     private final Map<Key, List<String>> deadAgents = new HashMap<>();
+    private Set<String> pendingRetries = Set.of();
     private Duration lasted = Duration.ZERO;
     private Optional<String> outage = Optional.empty();
 
@@ -103,7 +105,8 @@ final class Situation {
     }
 
     Situation reports(String node, String code) {
-        return with(claims, new ClaimsMessage(node, node, true, List.of(), List.of(new Problem(code, "what", "how"))));
+        String text = ClaimsMessage.write(node, node, Stream.empty(), List.of(new Problem(code, "what", "how")));
+        return with(claims, ClaimsMessage.in(List.of(text)).get(0));
     }
 
     Situation standby(String node) {
@@ -159,13 +162,30 @@ final class Situation {
         return job("daily", true, 5);
     }
 
+    /** A job with these tries of one tick, the latest first. */
+    Situation retrying(int hoursAgo, Outcome... tries) {
+        return job("daily", false, hoursAgo, true, tries);
+    }
+
+    Situation retryPending() {
+        pendingRetries = Set.of(JobRecord.idOf(RELAY, "relay"));
+        return this;
+    }
+
     Situation job(String schedule, boolean overdue, int hoursAgo, Outcome... outcomes) {
+        return job(schedule, overdue, hoursAgo, false, outcomes);
+    }
+
+    private Situation job(String schedule, boolean overdue, int hoursAgo, boolean isOneTick, Outcome[] outcomes) {
         Instant tick = NOW.minus(Duration.ofHours(hoursAgo));
         Optional<Instant> at = Optional.of(tick);
-        List<RunRecord> runs = Stream.of(outcomes)
-                .map(outcome -> new RunRecord(
-                        tick, tick, 1, outcome, 1, false, "a", 1, at, at.filter(any -> outcome != Outcome.RUNNING), ""))
-                .toList();
+        List<RunRecord> runs = new ArrayList<>();
+        for (Outcome outcome : outcomes) {
+            Instant due = isOneTick ? tick : tick.minusSeconds(runs.size());
+            int attempt = isOneTick ? outcomes.length - runs.size() : 1;
+            Optional<Instant> ended = at.filter(any -> outcome != Outcome.RUNNING);
+            runs.add(new RunRecord(due, due, 1, outcome, attempt, false, "a", 1, at, ended, ""));
+        }
         Optional<Instant> next =
                 Optional.of(overdue ? tick : tick.plus(Duration.ofDays(1))).filter(any -> schedule.equals("daily"));
         return with(
@@ -205,6 +225,7 @@ final class Situation {
                 Key::equals,
                 standstills,
                 jobs,
+                pendingRetries,
                 true,
                 Optional.of(terms),
                 new Departures(scope, vacant, deadAgents),

@@ -85,6 +85,15 @@ class VerdictTest {
                 row("looping or never ready", running().trouble("a", HAS, true), "problem running problem"),
                 row("stuck in a pause", running().paused("relay").trouble("a", HAS, true), "problem running problem"),
                 row("two applications", running().reports("a", "SHARED_KEY"), "warning running"),
+                row("a loop across agents, held", looping(running()), "problem running problem"),
+                row("a loop across agents, free", looping(nothing()), "problem failing problem"),
+                row("Redis has failed over", running().reports("b", "RECORDS_MAY_BE_OLD"), "warning running"),
+                row("a cluster of one", running().reports("a", "ALONE").reports("b", "FIRST_WAIT"), "well running"),
+                row("a retry is pending", running().retrying(0, FAILED).retryPending(), "well idle note"),
+                row("a retry runs", running().retrying(0, RUNNING, FAILED), "well running note"),
+                row("no try is left", running().retrying(0, FAILED, FAILED), "problem idle problem"),
+                row("retries for hours", running().retrying(2, FAILED).retryPending(), "problem idle problem"),
+                row("each tick fails", running().job(FAILED, FAILED).retryPending(), "problem idle problem"),
                 row("one crash", running().trouble("a", HAS, false), "warning running warning"),
                 row("a loop that has moved away", running().trouble("b", LEAVES, true), "warning running warning"),
                 row("a failure without a restart", ended(STOPPED, 0).reason("failed"), "problem gone problem"),
@@ -135,6 +144,40 @@ class VerdictTest {
     @Test
     void the_remedy_for_a_dead_standby_says_that_forget_takes_a_key() {
         assertThat(running().deadAgent().verdict().concerns().get(0).remedy()).contains("forget KEY");
+    }
+
+    private static Situation looping(Situation situation) {
+        List.of("a", "b", "c")
+                .forEach(node -> situation.agent(node, "1", FAILING).trouble(node, LEAVES, false));
+        return situation;
+    }
+
+    @Test
+    void a_crash_loop_has_the_same_concern_in_each_phase() {
+        assertThat(looping(nothing()).verdict().concerns())
+                .hasSize(1)
+                .isEqualTo(looping(settling()).verdict().concerns())
+                .isEqualTo(looping(running()).verdict().concerns());
+    }
+
+    @Test
+    void nodes_with_the_same_warning_share_a_concern() {
+        assertThat(running()
+                        .reports("b", "EVICTION")
+                        .reports("a", "EVICTION")
+                        .verdict()
+                        .concerns())
+                .map(Concern::what)
+                .containsExactly("a, b: what");
+    }
+
+    @Test
+    void the_headline_counts_the_rows_of_the_page_and_the_general_concerns() {
+        Situation twoOfThreeJobs = running().job(FAILED).job(FAILED).job(SUCCEEDED);
+        Situation twoFindings = running().deadAgent().trouble("a", HAS, true);
+
+        assertThat(twoOfThreeJobs.otherAgent(true).verdict().headline()).startsWith("3 ");
+        assertThat(twoFindings.verdict().headline()).startsWith("1 ");
     }
 
     @Test

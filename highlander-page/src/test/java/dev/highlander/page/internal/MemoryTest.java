@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -116,6 +117,7 @@ class MemoryTest {
                 isListedAs,
                 standstills,
                 jobs,
+                Set.of(),
                 true,
                 ledger,
                 Departures.NONE,

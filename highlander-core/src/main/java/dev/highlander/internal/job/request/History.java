@@ -22,6 +22,7 @@ import dev.highlander.spi.Access;
 import dev.highlander.supervisor.CheckReturnValue;
 import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -38,16 +39,11 @@ import java.util.stream.Collectors;
  * @param stored whether a store was read
  * @param unasked says which setting would store records, if there is no store because nobody has asked for one
  * @param gaps sentences that say why jobs may be missing
- * @param hasAgents whether the store shows that the namespace has had an agent
  * @param damaged the keys under which the records that can't be read are listed
  */
 public record History(
-        List<JobStatus> jobs,
-        boolean stored,
-        Optional<Problem> unasked,
-        List<String> gaps,
-        boolean hasAgents,
-        Set<Key> damaged) {
+        List<JobStatus> jobs, boolean stored, Optional<Problem> unasked, List<String> gaps, Set<Key> damaged) {
+
     private static final System.Logger LOG = System.getLogger("dev.highlander");
     /** The records to ask for at once. Each is a text, and a node drops texts if a hundred wait to be sent. */
     private static final int BATCH = 40;
@@ -81,7 +77,7 @@ public record History(
                 job.problem().ifPresent(more::add);
             }
         }
-        return new History(wanted, stored, unasked, more, hasAgents, damaged);
+        return new History(wanted, stored, unasked, more, damaged);
     }
 
     /** Whether the job has left the file of the agent that held it last. */
@@ -223,6 +219,10 @@ public record History(
             }
         }
 
+        public Set<String> pendingRetries(Instant now) {
+            return known.pendingRetries(now.toEpochMilli());
+        }
+
         public History history(List<JobStatus> own) {
             known.own(own);
             List<String> all = new ArrayList<>(gaps);
@@ -233,7 +233,6 @@ public record History(
                     whyUnread().isEmpty(),
                     unstored.filter(why -> !JobLog.isUnwanted(why)),
                     all,
-                    known.hasAgents(),
                     known.damaged());
         }
     }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Merges what the store and the nodes say about jobs. Of two records of one job, the later stamp wins. There is no I/O. */
@@ -33,12 +34,10 @@ final class KnownJobs {
     private final Set<String> removed = new HashSet<>();
 
     private final Set<Key> damaged = new HashSet<>();
-    private boolean hasAgents;
 
     /** Takes a text of the store. A text that can't be read becomes a job that is named after its id. */
     void stored(String id, String text) {
         if (text.equals(AgentRecords.AGENTS)) {
-            hasAgents = true;
             return;
         }
         if (AgentRecords.isRemoved(text)) {
@@ -59,8 +58,13 @@ final class KnownJobs {
         byId.put(id, known);
     }
 
-    boolean hasAgents() {
-        return hasAgents;
+    /** The ids of the jobs whose retry comes before their next tick, and is not overdue. */
+    Set<String> pendingRetries(long now) {
+        return byId.values().stream()
+                .map(Known::record)
+                .filter(record -> record.retryAt() < record.due() && record.retryAt() > now - SLACK_MILLIS)
+                .map(JobRecord::id)
+                .collect(Collectors.toSet());
     }
 
     /** The keys under which the records that can't be read are listed. */

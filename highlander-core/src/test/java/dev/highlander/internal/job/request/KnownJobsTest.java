@@ -8,6 +8,7 @@ import dev.highlander.internal.job.RunNowMessage.Kept;
 import dev.highlander.internal.job.RunNowMessage.Offer;
 import dev.highlander.internal.job.RunNowMessage.Ticket;
 import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.Stamp;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord;
@@ -77,11 +78,24 @@ class KnownJobsTest {
         known.stored(ID, sample.substring(0, 30));
 
         assertThat(only().name()).isEqualTo(ID);
-        History all = new History(List.of(only()), true, Optional.empty(), List.of(), false, known.damaged());
+        History all = new History(List.of(only()), true, Optional.empty(), List.of(), known.damaged());
         assertThat(all.only(Optional.of(KEY), Optional.empty()).gaps())
                 .singleElement()
                 .asString()
                 .contains(ID, "can't be read");
+    }
+
+    @Test
+    void a_retry_is_pending_unless_it_is_overdue_or_the_next_tick_replaces_it() {
+        assertThat(List.of(7_310_000L, 7_200_000L, 10_900_000L, JobRecord.NEVER))
+                .map(this::isPending)
+                .containsExactly(true, false, false, false);
+    }
+
+    private boolean isPending(long retryAt) {
+        JobRecord record = JobRecord.parse(sample).orElseThrow().withRetryAt(retryAt);
+        known.stored(ID, new SharedRecord(ID, new Stamp(7, 3, "x"), record.content()).text());
+        return known.pendingRetries(7_300_000).contains(ID);
     }
 
     @Test
