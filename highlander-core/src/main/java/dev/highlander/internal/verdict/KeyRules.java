@@ -7,6 +7,7 @@ import static dev.highlander.internal.verdict.Concern.Level.WARNING;
 import dev.highlander.Standstill;
 import dev.highlander.internal.access.LastTerm;
 import dev.highlander.internal.job.record.CommandRuns;
+import dev.highlander.internal.job.request.Departures;
 import dev.highlander.internal.request.ClaimsMessage;
 import dev.highlander.internal.request.Sentences;
 import dev.highlander.internal.singleton.Endings;
@@ -162,7 +163,9 @@ final class KeyRules {
             }
             case SILENT -> {
                 String what = ("The holder " + holder).strip() + " does not answer.";
-                boolean expires = facts.entries.get(0).state() == KeyDirectory.State.SILENT;
+                // Lock services that store all terms have leases, but list a dead holder as held for a few seconds.
+                boolean expires = facts.entries.get(0).state() == KeyDirectory.State.SILENT
+                        || reading.departures().scope() == Departures.Scope.ALL_KEYS;
                 boolean isTakeover = expires && !successors.isEmpty() && !isLate();
                 add(
                         isTakeover ? NOTE : PROBLEM,

@@ -60,7 +60,13 @@ public final class NamespaceReader {
     public static Reading read(Access access, boolean quickly, Optional<Locks> own, List<JobStatus> ownJobs)
             throws InterruptedException {
         Instant at = access.node().map(Locks::time).orElse(Time.system()).instant();
-        return new NamespaceReader(access, quickly).reading(at, own, ownJobs);
+        Reading first = new NamespaceReader(access, quickly).reading(at, own, ownJobs);
+        // A node that takes over between the list and the roll call is seen neither as holder nor as standby.
+        boolean seemsIll =
+                first.gaps().isEmpty() && Verdict.of(first, Verdict.NONE).overall() != Verdict.Overall.WELL;
+        return seemsIll && first.missesHolderOf(access.keys().glance())
+                ? new NamespaceReader(access, quickly).reading(at, own, ownJobs)
+                : first;
     }
 
     private NamespaceReader(Access access, boolean quickly) throws InterruptedException {

@@ -9,6 +9,7 @@ import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory.Entry;
+import dev.highlander.lock.KeyDirectory.State;
 import dev.highlander.lock.Locks;
 import dev.highlander.spi.TermHistory.Recorded;
 import java.time.Instant;
@@ -60,6 +61,13 @@ public record Reading(
         public static Own of(Locks locks) {
             return new Own(locks.node().name(), locks.condition(), locks.problems());
         }
+    }
+
+    /** Whether a later list has a living holder that this reading lacks. */
+    boolean missesHolderOf(List<Entry> later) {
+        return later.stream()
+                .filter(entry -> entry.state() != State.SILENT && entry.holder().isPresent())
+                .anyMatch(entry -> keys.stream().map(Entry::holder).noneMatch(entry.holder()::equals));
     }
 
     boolean lacks(Gap.Part part) {

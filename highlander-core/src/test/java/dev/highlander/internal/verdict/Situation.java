@@ -47,6 +47,7 @@ final class Situation {
     private final Map<Key, LastTerm> vacant = new HashMap<>();
     private final Map<Key, List<String>> deadAgents = new HashMap<>();
     private Set<String> pendingRetries = Set.of();
+    private Departures.Scope stored = Departures.Scope.ALL_KEYS;
     private Duration lasted = Duration.ZERO;
     private Optional<String> outage = Optional.empty();
 
@@ -209,6 +210,11 @@ final class Situation {
         return this;
     }
 
+    Situation onFiles() {
+        stored = Departures.Scope.NOTHING;
+        return this;
+    }
+
     Situation outage() {
         outage = Optional.of("the cause");
         return this;
@@ -237,9 +243,8 @@ final class Situation {
     }
 
     Verdict verdict() {
-        Verdict first = Verdict.of(reading(NOW, Departures.Scope.ALL_KEYS), Verdict.NONE);
-        Verdict last =
-                lasted.isZero() ? first : Verdict.of(reading(NOW.plus(lasted), Departures.Scope.ALL_KEYS), first);
+        Verdict first = Verdict.of(reading(NOW, stored), Verdict.NONE);
+        Verdict last = lasted.isZero() ? first : Verdict.of(reading(NOW.plus(lasted), stored), first);
         return outage.map(why -> last.failed(why, Optional.empty())).orElse(last);
     }
 }

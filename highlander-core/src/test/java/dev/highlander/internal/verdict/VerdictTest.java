@@ -103,7 +103,9 @@ class VerdictTest {
                 row("a refused file", running().otherAgent(true), "problem running"),
                 row("different files", running().agent("a", "1", READY).otherAgent(false), "well running note"),
                 row("two versions", running().agent("a", "1", READY).agent("a", "2", READY), "warning running warning"),
-                row("frozen on lock files", running().standby("b").silent("a"), "problem silent problem"),
+                row("killed just after a heartbeat", running().standby("b").silent("a"), "well silent note"),
+                row("silent for long", running().standby("b").silent("a").lasting(121), "problem silent problem"),
+                row("frozen on lock files", running().onFiles().standby("b").silent("a"), "problem silent problem"),
                 row("frozen without a standby", expiring(), "problem silent problem"),
                 row("all nodes died yesterday", ended(OPEN, 30), "problem missing problem"),
                 row("all nodes are drained", nothing().drained("a"), "problem wanted problem"),
@@ -139,6 +141,19 @@ class VerdictTest {
         assertThat(ended(STOPPED, 0).job(FAILED).verdict().concerns().toString())
                 .contains("failed")
                 .doesNotContain("Fix");
+    }
+
+    @Test
+    void a_reading_is_outdated_by_a_new_holder_but_not_by_a_dead_one() {
+        Reading vacant = nothing().reading(Situation.NOW, Departures.Scope.ALL_KEYS);
+        Reading dying = expiring().reading(Situation.NOW, Departures.Scope.ALL_KEYS);
+        Reading taken =
+                nothing().listed("b", State.HELD, OptionalLong.of(2)).reading(Situation.NOW, Departures.Scope.ALL_KEYS);
+
+        assertThat(vacant.missesHolderOf(taken.keys())).isTrue();
+        assertThat(dying.missesHolderOf(taken.keys())).isTrue();
+        assertThat(taken.missesHolderOf(taken.keys())).isFalse();
+        assertThat(vacant.missesHolderOf(dying.keys())).isFalse();
     }
 
     @Test
