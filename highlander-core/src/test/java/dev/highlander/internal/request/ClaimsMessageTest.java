@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.internal.request.ClaimsMessage.Claim;
 import dev.highlander.internal.request.MoveMessage.Share;
+import dev.highlander.internal.shared.SharedKeys;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Messages;
@@ -35,6 +36,12 @@ class ClaimsMessageTest {
         assertThat(ClaimsMessage.write("7", "a", Stream.empty(), problems))
                 .startsWith("claims 7 a whole;claims-problem EVICTION It+evicts. Stop+it.;claims-problem LONG ")
                 .hasSizeLessThan(Messages.MAX_LENGTH);
+    }
+
+    @Test
+    void the_sign_of_life_of_a_node_without_claims_keeps_its_form() {
+        assertThat(List.of(SharedKeys.WHO_IS_IDLE, SharedKeys.idle("web 1")))
+                .containsExactly("list-idle", "node-idle web+1");
     }
 
     @Test
