@@ -3,13 +3,17 @@ package dev.highlander.cli.agent;
 import dev.highlander.Transition;
 import dev.highlander.internal.access.LastTerm;
 import dev.highlander.internal.access.LastTerm.End;
+import dev.highlander.internal.access.NodeAccess;
 import dev.highlander.internal.job.record.AgentRecords;
 import dev.highlander.internal.job.record.KeyRecords;
+import dev.highlander.internal.request.Requester;
 import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.internal.verdict.Listing;
+import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Messages;
+import dev.highlander.spi.Access;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +61,8 @@ final class Publisher {
 
     private final AtomicBoolean areKeysDue = new AtomicBoolean();
     private volatile boolean hasStopped;
+    private volatile boolean hasShelf;
+    private volatile List<LastTerm> replaced = List.of();
 
     /** Is prepared beforehand, because the answer must precede that to the roll call. */
     private volatile Function<String, List<String>> answers = call -> List.of();
@@ -119,8 +125,12 @@ final class Publisher {
         hasStopped = true;
         terms.replaceAll((key, last) -> term(key, last.token()));
         return CompletableFuture.runAsync(
-                () -> tryToStoreKeys(why -> parts.narrator()
-                        .say("this stop can't be stored, so highlander status may take it for a crash. " + why)),
+                () -> tryToStoreKeys(why -> {
+                    if (hasShelf) {
+                        parts.narrator()
+                                .say("this stop can't be stored, so highlander status may take it for a crash. " + why);
+                    }
+                }),
                 work);
     }
 
@@ -154,9 +164,41 @@ final class Publisher {
             List<LastTerm> own = terms.values().stream()
                     .map(term -> term.with(keys.contains(term.key()) ? end : End.REMOVED))
                     .toList();
-            KeyRecords.read(parts.locks().jobRecords())
-                    .ifPresent(records ->
-                            records.publish(parts.file(), parts.locks().node().name(), own, this::hasEnded));
+            JobRecords store = parts.locks().jobRecords();
+            KeyRecords.read(store).ifPresent(records -> {
+                if (!hasShelf && !hasStopped) {
+                    hasShelf = true;
+                    Daemons.thread("highlander-replace", () -> findReplaced(records, keys))
+                            .start();
+                }
+                records.publish(parts.file(), parts.locks().node().name(), own, this::hasEnded);
+            });
+            if (!replaced.isEmpty() && !hasStopped) {
+                KeyRecords.read(store).ifPresent(records -> records.removeOutdated(replaced));
+            }
+        }
+    }
+
+    /** An agent with a new name replaces those that were dead at its start. Otherwise each killed container would be missed for ever. */
+    private void findReplaced(KeyRecords atStart, Set<Key> keys) {
+        List<LastTerm> found = atStart.foundByNewcomer(parts.file()).stream()
+                .filter(term -> keys.contains(term.key()))
+                .toList();
+        List<String> agents =
+                found.stream().flatMap(term -> term.node().stream()).distinct().toList();
+        if (agents.isEmpty()) {
+            return;
+        }
+        try (Access access = NodeAccess.of(parts.locks())) {
+            List<String> dead = Requester.with(access, "", nodes -> nodes.silentAmong(agents));
+            replaced = found.stream()
+                    .filter(term -> dead.contains(term.node().orElse("")))
+                    .toList();
+            if (!replaced.isEmpty() && !hasStopped) {
+                jobsChanged();
+            }
+        } catch (InterruptedException | RuntimeException e) {
+            // The entries stay, so the status goes on naming the dead agents.
         }
     }
 

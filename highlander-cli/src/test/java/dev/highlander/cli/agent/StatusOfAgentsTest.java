@@ -98,12 +98,18 @@ class StatusOfAgentsTest extends Agents {
         again.signal("KILL");
         again.await();
         write("other: {shell: 'true', " + SELDOM + "}");
-        agent("b");
+        Wrapper b = agent("b");
         awaitStatus(status -> assertThat(status).contains("other idle b"));
         assertThat(askHere("history")).containsPattern("stays - - - \\d+-02-29T");
         assertThat(askHere("status")).contains("stays missing").doesNotContain("turns");
 
         eventually(() -> askHere("forget", "stays"));
         eventually(() -> assertThat(askHere("status", "--check")).doesNotContain("stays"));
+
+        awaitKeyRecord("other [1-9]\\d* OPEN b ");
+        b.signal("KILL");
+        b.await();
+        agent("c"); // it replaces b, so b is not missed as a standby
+        awaitKeyRecord("^(?!.* OPEN b ).*other [1-9]\\d* OPEN c ");
     }
 }

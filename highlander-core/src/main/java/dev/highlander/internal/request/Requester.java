@@ -232,6 +232,17 @@ public record Requester(Messages nodes, Optional<Notes> notes, String asker, Str
         }
     }
 
+    /** Returns those of {@code names} that do not answer. Empty if the caller is cut off, because silence proves nothing then. */
+    public List<String> silentAmong(List<String> names) throws InterruptedException {
+        Roll roll = new Roll(UUID.randomUUID().toString(), Optional.empty());
+        long now = Time.system().nanos();
+        RollCall call = new RollCall(roll, List.of(), Optional.of(names), names, false, patience.toNanos(), now);
+        Answers answers = run(nodes, call, List::of, texts -> texts);
+        return names.stream()
+                .filter(name -> !answers.cutOff() && !answers.names().contains(name))
+                .toList();
+    }
+
     /** Runs a {@link RollCall}. */
     public Answers call(
             Optional<Subject> subject,

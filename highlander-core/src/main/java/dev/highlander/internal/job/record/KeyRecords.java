@@ -10,6 +10,7 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.LocksUnavailableException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -47,11 +48,9 @@ public record KeyRecords(KeyShelf shelf, Map<String, String> texts) {
      * @param hasEnded tells whether another agent of this machine has ended
      */
     public void publish(String file, String node, Collection<LastTerm> own, Predicate<String> hasEnded) {
-        // An id has three parts, in the form of a UUID: the file, the node and a number.
-        String ofFile = SharedRecord.nameOf(file).substring(0, 24);
+        String ofFile = idOf(file);
         String ofNode = ofFile + SharedRecord.nameOf(node).substring(0, 8);
-        Map<Key, Long> newest = new HashMap<>();
-        terms().forEach(term -> newest.merge(term.key(), term.token(), Math::max));
+        Predicate<LastTerm> isSpent = outdated().and(term -> term.end() != End.OPEN);
         Map<String, LastTerm> entries = new TreeMap<>();
         Map<String, String> next = new HashMap<>();
         texts.forEach((id, text) -> {
@@ -60,8 +59,7 @@ public record KeyRecords(KeyShelf shelf, Map<String, String> texts) {
                 terms.forEach(
                         term -> entries.merge(term.key().toString(), term.with(End.REMOVED), KeyRecords::followedBy));
                 next.put(id, "");
-            } else if (all(
-                    terms, term -> term.end() != End.OPEN && term.token() < newest.getOrDefault(term.key(), 0L))) {
+            } else if (all(terms, isSpent)) {
                 shelf.replaceKeyRecord(id, text, ""); // another agent may be faster
             }
         });
@@ -83,19 +81,38 @@ public record KeyRecords(KeyShelf shelf, Map<String, String> texts) {
 
     /** Removes {@code key} from the records of these agents. */
     public void retire(Key key, Collection<String> agents) {
-        Predicate<LastTerm> isMeant =
-                term -> term.key().equals(key.normal()) && term.end() == End.OPEN && agents.contains(nodeOf(term));
+        remove(term -> term.key().equals(key.normal()) && term.end() == End.OPEN && agents.contains(nodeOf(term)));
+    }
+
+    /** The open entries that an agent with a new name finds. Empty after a restart, because that replaces no other agent. */
+    public List<LastTerm> foundByNewcomer(String file) {
+        boolean isNew = texts.keySet().stream().noneMatch(id -> id.startsWith(idOf(file)));
+        return terms().stream().filter(term -> isNew && term.end() == End.OPEN).toList();
+    }
+
+    /** Removes these entries of replaced agents. The last term of a key stays, because only it shows that the key is missing. */
+    public void removeOutdated(Collection<LastTerm> replaced) {
+        remove(outdated().and(replaced::contains));
+    }
+
+    private Predicate<LastTerm> outdated() {
+        Map<Key, Long> newest = new HashMap<>();
+        terms().forEach(term -> newest.merge(term.key(), term.token(), Math::max));
+        return term -> term.token() < newest.getOrDefault(term.key(), 0L);
+    }
+
+    private void remove(Predicate<LastTerm> isMeant) {
         texts.forEach((id, text) -> {
-            if (parse(text).stream().anyMatch(isMeant)) {
-                write(
-                        id,
-                        String.join(
-                                ";",
-                                format(parse(text).stream()
-                                        .filter(isMeant.negate())
-                                        .toList())));
+            List<LastTerm> terms = new ArrayList<>(parse(text));
+            if (terms.removeIf(isMeant)) {
+                write(id, String.join(";", format(terms)));
             }
         });
+    }
+
+    /** An id has three parts, in the form of a UUID: the file, the node and a number. This is the first. */
+    private static String idOf(String file) {
+        return SharedRecord.nameOf(file).substring(0, 24);
     }
 
     private void write(String id, String text) {

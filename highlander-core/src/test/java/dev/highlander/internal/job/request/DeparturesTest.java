@@ -143,6 +143,22 @@ class DeparturesTest {
     }
 
     @Test
+    void a_replaced_agent_is_dropped_only_after_a_later_term() {
+        publish("pod-1", 5, OPEN);
+        List<LastTerm> dead = records().foundByNewcomer("pod-2");
+        publish("pod-2", 0, OPEN);
+        records().removeOutdated(dead);
+        assertThat(end("pod-2")).contains(OPEN);
+
+        publish("pod-2", 6, OPEN);
+        publish("standby", 0, OPEN);
+        records().removeOutdated(dead);
+        assertThat(read("pod-2").deadAgents()).isEqualTo(Map.of(KEY, List.of("standby")));
+        assertThat(texts).hasSize(2);
+        assertThat(records().foundByNewcomer("pod-2")).as("after a restart").isEmpty();
+    }
+
+    @Test
     void many_keys_take_few_writes_and_none_without_a_change() {
         List<LastTerm> own = IntStream.range(0, 200)
                 .mapToObj(i -> term(Key.of("job " + i), "a", 5, OPEN))
