@@ -10,7 +10,6 @@ import dev.highlander.cli.report.StatusSource.Look;
 import dev.highlander.cli.report.StatusSource.Row;
 import dev.highlander.cli.report.StatusText;
 import dev.highlander.cli.report.StatusWatch;
-import dev.highlander.internal.verdict.Verdict;
 import dev.highlander.lock.Key;
 import dev.highlander.spi.Access;
 import java.time.Duration;
@@ -128,10 +127,10 @@ final class StatusCommand extends PlaceCommand {
     /** One reading can't show how long a takeover has lasted, so a check reads on until the takeover has ended or is late. */
     private Look settled(Looks looks) throws InterruptedException {
         Look look = looks.look();
-        long end = System.nanoTime() + Verdict.TAKEOVER.toNanos();
-        for (boolean isLast = !check; !isLast && looks.isPending(); look = looks.look()) {
+        Optional<Instant> first = looks.pendingSince();
+        while (check && first.isPresent() && looks.pendingSince().equals(first)) {
             Thread.sleep(INTERVAL.toMillis());
-            isLast = System.nanoTime() - end > 0;
+            look = looks.look();
         }
         return look;
     }

@@ -23,7 +23,7 @@ public final class NodeOptions {
             order = 21,
             description = {
                 "How long a confirmed check of the key is trusted. Default: 10s.",
-                "All nodes need the same lease, except with --ledger or SQL tables. After a failure, another node usually"
+                "On Postgres without --ledger and in a peer cluster, all nodes need the same lease. After a failure, another node usually"
                         + " starts within about 1.5 leases."
             })
     private @Nullable Lease lease;

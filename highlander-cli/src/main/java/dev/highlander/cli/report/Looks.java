@@ -10,6 +10,7 @@ import dev.highlander.internal.verdict.Reading;
 import dev.highlander.internal.verdict.Reading.Gap;
 import dev.highlander.internal.verdict.Verdict;
 import dev.highlander.lock.Key;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -65,9 +66,9 @@ public final class Looks implements StatusSource {
                 verdict.concerns());
     }
 
-    /** See {@link Verdict#isPending}. */
-    public boolean isPending() {
-        return verdict.isPending();
+    /** See {@link Verdict#pendingSince}. */
+    public Optional<Instant> pendingSince() {
+        return verdict.pendingSince();
     }
 
     /** Scripts rely on the lock service's own word for a holder, such as {@code held} on tables, except for the jobs of agents. */

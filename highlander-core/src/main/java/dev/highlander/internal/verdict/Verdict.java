@@ -5,6 +5,7 @@ import dev.highlander.internal.verdict.Concern.Level;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -136,9 +137,10 @@ public record Verdict(
         };
     }
 
-    /** Whether only a later reading can show if a takeover ends in time. */
-    public boolean isPending() {
-        return concerns().stream().noneMatch(Verdict::needsPerson)
-                && keys.stream().anyMatch(key -> key.changingSince().isPresent());
+    /** If only a later reading can show whether takeovers end in time, returns when the oldest one was first seen. */
+    public Optional<Instant> pendingSince() {
+        return concerns().stream().anyMatch(Verdict::needsPerson)
+                ? Optional.empty()
+                : keys.stream().flatMap(key -> key.changingSince().stream()).min(Comparator.naturalOrder());
     }
 }

@@ -224,9 +224,13 @@ class VerdictTest {
 
     @Test
     void a_check_waits_only_for_a_takeover_that_is_not_late() {
-        assertThat(List.of(running(), settling(), settling().lasting(121)))
-                .map(each -> each.verdict().isPending())
-                .containsExactly(false, true, false);
+        assertThat(List.of(
+                        running(),
+                        settling(),
+                        settling().lasting(60),
+                        settling().lasting(121)))
+                .map(each -> each.verdict().pendingSince().orElse(null))
+                .containsExactly(null, Situation.NOW, Situation.NOW, null);
     }
 
     @Test
