@@ -53,6 +53,15 @@ public final class SimJudge {
         named++;
     }
 
+    /** The lock service shows a term in such a way that the next holder may name it as the previous one. */
+    public void showsAsLatest(String key, long token) {
+        long highest = highestToken.getOrDefault(key, 0L);
+        if (token < highest) {
+            wrongPrevious.add(
+                    "the term " + token + " of " + key + " is shown as the latest, but " + highest + " came after it");
+        }
+    }
+
     /** Kept apart from the violations, so that each mutant still has to cause two copies or a falling token. */
     public List<String> wrongPrevious() {
         return wrongPrevious;

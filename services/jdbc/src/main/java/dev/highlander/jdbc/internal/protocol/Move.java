@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * How far a life has come on its way to a new incarnation of the server (rule 13).
  *
  * @param target the new server, or null before the look at it
- * @param hasReadKeys whether the holds were compared with the rows of that server
+ * @param hasReadKeys whether the holds were compared with the rows of that server. Releases make another read necessary
  */
 record Move(@Nullable Server target, boolean hasReadKeys) {
     static final Move BEGUN = new Move(null, false);

@@ -362,6 +362,7 @@ public final class TableProtocol {
         }
     }
 
+    /** The heartbeat of a move comes last, because other nodes then trust the token of each key that names this life. */
     private Request nextWhileInterrupted(Life present) {
         Move move = present.move;
         if (move == null) {
@@ -915,14 +916,21 @@ public final class TableProtocol {
                 watchlist.seek(key, null);
             }
         });
+        if (life.move != null && givenUp.isEmpty() && rules.readsAgainAfterReleases()) {
+            life.move = new Move(life.move.target(), false);
+        }
     }
 
     /** Compares the holds with the table. A take whose reply was lost may have given this life keys that it does not know of. */
     private void compare(Life present, Map<String, Long> tokens) {
         countDiffers = false;
         if (present.move != null) {
-            present.move = new Move(present.move.target(), true);
-            keepShown(present, tokens);
+            if (rules.isReadFromTarget(tokens.size())) {
+                present.move = new Move(present.move.target(), true);
+                keepShown(present, tokens);
+            } else {
+                endForLostRows(present);
+            }
             return;
         }
         for (Tenure held : holds.values()) {

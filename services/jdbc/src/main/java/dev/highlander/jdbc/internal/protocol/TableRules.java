@@ -127,6 +127,16 @@ public class TableRules {
         return shown != null && shown == token;
     }
 
+    /** Rule 13: any other server shows no keys, so an empty read does not prove that no key names this life. */
+    boolean isReadFromTarget(int keys) {
+        return keys > 0;
+    }
+
+    /** Rule 13: a release names no incarnation, so only a read proves that the new server has executed it. */
+    boolean readsAgainAfterReleases() {
+        return true;
+    }
+
     /** Rule 13: the new server may have lost the takes of other nodes, whose children still run. */
     boolean waitsAfterMove() {
         return true;

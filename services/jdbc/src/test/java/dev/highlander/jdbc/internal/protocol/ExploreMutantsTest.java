@@ -51,7 +51,6 @@ final class ExploreMutantsTest {
                     RULE_7_TAKES_ON_WHATEVER_SERVER_ANSWERS,
                     RULE_8_DOES_NOT_WAIT,
                     RULE_13_KEEPS_A_HOLD_WITHOUT_ITS_ROW,
-                    RULE_13_EXTENDS_A_LOST_HOLD,
                     RULE_8_KEEPS_ITS_NAME_WHERE_COMMITS_ARE_LOST -> world(2, Move.STANDBY_FALLS_BEHIND);
             case RULE_8_TRUSTS_SETTLED_WHERE_A_NAME_COMES_BACK ->
                 new Config(2, Set.of(Move.STANDBY_FALLS_BEHIND, Move.RESTARTS), 2, Set.of(Way.NAMES_COME_BACK));

@@ -226,6 +226,11 @@ enum Mutant {
         boolean survivesMove(long token, Long shown) {
             return true;
         }
+
+        @Override
+        boolean isReadFromTarget(int keys) {
+            return true;
+        }
     }),
     RULE_13_EXTENDS_A_LOST_HOLD(28, new Mistakes() {
         @Override
@@ -236,6 +241,18 @@ enum Mutant {
     RULE_13_READS_ITS_KEYS_ON_WHATEVER_SERVER_ANSWERS(121, new Mistakes() {
         @Override
         boolean readOfKeysNamesTheServer() {
+            return false;
+        }
+    }),
+    RULE_13_MOVES_AFTER_AN_EMPTY_READ(1, lease -> new TableRules(lease) {
+        @Override
+        boolean isReadFromTarget(int keys) {
+            return true;
+        }
+    }),
+    RULE_13_TRUSTS_THE_REPLY_TO_A_RELEASE(1, lease -> new TableRules(lease) {
+        @Override
+        boolean readsAgainAfterReleases() {
             return false;
         }
     }),
@@ -274,15 +291,14 @@ enum Mutant {
     final Mistakes mistakes;
     final Function<Lease, TableRules> rules;
 
-    /** The exploration has no row locks, dumps, guards or raised tokens. The mistakes of rule 12 need those, or more faults. */
+    /** The exploration has no second key, row locks, dumps, guards or raised tokens. The other mistakes need those, or more faults. */
     static Stream<Mutant> explored() {
         return Stream.concat(
                 EnumSet.range(RULE_1_INSERTS_AGAIN, RULE_8_TRUSTS_SETTLED_WHERE_A_NAME_COMES_BACK).stream(),
                 Stream.of(
                         RULE_11_ANNOUNCES_A_TREE,
                         RULE_11_TAKES_AN_EARLIER_ANNOUNCEMENT_FOR_THE_PRESENT_TERM,
-                        RULE_13_KEEPS_A_HOLD_WITHOUT_ITS_ROW,
-                        RULE_13_EXTENDS_A_LOST_HOLD));
+                        RULE_13_KEEPS_A_HOLD_WITHOUT_ITS_ROW));
     }
 
     /** Whether the mistake needs nodes that listen, or the raised tokens of their worlds. */

@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Without any one of the rules two copies run, a token falls or a key stays blocked, and the simulation sees it. */
+/** Without any one of the rules two copies run, a token is wrong or a key stays blocked, and the simulation sees it. */
 final class SimMutantsTest {
     private static final long MOST_SEEDS = 20_000;
 
@@ -25,8 +25,12 @@ final class SimMutantsTest {
 
     private static Optional<String> violation(Mutant mutant, long seed) {
         SimJudge judge = new SimWorld(seed, mutant.mistakes, mutant.rules, mutant.isAboutCertificates()).run(60);
-        return mutant == Mutant.RULE_9_COMMITS_IN_A_SECOND_ROUND_TRIP
-                ? judge.idle().stream().findFirst().map(key -> "nobody runs " + key)
-                : judge.violation();
+        return switch (mutant) {
+            case RULE_9_COMMITS_IN_A_SECOND_ROUND_TRIP ->
+                judge.idle().stream().findFirst().map(key -> "nobody runs " + key);
+            case RULE_13_MOVES_AFTER_AN_EMPTY_READ, RULE_13_TRUSTS_THE_REPLY_TO_A_RELEASE ->
+                judge.wrongPrevious().stream().findFirst();
+            default -> judge.violation();
+        };
     }
 }

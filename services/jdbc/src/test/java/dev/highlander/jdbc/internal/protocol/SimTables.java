@@ -194,6 +194,10 @@ final class SimTables {
         return new Reply.Keys(rules.readOfKeysNamesTheServer() ? Map.of() : own(former, own.life()));
     }
 
+    Map<String, Long> keysOf(String life) {
+        return own(state, life);
+    }
+
     private Reply readTerms(Request.ReadTerms read) {
         Map<String, TermRow> terms = new TreeMap<>();
         for (String key : read.keys()) {

@@ -305,6 +305,8 @@ final class SimWorld {
             answer.accept(new Reply.None());
         } else if (request instanceof Request.ReadOwn own && node.isInterrupted() && !calm && chance(0.1)) {
             answer.accept(tables.readOnFormerServer(own));
+        } else if (request instanceof Request.Release && node.isInterrupted() && !calm && chance(0.3)) {
+            answer.accept(new Reply.Rows(0)); // from the former server
         } else if (locks.blocks(request, now())) {
             if (now() - since > L) {
                 judge.violated("a request that was given up still waits on the server: " + request);
@@ -315,7 +317,11 @@ final class SimWorld {
             }
         } else if (mistakes.statementCommitsByItself()
                 || !(request instanceof Request.Take || request instanceof Request.Release)) {
-            answer.accept(tables.execute(request, runs, now()));
+            Reply reply = tables.execute(request, runs, now());
+            if (request instanceof Request.Beat beat && beat.lowestBeat() == 0 && reply.equals(new Reply.Rows(1))) {
+                arrived(beat.life());
+            }
+            answer.accept(reply);
         } else {
             Set<String> rows = SimRowLocks.rowsOf(request);
             locks.lock(rows, Long.MAX_VALUE);
@@ -325,6 +331,13 @@ final class SimWorld {
                     answer.accept(tables.execute(request, runs, now()));
                 }
             });
+        }
+    }
+
+    /** After the first heartbeat of a life on a server, other nodes trust the tokens of its keys. */
+    private void arrived(String life) {
+        if (!listens) { // tokens may fall in the other worlds
+            tables.keysOf(life).forEach(judge::showsAsLatest);
         }
     }
 

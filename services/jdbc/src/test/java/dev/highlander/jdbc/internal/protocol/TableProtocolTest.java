@@ -35,6 +35,8 @@ final class TableProtocolTest {
     private Predicate<Request> lost = request -> false;
     /** The reply to those requests. A refused one is not executed. */
     private Reply failure = new Reply.None();
+    /** Requests that reach another server, where they find no row. */
+    private Predicate<Request> strays = request -> false;
 
     private void on(Event event) {
         Action.@Nullable Send send = null;
@@ -44,6 +46,11 @@ final class TableProtocolTest {
         }
         if (send != null) {
             requests.add(send.request());
+            if (strays.test(send.request())) {
+                boolean isRead = send.request() instanceof Request.ReadOwn;
+                on(new Event.Replied(send.number(), isRead ? new Reply.Keys(Map.of()) : new Reply.Rows(0)));
+                return;
+            }
             if (failure instanceof Reply.Refused && lost.test(send.request())) {
                 on(new Event.Replied(send.number(), failure));
                 return;
@@ -275,6 +282,42 @@ final class TableProtocolTest {
         passWhileOtherLives(20);
 
         assertThat(previousTokens()).containsExactly(OptionalLong.empty());
+    }
+
+    @Test
+    void a_life_ends_without_a_heartbeat_if_another_server_answers_the_read_of_its_move() {
+        failOverWithoutRelease();
+        strays = request -> request instanceof Request.ReadOwn;
+
+        pass(L / 5);
+
+        assertThat(tables.keysOf("run-1")).containsKey("released");
+        assertThat(all(Action.Trust.class)).extracting(Action.Trust::life).containsOnly("run-2");
+        assertThat(all(Action.Lose.class)).extracting(Action.Lose::why).containsExactly(Loss.REVOKED);
+    }
+
+    @Test
+    void a_move_repeats_a_release_that_another_server_has_answered() {
+        failOverWithoutRelease();
+        strays = request -> request instanceof Request.Release && count(Request.Release.class) == 1;
+
+        pass(L / 5);
+
+        assertThat(tables.keysOf("run-1")).containsOnlyKeys("kept");
+        assertThat(all(Action.Trust.class)).extracting(Action.Trust::life).containsExactly("run-1");
+        assertThat(all(Action.Lose.class)).isEmpty();
+    }
+
+    /** The new server shows two keys under this node, although other nodes may have held one of them since. */
+    private void failOverWithoutRelease() {
+        on(new Event.Claim(1, "kept", "kept"));
+        on(new Event.Claim(2, "released", "released"));
+        awaitFirstGrants();
+        on(new Event.Withdraw(2));
+        on(new Event.Release(all(Action.Grant.class).get(1).hold()));
+        tables.failOver(now, L / 2);
+        actions.clear();
+        requests.clear();
     }
 
     @Test
