@@ -149,7 +149,7 @@ enum Mutant {
             return false;
         }
     }),
-    RULE_9_GIVES_UP_ON_THE_CLIENT_ONLY(4, new Mistakes() {
+    RULE_9_GIVES_UP_ON_THE_CLIENT_ONLY(1, new Mistakes() {
         @Override
         boolean serverEndsAWaitForALock() {
             return false;
@@ -167,7 +167,7 @@ enum Mutant {
             return false;
         }
     }),
-    RULE_10_TAKES_WITH_AN_OLDER_ROW(29, new Mistakes() {
+    RULE_10_TAKES_WITH_AN_OLDER_ROW(445, new Mistakes() {
         @Override
         boolean takeComparesTheOwnBeat() {
             return false;
@@ -185,7 +185,7 @@ enum Mutant {
             return false;
         }
     }),
-    RULE_11_STARTS_UNDER_ANOTHER_GUARD_THAN_IT_ANNOUNCED(117, lease -> new TableRules(lease) {
+    RULE_11_STARTS_UNDER_ANOTHER_GUARD_THAN_IT_ANNOUNCED(109, lease -> new TableRules(lease) {
         @Override
         boolean isStillTrue(String announced, String present) {
             return true;
@@ -197,13 +197,13 @@ enum Mutant {
             return false;
         }
     }),
-    RULE_12_FREES_WITHOUT_THE_HOLDER(168, new Mistakes() {
+    RULE_12_FREES_WITHOUT_THE_HOLDER(706, new Mistakes() {
         @Override
         boolean freeComparesTheHolder() {
             return false;
         }
     }),
-    RULE_12_FREES_WITHOUT_THE_TOKEN(304, new Mistakes() {
+    RULE_12_FREES_WITHOUT_THE_TOKEN(554, new Mistakes() {
         @Override
         boolean freeComparesTheToken() {
             return false;
@@ -215,7 +215,7 @@ enum Mutant {
             return false;
         }
     }),
-    RULE_12_ENDS_THE_FIRST_WAIT(592, lease -> new TableRules(lease) {
+    RULE_12_ENDS_THE_FIRST_WAIT(3075, lease -> new TableRules(lease) {
         @Override
         long takesFromAfterCertificate(long takesFrom, long now) {
             return takesFrom == Long.MAX_VALUE ? takesFrom : now;
@@ -232,7 +232,7 @@ enum Mutant {
             return true;
         }
     }),
-    RULE_13_EXTENDS_A_LOST_HOLD(28, new Mistakes() {
+    RULE_13_EXTENDS_A_LOST_HOLD(86, new Mistakes() {
         @Override
         boolean lostHoldKeepsItsDeadline() {
             return false;
@@ -244,13 +244,13 @@ enum Mutant {
             return false;
         }
     }),
-    RULE_13_MOVES_AFTER_AN_EMPTY_READ(1, lease -> new TableRules(lease) {
+    RULE_13_MOVES_AFTER_AN_EMPTY_READ(646, lease -> new TableRules(lease) {
         @Override
         boolean isReadFromTarget(int keys) {
             return true;
         }
     }),
-    RULE_13_TRUSTS_THE_REPLY_TO_A_RELEASE(1, lease -> new TableRules(lease) {
+    RULE_13_TRUSTS_THE_REPLY_TO_A_RELEASE(20, lease -> new TableRules(lease) {
         @Override
         boolean readsAgainAfterReleases() {
             return false;
@@ -262,7 +262,7 @@ enum Mutant {
             return false;
         }
     }),
-    RULE_13_HAS_NO_SECOND_WAIT(70, lease -> new TableRules(lease) {
+    RULE_13_HAS_NO_SECOND_WAIT(182, lease -> new TableRules(lease) {
         @Override
         boolean waitsAfterMove() {
             return false;
@@ -280,7 +280,7 @@ enum Mutant {
             return true;
         }
     }),
-    RULE_13_USES_A_TOKEN_AGAIN(98, lease -> new TableRules(lease) {
+    RULE_13_USES_A_TOKEN_AGAIN(821, lease -> new TableRules(lease) {
         @Override
         long lastTokenAfterMove(long seen, long sent) {
             return seen;
