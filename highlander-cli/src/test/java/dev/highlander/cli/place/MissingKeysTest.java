@@ -30,7 +30,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a database keeps about a node with singletons alone, after that node has stopped or vanished. */
+/** The traces in a database of a node with singletons alone, after that node has stopped or vanished. */
 @Tag("thorough")
 @Execution(ExecutionMode.CONCURRENT)
 class MissingKeysTest {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.core.io.UrlResource;
 import org.yaml.snakeyaml.Yaml;
 
-/** What editors are told of the properties. */
+/** The metadata that describes the properties to editors. */
 class MetadataTest {
 
     @Test

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What is stored about nodes that are gone. It tells a key whose holder has died from one that was stopped or removed. The maps have the
+ * The stored traces of nodes that are gone. They tell a key whose holder has died from one that was stopped or removed. The maps have the
  * normal forms of the keys.
  *
  * @param vacant the last term of each key without a holder

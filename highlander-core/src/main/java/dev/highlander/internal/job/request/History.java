@@ -167,7 +167,7 @@ public record History(
             }
         }
 
-        /** Where each answer is a write, this asks only about the held keys whose records are absent or overdue. */
+        /** Asks only about the held keys whose records are absent or overdue, if each answer costs a write. */
         public List<String> questions(DirectorySnapshot snapshot) {
             if (whyUnread().isPresent() || !access.storesAllRequests()) {
                 return List.of(RunNowMessage.write(new Find(call, Optional.empty())));
