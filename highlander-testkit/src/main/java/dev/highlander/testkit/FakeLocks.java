@@ -56,6 +56,9 @@ public final class FakeLocks implements Locks {
     private final MessageBoard board = new MessageBoard(this::send);
     private final FakeJobRecords jobRecords = new FakeJobRecords(this::isCutOff);
 
+    /** Held from an automatic grant until its claimant knows of it. Until then, the claimant can't release the hold. */
+    private final Object granting = new Object();
+
     // Guarded by this.
     private final List<FakeClaim> claims = new ArrayList<>();
     private final List<FakeHold> holds = new ArrayList<>();
@@ -130,13 +133,17 @@ public final class FakeLocks implements Locks {
             wanted = claims.stream().map(claim -> claim.key).distinct().toList();
         }
         if (mine != null) {
-            wanted.forEach(key -> mine.execute(() -> {
-                FakeHold hold = takeIfFree(key);
-                if (hold != null) {
-                    hold.claim.claimant.granted(hold);
-                    hold.startable();
-                }
-            }));
+            wanted.forEach(key -> mine.execute(() -> grantIfFree(key)));
+        }
+    }
+
+    private void grantIfFree(Key key) {
+        synchronized (granting) {
+            FakeHold hold = takeIfFree(key);
+            if (hold != null) {
+                hold.claim.claimant.granted(hold);
+                hold.startable();
+            }
         }
     }
 
@@ -399,11 +406,13 @@ public final class FakeLocks implements Locks {
             waiting = List.copyOf(claims);
         }
         waiting.forEach(FakeClaim::withdraw);
-        synchronized (this) {
-            held = holds.stream()
+        synchronized (granting) {
+            held = holds().stream()
                     .filter(hold -> !hold.isReleased())
                     .map(Hold::key)
                     .toList();
+        }
+        synchronized (this) {
             if (agenda != null) {
                 agenda.close();
             }
