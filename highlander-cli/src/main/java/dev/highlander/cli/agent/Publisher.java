@@ -1,23 +1,14 @@
 package dev.highlander.cli.agent;
 
 import dev.highlander.Transition;
-import dev.highlander.internal.access.LastTerm;
-import dev.highlander.internal.access.LastTerm.End;
-import dev.highlander.internal.access.NodeAccess;
 import dev.highlander.internal.job.record.AgentRecords;
-import dev.highlander.internal.job.record.KeyRecords;
-import dev.highlander.internal.request.Requester;
 import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.internal.verdict.Listing;
-import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Messages;
-import dev.highlander.spi.Access;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,7 +23,7 @@ import java.util.function.Supplier;
 
 /**
  * Lets other machines know the jobs of this agent. It answers {@code highlander status}, marks the records of removed jobs, and stores the
- * agent's keys, so that they are missed if it dies. It writes only after a change.
+ * {@link AgentKeys}. It writes only after a change.
  */
 final class Publisher {
     private static final long PAUSE_MILLIS = 200;
@@ -45,7 +36,7 @@ final class Publisher {
     private final Agent.Parts parts;
     private final Supplier<Listing> listing;
     private final Predicate<Key> isScheduled;
-    private final Supplier<Set<Key>> claimed;
+    private final AgentKeys keys;
     private final Runnable renewTerms;
     /** Has two threads, so that a slow store does not delay the listing. */
     private final ScheduledExecutorService work =
@@ -53,16 +44,9 @@ final class Publisher {
 
     private final AtomicBoolean isListingDue = new AtomicBoolean();
     private final AtomicBoolean isMarkingDue = new AtomicBoolean();
+    private final AtomicBoolean areKeysDue = new AtomicBoolean();
     private final Map<String, Long> answeredAt = new ConcurrentHashMap<>();
     private final Object marking = new Object();
-
-    /** The latest term of each key that this process has claimed. */
-    private final Map<Key, LastTerm> terms = new ConcurrentHashMap<>();
-
-    private final AtomicBoolean areKeysDue = new AtomicBoolean();
-    private volatile boolean hasStopped;
-    private volatile boolean hasShelf;
-    private volatile List<LastTerm> replaced = List.of();
 
     /** Is prepared beforehand, because the answer must precede that to the roll call. */
     private volatile Function<String, List<String>> answers = call -> List.of();
@@ -78,7 +62,7 @@ final class Publisher {
             Predicate<Key> isScheduled,
             Supplier<Set<Key>> claimed,
             Runnable renewTerms) {
-        this.claimed = claimed;
+        this.keys = new AgentKeys(parts, claimed, this::jobsChanged);
         this.renewTerms = renewTerms;
         this.parts = parts;
         this.listing = listing;
@@ -110,23 +94,18 @@ final class Publisher {
         once(isMarkingDue, PAUSE_MILLIS, this::mark);
     }
 
-    /** Stores the token of each new term, because the greatest token shows which agent has held a key last. */
     void follow(Transition change) {
-        Key key = change.key().normal();
-        LastTerm next = term(key, change.token().orElse(0));
-        if (next.token() > terms.getOrDefault(key, term(key, 0)).token()) {
-            terms.put(key, next);
+        if (keys.follow(change)) {
             once(areKeysDue, PAUSE_MILLIS, () -> tryToStoreKeys(failure -> jobsChanged()));
         }
     }
 
     /** Stores that this agent has stopped in order. Call this after the release of its keys. */
     CompletableFuture<Void> stopped() {
-        hasStopped = true;
-        terms.replaceAll((key, last) -> term(key, last.token()));
+        keys.stopped();
         return CompletableFuture.runAsync(
                 () -> tryToStoreKeys(why -> {
-                    if (hasShelf) {
+                    if (keys.hasStore()) {
                         parts.narrator()
                                 .say("this stop can't be stored, so highlander status may take it for a crash. " + why);
                     }
@@ -134,83 +113,18 @@ final class Publisher {
                 work);
     }
 
-    private LastTerm term(Key key, long token) {
-        return new LastTerm(
-                key,
-                token,
-                End.OPEN,
-                Optional.of(parts.locks().node().name()),
-                Optional.of(Instant.now()),
-                Optional.of(parts.lease().length()));
-    }
-
     private void tryToStoreKeys(Consumer<String> whenFailed) {
         try {
             if (parts.locks().condition().isReached()) {
-                storeKeys();
+                synchronized (marking) {
+                    keys.store();
+                }
             } else {
                 whenFailed.accept("The lock service is not reached.");
             }
         } catch (RuntimeException e) {
             whenFailed.accept(String.valueOf(e.getMessage()));
         }
-    }
-
-    private void storeKeys() {
-        synchronized (marking) {
-            Set<Key> keys = claimed.get();
-            keys.forEach(key -> terms.putIfAbsent(key, term(key, 0)));
-            End end = hasStopped ? End.STOPPED : End.OPEN;
-            List<LastTerm> own = terms.values().stream()
-                    .map(term -> term.with(keys.contains(term.key()) ? end : End.REMOVED))
-                    .toList();
-            JobRecords store = parts.locks().jobRecords();
-            KeyRecords.read(store).ifPresent(records -> {
-                if (!hasShelf && !hasStopped) {
-                    hasShelf = true;
-                    Daemons.thread("highlander-replace", () -> findReplaced(records, keys))
-                            .start();
-                }
-                records.publish(parts.file(), parts.locks().node().name(), own, this::hasEnded);
-            });
-            if (!replaced.isEmpty() && !hasStopped) {
-                KeyRecords.read(store).ifPresent(records -> records.removeOutdated(replaced));
-            }
-        }
-    }
-
-    /** An agent with a new name replaces those that were dead at its start. Otherwise each killed container would be missed for ever. */
-    private void findReplaced(KeyRecords atStart, Set<Key> keys) {
-        List<LastTerm> found = atStart.foundByNewcomer(parts.file()).stream()
-                .filter(term -> keys.contains(term.key()))
-                .toList();
-        List<String> agents =
-                found.stream().flatMap(term -> term.node().stream()).distinct().toList();
-        if (agents.isEmpty()) {
-            return;
-        }
-        try (Access access = NodeAccess.of(parts.locks())) {
-            List<String> dead = Requester.with(access, "", nodes -> nodes.silentAmong(agents));
-            replaced = found.stream()
-                    .filter(term -> dead.contains(term.node().orElse("")))
-                    .toList();
-            if (!replaced.isEmpty() && !hasStopped) {
-                jobsChanged();
-            }
-        } catch (InterruptedException | RuntimeException e) {
-            // The entries stay, so the status goes on naming the dead agents.
-        }
-    }
-
-    /** Agents with the same file on this machine differ in the process id at the end of their names. */
-    private boolean hasEnded(String node) {
-        String pid = node.substring(node.lastIndexOf(':') + 1);
-        return parts.locks()
-                        .node()
-                        .name()
-                        .endsWith(":" + ProcessHandle.current().pid())
-                && pid.matches("\\d{1,18}")
-                && ProcessHandle.of(Long.parseLong(pid)).isEmpty();
     }
 
     private void once(AtomicBoolean isDue, long millis, Runnable task) {
@@ -239,7 +153,7 @@ final class Publisher {
                     var unused = work.schedule(renewTerms, LOOK_MILLIS, TimeUnit.MILLISECONDS);
                 }
                 lacksStore = !isStored;
-                storeKeys();
+                keys.store();
                 hasComplained = false;
             } catch (RuntimeException e) {
                 if (!hasComplained && parts.locks().condition().isReached()) {
