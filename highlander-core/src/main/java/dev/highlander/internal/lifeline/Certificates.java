@@ -80,6 +80,9 @@ public class Certificates {
         /** The run has hung up. It is probably dead and its keys free, but a hang-up proves nothing. */
         record HungUp(RunId run) implements Action {}
 
+        /** The run's connection was reset, so its death can't be proven until it answers again. This is only logged. */
+        record Reset(RunId run) implements Action {}
+
         /** The run is certainly dead. */
         record Certified(RunId run) implements Action {}
     }
@@ -306,9 +309,7 @@ public class Certificates {
             if (wasOpen) {
                 line.ended = rules.isHangUp(orderly);
                 line.wakeAt = now;
-                if (line.ended) {
-                    actions.add(new Action.HungUp(line.to.run()));
-                }
+                actions.add(line.ended ? new Action.HungUp(line.to.run()) : new Action.Reset(line.to.run()));
             } else {
                 line.wakeAt = now + pauseOf(line);
             }

@@ -225,6 +225,13 @@ public final class LifelineCaller {
                     lives.run());
         } else if (action instanceof Action.HungUp gone) {
             owner.hungUp(gone.run());
+        } else if (action instanceof Action.Reset reset) {
+            LOG.log(
+                    Level.INFO,
+                    "node {0}: the connection to the process {1} was reset, which does not prove its death. If it has died,"
+                            + " the takeover waits for its lease.",
+                    node,
+                    reset.run());
         } else if (action instanceof Action.Certified dead) {
             // First, because the first log line of a JVM takes longer than a takeover.
             watchlist.certified(dead.run()).forEach(owner::dead);

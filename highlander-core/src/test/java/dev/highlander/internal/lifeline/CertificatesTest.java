@@ -89,7 +89,13 @@ class CertificatesTest {
         return ((Action.Dial) actions.get(1)).connection();
     }
 
-    /** The same, and it is refused. */
+    /** The connection on which A has answered is reset. The dial that follows is left for the test. */
+    private void reset(long connection) {
+        on(new Event.Ended(connection, false), now);
+        assertThat(ordered.remove(0)).isEqualTo(new Action.Reset(A.run()));
+    }
+
+    /** The connection comes to an orderly end, and the next dial is refused. */
     private List<Action> refusedAfterItsEnd(long connection, Announcement by) {
         on(new Event.Refused(hungUpAndDialled(connection, by)), now);
         return takeActions();
@@ -108,7 +114,7 @@ class CertificatesTest {
 
     @Test
     void it_is_dialled_at_once_when_its_connection_ends() {
-        on(new Event.Ended(answered(A), false), now);
+        reset(answered(A));
 
         assertThat(the(Action.Dial.class).to()).isEqualTo(A.at());
     }
@@ -207,7 +213,7 @@ class CertificatesTest {
     /** By a firewall that refuses for the living, or by the machine that has the address now. */
     @Test
     void a_refusal_after_a_reset_proves_nothing_however_often_it_comes() {
-        on(new Event.Ended(answered(A), false), now);
+        reset(answered(A));
         for (int i = 0; i < 5; i++) {
             on(new Event.Refused(the(Action.Dial.class).connection()), now);
             nothing();
@@ -240,7 +246,7 @@ class CertificatesTest {
         long dialled = hungUpAndDialled(answered(A), A);
         on(new Event.Connected(dialled, HERE), now);
         answer(the(Action.Challenge.class), A);
-        on(new Event.Ended(dialled, false), now);
+        reset(dialled);
         on(new Event.Refused(the(Action.Dial.class).connection()), now);
 
         nothing();
