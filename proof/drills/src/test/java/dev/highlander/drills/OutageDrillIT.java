@@ -115,6 +115,7 @@ class OutageDrillIT {
     private void drill(OutageSetUp setUp, Site site, Cluster.Setup nodes) throws InterruptedException {
         int faults = FAULTS / (setUp == KUBERNETES ? 6 : 2);
         Random random = new Random(seed);
+        List<Mishap> mishaps = List.of(Mishap.values());
         try (Cluster cluster = Cluster.start(site, nodes, Listener.none())) {
             OutageDrill drill = new OutageDrill(cluster, random);
             int borne = 0;
@@ -122,7 +123,7 @@ class OutageDrillIT {
             for (int i = 0; i < faults; i++) {
                 Fault event = setUp.events().get(i % setUp.events().size());
                 double leases = random.nextDouble(0.1, 0.7);
-                Mishap mishap = Mishap.values()[i % Mishap.values().length];
+                Mishap mishap = mishaps.get(i % mishaps.size());
                 if (drill.run(event, leases, mishap).wentOn()) {
                     borne++;
                     longest = mishap == Mishap.NONE ? longest : Math.max(longest, leases);
