@@ -16,6 +16,7 @@ import dev.highlander.supervisor.ChildType;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.Start;
 import dev.highlander.supervisor.StopReason;
+import dev.highlander.supervisor.Supervisor;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.testkit.FakeLocks.FakeHold;
 import dev.highlander.testkit.ManualTime;
@@ -120,6 +121,26 @@ class LosingAKeyTest {
         FakeHold next = stage.locks.grantUnsettled(Stage.KEY);
         stage.time.advance(Duration.ofSeconds(12));
         assertThat(next.isReleased()).as("expired while settling").isTrue();
+    }
+
+    /** When a frozen process resumes, a supervisor may hear of its child's end before the singleton sees that the lease is over. */
+    @Test
+    void a_tree_restarts_no_child_after_the_end_of_the_lease() {
+        Stage stage = Stage.simpleWithLease();
+        Stage.Puppets puppets = stage.puppets();
+        ChildSpec branch = ChildSpec.tree("branch", Supervisor.oneForOne(puppets.spec()));
+        Singleton singleton = stage.run(ChildSpec.tree("child", Supervisor.oneForOne(branch)));
+        puppets.last().end(Stage.failed("within the lease"));
+        stage.time.runUntilIdle();
+        assertThat(puppets.all).hasSize(2);
+
+        stage.hold().deadBy(stage.time.nanos());
+        puppets.last().end(Stage.failed("after the lease"));
+        stage.time.runUntilIdle();
+
+        assertThat(puppets.all).hasSize(2);
+        assertThat(singleton.state()).isEqualTo(State.STANDBY);
+        assertThat(stage.heard.get(stage.heard.size() - 1).reason()).isEqualTo(Reason.EXPIRED);
     }
 
     @Test

@@ -5,6 +5,7 @@ import dev.highlander.internal.supervisor.ChildThreads;
 import dev.highlander.internal.supervisor.JvmExit;
 import dev.highlander.internal.supervisor.LeftByStart;
 import dev.highlander.internal.supervisor.ServiceChild;
+import dev.highlander.internal.supervisor.StartPermit;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;
@@ -57,6 +58,7 @@ public final class ChildRun {
     private final ChildSpec spec;
     private final Time time;
     private final Listener listener;
+    private final StartPermit permit;
 
     // Guarded by this.
     private Time.@Nullable Fork starter;
@@ -67,11 +69,16 @@ public final class ChildRun {
     private @Nullable Consumer<Child> asked;
     private boolean over;
 
-    /** Makes a run, which {@link #start} begins. */
+    /** Makes a run, which {@link #start} begins. The listener of a singleton also decides whether anything may start. */
     public ChildRun(ChildSpec spec, Time time, Listener listener) {
+        this(spec, time, listener, listener instanceof StartPermit own ? own : StartPermit.ALWAYS);
+    }
+
+    ChildRun(ChildSpec spec, Time time, Listener listener, StartPermit permit) {
         this.spec = spec;
         this.time = spec.threadsBy(time);
         this.listener = listener;
+        this.permit = permit;
     }
 
     /** Starts the child. Call this once. */
@@ -116,6 +123,7 @@ public final class ChildRun {
         ChildRun outer = STARTS.get();
         STARTS.set(this);
         try {
+            permit.ensureMayStart();
             started = spec.start().start(time);
         } catch (Throwable t) {
             failure = t;
@@ -220,6 +228,12 @@ public final class ChildRun {
                 service.whenDying(why -> run.watchEnd(service, why));
             }
         }
+    }
+
+    /** The permit of the child that the current thread is starting. A tree passes it on to its own children. */
+    static StartPermit currentPermit() {
+        ChildRun run = STARTS.get();
+        return run == null ? StartPermit.ALWAYS : run.permit;
     }
 
     /** Listens to each stage separately, since the child may be running even if one of its methods throws. */

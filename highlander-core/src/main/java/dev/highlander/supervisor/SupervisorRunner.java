@@ -1,5 +1,6 @@
 package dev.highlander.supervisor;
 
+import dev.highlander.internal.supervisor.StartPermit;
 import dev.highlander.supervisor.ChildState.Traits;
 import dev.highlander.supervisor.SupervisorMachine.Action;
 import dev.highlander.supervisor.SupervisorMachine.Event;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class SupervisorRunner implements Child {
     private final SupervisorSpec spec;
     private final Time time;
+    private final StartPermit permit;
     private final Agenda decisions;
     private final SupervisorMachine machine;
     private final SupervisorLog log;
@@ -43,9 +45,14 @@ final class SupervisorRunner implements Child {
     private volatile List<ChildInfo> children;
 
     SupervisorRunner(SupervisorSpec spec, Time time) {
+        this(spec, time, StartPermit.ALWAYS);
+    }
+
+    SupervisorRunner(SupervisorSpec spec, Time time, StartPermit permit) {
         spec.check();
         this.spec = spec;
         this.time = time;
+        this.permit = permit;
         this.machine = spec.machine(spec.children().stream().map(this::enter).toList());
         this.children = machine.children();
         this.decisions = time.agenda("supervisor " + spec.name());
@@ -283,7 +290,7 @@ final class SupervisorRunner implements Child {
     }
 
     private void start(int slot) {
-        ChildRun run = new ChildRun(known(specs, slot), time, new News(slot));
+        ChildRun run = new ChildRun(known(specs, slot), time, new News(slot), permit);
         runs.put(slot, run);
         run.start();
     }

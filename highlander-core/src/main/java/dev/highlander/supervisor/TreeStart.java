@@ -11,7 +11,7 @@ record TreeStart(SupervisorSpec tree) implements Start {
 
     @Override
     public Child start(Time time) {
-        SupervisorRunner runner = new SupervisorRunner(tree, time);
+        SupervisorRunner runner = new SupervisorRunner(tree, time, ChildRun.currentPermit());
         ChildRun.announce(runner);
         runner.begin();
         return runner;

@@ -2,6 +2,7 @@ package dev.highlander.internal.singleton;
 
 import dev.highlander.internal.log.LastingLog;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
+import dev.highlander.internal.supervisor.StartPermit;
 import dev.highlander.internal.supervisor.StopHooks;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildRun;
@@ -24,7 +25,7 @@ import java.util.function.Consumer;
  * One run of a singleton's child. Passes the term to the child's start, and runs the term's stop hooks before stopping
  * the child.
  */
-final class ChildUnderTerm implements Start, ChildRun.Listener {
+final class ChildUnderTerm implements Start, StartPermit, ChildRun.Listener {
     private static final System.Logger LOG = LastingLog.named("dev.highlander");
     private static final long LONGEST_HOOK_NANOS = 5_000_000_000L;
 
@@ -72,13 +73,17 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
     }
 
     @Override
+    public void ensureMayStart() {
+        term.ensureHeld();
+    }
+
+    @Override
     public Child start() throws Exception {
         return start(time);
     }
 
     @Override
     public Child start(Time clock) throws Exception {
-        term.ensureHeld(); // the process may have been frozen since the start was decided
         Start start = spec.start();
         if (start instanceof StartWithTerm withTerm) {
             return withTerm.recipe().start(term, clock);
