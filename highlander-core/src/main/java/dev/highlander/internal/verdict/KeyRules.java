@@ -246,7 +246,8 @@ final class KeyRules {
         if (!dead.isEmpty()
                 && !facts.holders().isEmpty()
                 && facts.candidates().isEmpty()
-                && !reading.lacks(Gap.Part.NODES)) {
+                && !reading.lacks(Gap.Part.NODES)
+                && !mayReplaceDeadAgent()) {
             add(
                     WARNING,
                     "Its last standby has died.",
@@ -258,6 +259,17 @@ final class KeyRules {
         if (losses > MOST_LOSSES && !facts.isPaused()) { // such a key is running in most readings
             add(WARNING, "Nodes keep losing the key.", "They crash, hang or lose their connections. Read their logs.");
         }
+    }
+
+    /**
+     * A new agent removes the entry of the dead holder only just after its own term has begun. Until then that entry looks like a dead
+     * standby, so the warning waits for the takeover, and for one more reading. A takeover that never ends is a problem of its own.
+     */
+    private boolean mayReplaceDeadAgent() {
+        boolean hasJustBegun = facts.earlier
+                .filter(before -> before.changingSince().isPresent() && before.state() != state)
+                .isPresent();
+        return state == KeyState.HELD || (hasJustBegun && !isLate());
     }
 
     /** A trouble on one node is a problem only if no other node runs the key well. */

@@ -111,6 +111,8 @@ class VerdictTest {
                 row("all nodes are drained", nothing().drained("a"), "problem wanted problem"),
                 row("two holders", running().listed("b", State.RUNNING, OptionalLong.of(2)), "problem running problem"),
                 row("the last standby has died", running().deadAgent(), "warning running warning"),
+                row("a new agent replaces a dead one", settling().deadAgent().lasting(16), "well held note"),
+                row("the new agent never starts", settling().deadAgent().lasting(121), "problem held problem"),
                 row("another standby is left", running().deadAgent().standby("c"), "well running"),
                 row("the lock service is down", running().outage(), "unknown running"),
                 row("a table is forbidden", running().gap(Gap.Part.JOBS), "unknown running"),
@@ -159,6 +161,23 @@ class VerdictTest {
     @Test
     void the_remedy_for_a_dead_standby_says_that_forget_takes_a_key() {
         assertThat(running().deadAgent().verdict().concerns().get(0).remedy()).contains("forget KEY");
+    }
+
+    @Test
+    void a_check_waits_one_reading_after_a_takeover_for_the_dead_agent_to_be_replaced() {
+        Verdict during = settling().deadAgent().verdict();
+        Verdict begun = next(running().deadAgent(), during);
+        Verdict replaced = next(running(), begun);
+
+        assertThat(during.pendingSince()).contains(NOW);
+        assertThat(begun.pendingSince()).contains(NOW);
+        assertThat(replaced.pendingSince()).isEmpty();
+        assertThat(replaced.overall()).isEqualTo(Verdict.Overall.WELL);
+        assertThat(next(running().deadAgent(), begun).overall()).isEqualTo(Verdict.Overall.WARNING);
+    }
+
+    private static Verdict next(Situation situation, Verdict earlier) {
+        return Verdict.of(situation.reading(NOW.plusSeconds(16), Departures.Scope.KEYS_OF_AGENTS), earlier);
     }
 
     private static Situation looping(Situation situation) {
