@@ -70,7 +70,9 @@ final class KeyFacts {
                 .filter(key -> key.state() != KeyState.UNFIT) // its removal leaves no trace
                 .forEach(key -> of.apply(key.key()).earlier = Optional.of(key));
         for (Entry entry : reading.keys()) { // Postgres lists a key by its number if the holder has not named it
-            Stream<Key> names = entry.key() instanceof Key.Numbered ? all.keySet().stream() : Stream.empty();
+            Stream<Key> names = entry.key() instanceof Key.Numbered
+                    ? Stream.concat(all.keySet().stream(), reading.departures().recordedKeys().stream())
+                    : Stream.empty();
             Key key = names.filter(name ->
                             name instanceof Key.Named && reading.isListedAs().test(name, entry.key()))
                     .findFirst()

@@ -35,6 +35,7 @@ import java.util.stream.Stream;
 final class Situation {
     static final Instant NOW = Instant.parse("2027-03-27T03:00:00Z");
     static final Key RELAY = Key.of("relay");
+    static final Key NUMBER_OF_RELAY = Key.number(77);
 
     private final List<Entry> entries = new ArrayList<>();
     private final List<Standstill> standstills = new ArrayList<>();
@@ -46,6 +47,7 @@ final class Situation {
     private final List<Gap> gaps = new ArrayList<>();
     private final Map<Key, LastTerm> vacant = new HashMap<>();
     private final Map<Key, List<String>> deadAgents = new HashMap<>();
+    private final List<Key> recordedKeys = new ArrayList<>();
     private Set<String> pendingRetries = Set.of();
     private Departures.Scope stored = Departures.Scope.ALL_KEYS;
     private Duration lasted = Duration.ZERO;
@@ -88,10 +90,14 @@ final class Situation {
     }
 
     Situation listed(String node, KeyDirectory.State state, OptionalLong token) {
+        return listed(RELAY, node, state, token);
+    }
+
+    Situation listed(Key key, String node, KeyDirectory.State state, OptionalLong token) {
         return with(
                 entries,
                 new Entry(
-                        RELAY,
+                        key,
                         state,
                         Optional.of(new Holder(node, Optional.empty(), token, Optional.empty())),
                         Optional.empty()));
@@ -145,6 +151,10 @@ final class Situation {
     Situation deadAgent() {
         deadAgents.put(RELAY, List.of("b"));
         return this;
+    }
+
+    Situation recorded(Key key) {
+        return with(recordedKeys, key);
     }
 
     Situation silent(String node) {
@@ -228,13 +238,13 @@ final class Situation {
         return new Reading(
                 at,
                 entries,
-                Key::equals,
+                (key, listed) -> key.equals(listed) || (key.equals(RELAY) && listed.equals(NUMBER_OF_RELAY)),
                 standstills,
                 jobs,
                 pendingRetries,
                 true,
                 Optional.of(terms),
-                new Departures(scope, vacant, deadAgents),
+                new Departures(scope, vacant, deadAgents, recordedKeys),
                 new LivingNodes(living, silent, Map.of()),
                 claims,
                 JobFiles.of(listings, entries.isEmpty() ? Set.of() : Set.of(RELAY)),

@@ -180,6 +180,19 @@ class VerdictTest {
         return Verdict.of(situation.reading(NOW.plusSeconds(16), Departures.Scope.KEYS_OF_AGENTS), earlier);
     }
 
+    @Test
+    void the_key_of_a_frozen_agent_has_its_stored_name() {
+        Situation frozen = nothing()
+                .listed(Situation.NUMBER_OF_RELAY, "a", State.SILENT, OptionalLong.empty())
+                .recorded(Key.of("other"));
+
+        assertThat(frozen.verdict().keys()).extracting(KeyVerdict::key).containsExactly(Situation.NUMBER_OF_RELAY);
+        assertThat(frozen.recorded(RELAY).verdict().keys())
+                .extracting(KeyVerdict::key)
+                .containsExactly(RELAY);
+        assertThat(frozen.verdict().overall()).isEqualTo(Verdict.Overall.PROBLEM);
+    }
+
     private static Situation looping(Situation situation) {
         List.of("a", "b", "c")
                 .forEach(node -> situation.agent(node, "1", FAILING).trouble(node, LEAVES, false));

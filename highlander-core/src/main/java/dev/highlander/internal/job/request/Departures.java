@@ -21,10 +21,12 @@ import java.util.Optional;
  *
  * @param vacant the last term of each key without a holder
  * @param deadAgents the agents that claimed a key when they died
+ * @param recordedKeys the keys that agents have stored, whether they are held or not
  */
-public record Departures(Scope scope, Map<Key, LastTerm> vacant, Map<Key, List<String>> deadAgents) {
+public record Departures(
+        Scope scope, Map<Key, LastTerm> vacant, Map<Key, List<String>> deadAgents, List<Key> recordedKeys) {
 
-    public static final Departures NONE = new Departures(Scope.NOTHING, Map.of(), Map.of());
+    public static final Departures NONE = new Departures(Scope.NOTHING, Map.of(), Map.of(), List.of());
 
     /** The keys whose holder leaves a trace when it dies. */
     public enum Scope {
@@ -96,6 +98,10 @@ public record Departures(Scope scope, Map<Key, LastTerm> vacant, Map<Key, List<S
         }
         Scope scope =
                 ofService.isPresent() ? Scope.ALL_KEYS : recorded.isEmpty() ? Scope.NOTHING : Scope.KEYS_OF_AGENTS;
-        return new Departures(scope, last, dead);
+        return new Departures(
+                scope,
+                last,
+                dead,
+                recorded.stream().map(LastTerm::key).distinct().toList());
     }
 }

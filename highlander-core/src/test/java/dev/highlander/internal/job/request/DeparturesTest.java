@@ -81,6 +81,14 @@ class DeparturesTest {
     }
 
     @Test
+    void the_key_of_a_connected_agent_is_known_but_not_vacant() {
+        publish("a", 5, OPEN);
+
+        assertThat(read("a").vacant()).isEmpty();
+        assertThat(read("a").recordedKeys()).containsExactly(KEY);
+    }
+
+    @Test
     void an_agent_knows_more_than_the_lock_service_only_about_its_own_term() {
         ofService = Optional.of(List.of(term(KEY, "a", 5, STOPPED)));
         publish("a", 5, OPEN);
