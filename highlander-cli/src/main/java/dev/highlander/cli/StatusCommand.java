@@ -25,11 +25,12 @@ import picocli.CommandLine.Option;
         customSynopsis = "highlander status [--locks URL] [--key KEY] [OPTIONS]%n",
         header = "Shows which node holds which key, and what needs a person.",
         description = {
-            "STATE is running, held, silent or wanted. Held: the holder settles or stops; lock files and tables can't tell more."
+            "STATE is running, idle, held, silent, wanted, paused, failing, missing, ended or unfit."
+                    + " Held: the holder settles or stops; lock files and tables can't tell more."
                     + " Silent: the holder has not answered within some seconds, so it is frozen, cut off or very busy."
                     + " Wanted: no node holds the key. TOKEN is the number of the term. A - stands for an unknown value.",
             "",
-            "A key may also be paused, failing (it waits for its restart) or missing (its last holder has died). A job of an agent"
+            "Any key may be paused, failing (it waits for its restart) or missing (its last holder has died). A job of an agent"
                     + " may be idle (between its runs), ended (no agent restarts it) or unfit (no machine can run it).",
             "",
             "Below the table are the problems, warnings and notes, in the same words as on the page. A line there also says if"

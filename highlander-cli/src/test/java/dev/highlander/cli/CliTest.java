@@ -3,6 +3,7 @@ package dev.highlander.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.cli.input.ExitStatus;
+import dev.highlander.internal.verdict.KeyState;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine.Model.CommandSpec;
@@ -326,6 +328,16 @@ class CliTest {
         run("--help");
 
         assertThat(out()).containsPattern("Commands:\\R( {2}[a-z-]+ {2,}[A-Z].*\\.\\R){20}\\R");
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"GONE", "FAILED"}) // the table never has these
+    void the_short_help_of_status_names_each_state(KeyState state) {
+        run("status", "--help");
+
+        assertThat(out()).containsIgnoringCase(state.name());
     }
 
     @Test
