@@ -311,6 +311,10 @@
                 <param>dev.highlander.postgres.internal.protocol.PostgresProtocolLedgerTest</param>
                 <param>dev.highlander.postgres.internal.protocol.PostgresRulesTest</param>
                 <param>dev.highlander.postgres.internal.protocol.CertificateRulesTest</param>
+                <param>dev.highlander.postgres.internal.protocol.AnnouncedChecksRulesTest</param>
+                <param>dev.highlander.postgres.internal.protocol.TakeBackRulesTest</param>
+                <param>dev.highlander.postgres.internal.protocol.BeginRulesTest</param>
+                <param>dev.highlander.postgres.internal.protocol.SlowServerTest</param>
                 <param>dev.highlander.postgres.internal.protocol.HostileMessagesTest</param>
                 <param>dev.highlander.postgres.internal.protocol.NotNowTest</param>
                 <param>dev.highlander.postgres.internal.protocol.DigestTest</param>

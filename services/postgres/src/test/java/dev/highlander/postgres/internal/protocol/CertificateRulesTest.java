@@ -184,6 +184,45 @@ class CertificateRulesTest {
     }
 
     @Test
+    void if_one_key_of_a_process_that_hung_up_is_free_its_other_keys_are_tried_at_once() {
+        hearRun(7, KEY, 5, ONE);
+        hearRun(7, OTHER_KEY, 5, ONE);
+        node.claim(1, KEY);
+        node.claim(2, OTHER_KEY);
+        node.got();
+        node.on(new Event.HungUp(ONE.run()));
+
+        node.gotAll();
+        node.marked();
+
+        assertThat(node.next()).isEqualTo(new Request.Try(List.of(OTHER_KEY)));
+    }
+
+    @Test
+    void a_process_is_watched_until_the_last_of_its_keys_is_not_wanted() {
+        node.claim(1, KEY);
+        node.claim(2, OTHER_KEY);
+        hearRun(7, KEY, 5, ONE);
+        hearRun(7, OTHER_KEY, 5, ONE);
+        assertThat(node.takeRunners()).hasValue(Set.of(ONE));
+
+        node.withdraw(1);
+        assertThat(node.takeRunners()).as("no change").isEmpty();
+        node.withdraw(2);
+        assertThat(node.takeRunners()).hasValue(Set.of());
+    }
+
+    @Test
+    void no_process_is_watched_after_the_session_has_ended() {
+        node.claim(1, KEY);
+        hearRun(7, KEY, 5, ONE);
+        assertThat(node.takeRunners()).hasValue(Set.of(ONE));
+
+        assertThat(node.protocol.on(new Event.Disconnected(Loss.DISCONNECTED), node.now))
+                .containsExactly(new Action.Watch(Set.of()));
+    }
+
+    @Test
     void what_somebody_runs_again_is_not_tried_often_any_more() {
         hearRun(7, KEY, 5, ONE);
         node.claim(1, KEY);
