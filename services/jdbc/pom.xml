@@ -168,4 +168,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The coverage check builds this module only because the Postgres module needs it. -->
+    <profile>
+      <id>coverage</id>
+      <properties>
+        <skipTests>true</skipTests>
+      </properties>
+    </profile>
+  </profiles>
 </project>
