@@ -60,7 +60,6 @@ public enum Fault {
         return faults;
     }
 
-    /** For people. */
     /** Whether the child may go on, so that no takeover follows. */
     public boolean mayBeSurvived() {
         return switch (this) {
