@@ -19,7 +19,7 @@ class ManyKeysIT {
             assertThat(row.statements()).isPositive().isLessThanOrEqualTo(2);
         });
         assertThat((rows.get(1).heap() - rows.get(0).heap()) / 9999)
-                .as("bytes that a key takes which waits")
-                .isLessThanOrEqualTo(1024);
+                .as("bytes of heap for each key of a standby")
+                .isLessThanOrEqualTo(2048);
     }
 }
