@@ -70,6 +70,7 @@
       <id>drills</id>
       <modules>
         <module>demo</module>
+        <module>bench</module>
         <module>sample-tests/spring-boot-4</module>
         <module>sample-tests/spring-boot-3</module>
       </modules>
