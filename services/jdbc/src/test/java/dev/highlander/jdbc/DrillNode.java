@@ -8,12 +8,11 @@ import dev.highlander.lock.Lease;
 import dev.highlander.lock.Node;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Supervisor;
+import java.io.FileOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,7 +81,8 @@ final class DrillNode {
 
     /** The URL, the lease in milliseconds, the node's name, the file to write to, and the kind. */
     public static void main(String[] args) throws Exception {
-        FileChannel log = FileChannel.open(Path.of(args[3]), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        // Not a channel: the interrupt that ends one term could close it for all later terms.
+        OutputStream log = new FileOutputStream(args[3], true);
         Kind kind = Kind.valueOf(args[4]);
         boolean listens = kind == Kind.TASK || kind == Kind.TREE;
         JdbcLocks.Builder builder = JdbcLocks.builder()
@@ -111,14 +111,11 @@ final class DrillNode {
     }
 
     /** All processes of a machine share the clock of {@link System#nanoTime} on Linux. */
-    private static void work(Term term, FileChannel log) throws IOException, InterruptedException {
+    private static void work(Term term, OutputStream log) throws IOException, InterruptedException {
         while (true) {
             long now = System.nanoTime();
             term.ensureHeld();
-            String line = now + " " + term.token() + "\n";
-            if (log.write(ByteBuffer.wrap(line.getBytes(StandardCharsets.US_ASCII))) < line.length()) {
-                throw new IOException("The disk is full.");
-            }
+            log.write((now + " " + term.token() + "\n").getBytes(StandardCharsets.US_ASCII));
             Thread.sleep(1);
         }
     }
