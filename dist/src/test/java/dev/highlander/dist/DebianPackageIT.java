@@ -73,7 +73,8 @@ class DebianPackageIT {
             Files.writeString(etc.resolve("jobs.yaml"), "jobs:\n" + job.formatted("first"), APPEND);
             String line = Files.readString(root.resolve("lib/systemd/system/highlander-agent.service"))
                     .replaceFirst("(?s).*\nExecStart=([^\n]*).*", "$1");
-            List<String> words = Stream.of(line.split(" ", -1))
+            // As under systemd, HUP is not ignored, even if the build runs under nohup.
+            List<String> words = Stream.of(("env --default-signal=HUP " + line).split(" ", -1))
                     .map(word -> word.replace("${CREDENTIALS_DIRECTORY}", "/etc/highlander")
                             .replace("%L", "/var/log")
                             .replace("%H", "host"))

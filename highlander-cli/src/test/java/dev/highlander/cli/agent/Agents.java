@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Agents in processes of their own, with one job file. Their keys are in lock files, unless a test names a database. */
 public abstract class Agents {
     /** The build may run under nohup. */
-    private static final List<String> WITH_HUP = List.of("env", "--default-signal=HUP");
+    public static final List<String> WITH_HUP = List.of("env", "--default-signal=HUP");
 
     @TempDir
     protected Path directory;

@@ -1,6 +1,7 @@
 package dev.highlander.cli.alerts;
 
 import dev.highlander.cli.Wrapper;
+import dev.highlander.cli.agent.Agents;
 import dev.highlander.embedded.Ports;
 import dev.highlander.embedded.Scrape;
 import dev.highlander.lock.LockSettings;
@@ -37,9 +38,10 @@ final class CommandNode implements ScrapedNode {
     /** An agent, with its keys in lock files. */
     CommandNode(LockSettings settings, Path jobs, Path output) throws IOException {
         name = "agent";
-        run = Wrapper.start(
-                Map.of("HIGHLANDER_LOCKS", settings.url()),
+        run = Wrapper.startBy(
+                Agents.WITH_HUP,
                 "agent",
+                "--locks=" + settings.url(),
                 "--http=" + port,
                 "--output-directory=" + output,
                 jobs.toString());

@@ -216,7 +216,8 @@ public final class AgentDrill implements AutoCloseable {
     }
 
     private Process highlander(int number, String log, List<String> words) throws IOException {
-        return new ProcessBuilder(Stream.of(launcher, words, place.options(number))
+        List<String> withHup = List.of("env", "--default-signal=HUP"); // the drill may run under nohup
+        return new ProcessBuilder(Stream.of(withHup, launcher, words, place.options(number))
                         .flatMap(List::stream)
                         .toList())
                 .redirectErrorStream(true)

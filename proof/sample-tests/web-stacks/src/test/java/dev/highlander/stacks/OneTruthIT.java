@@ -251,7 +251,8 @@ class OneTruthIT {
 
     private Process start(String name, String... arguments) throws IOException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        List<String> words = new ArrayList<>(List.of(java, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-jar", JAR));
+        List<String> words = new ArrayList<>(List.of("env", "--default-signal=HUP")); // the build may run under nohup
+        words.addAll(List.of(java, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-jar", JAR));
         words.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(words)
                 .redirectOutput(directory.resolve(name + ".out").toFile())
