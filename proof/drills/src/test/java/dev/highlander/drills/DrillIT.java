@@ -128,15 +128,21 @@ class DrillIT {
         return Drills.LONG ? Stream.of(false, true) : Stream.of(true);
     }
 
-    /** After a thaw, a command goes on until it is killed. A busy machine takes its time for that. */
+    /** A command can't check its term. So after a thaw it runs beside its successor, until its node has found and signalled it. */
     @Test
     @EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")
-    void a_frozen_node_and_its_command_do_not_meet_their_successor() throws InterruptedException {
+    void a_command_meets_its_successor_only_for_a_moment_after_a_thaw() throws InterruptedException {
         List<Fault> faults = Drills.each(20, seed, FREEZE_GROUP, SIGTERM);
 
         Verdict verdict = run("Faults on a command", DrillNode.class, Mode.COMMAND, faults);
 
-        Drills.assertNeverTwo(verdict, faults);
+        Drills.assertHit(verdict, faults);
+        assertThat(verdict.takeovers()).allMatch(takeover -> takeover.took().isPresent());
+        assertThat(verdict.outOfOrder()).as("tokens out of order").isEmpty();
+        assertThat(verdict.overlapsAfter(FREEZE_GROUP))
+                .as("only a freeze leads to an overlap")
+                .hasSameSizeAs(verdict.overlaps())
+                .allMatch(nanos -> nanos < LEASE.nanos() / 2);
     }
 
     /** What the silence of the judge above is worth. */
