@@ -81,11 +81,11 @@ public final class Admission {
      * server ends the session if its client is cut off.
      */
     public static void callServersOwn(Connection connection) throws SQLException {
+        limitSilence(connection, Duration.ZERO); // first, because a cut during an earlier statement would leave it open
         Query.run(
                 connection,
                 "select pg_catalog.set_config('search_path', pg_catalog.concat_ws(', ', 'pg_catalog',"
                         + " nullif(pg_catalog.current_setting('search_path'), '')), false)");
-        limitSilence(connection, Duration.ZERO);
     }
 
     /**
@@ -96,7 +96,7 @@ public final class Admission {
         long millis =
                 Math.min(Integer.MAX_VALUE, planned.plus(Lease.DEFAULT.length()).toMillis());
         int backend = connection.unwrap(PGConnection.class).getBackendPID();
-        Query.one(connection, Sql.LIMIT_SILENCE + " and pg_backend_pid() = ?", Long.toString(millis), backend);
+        Query.one(connection, Sql.LIMIT_SILENCE + Sql.IF_BACKEND_IS, Long.toString(millis), backend);
     }
 
     public static void listen(Connection connection, String channel) throws SQLException {

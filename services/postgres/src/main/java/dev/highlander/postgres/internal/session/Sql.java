@@ -177,10 +177,12 @@ public final class Sql {
 
     /**
      * No idle timeout runs while the server has received only a part of a request. From Postgres 17 on, the timeout for
-     * transactions ends such a session.
+     * transactions ends such a session. The names are qualified, because this may run before the search path is set.
      */
-    static final String LIMIT_SILENCE = "select set_config(name, ?, false) from pg_settings"
-            + " where name in ('idle_session_timeout', 'transaction_timeout')";
+    static final String LIMIT_SILENCE = "select pg_catalog.set_config(name, ?, false) from pg_catalog.pg_settings"
+            + " where name operator(pg_catalog.=) any ('{idle_session_timeout, transaction_timeout}')";
+
+    static final String IF_BACKEND_IS = " and pg_catalog.pg_backend_pid() operator(pg_catalog.=) ?";
 
     static final String READ_SETTING = "select setting from pg_settings where name = ?";
 
