@@ -104,6 +104,11 @@ final class SweepSetUp implements AutoCloseable {
                 .connect();
     }
 
+    /** On advisory locks, a move reads the keys over a connection of its own. Both ends give that up after a default lease. */
+    long readerPatience() {
+        return service == Service.POSTGRES || service == Service.LEDGER ? Lease.DEFAULT.nanos() : 0;
+    }
+
     /** Describes the sessions that wait for a lock, or whose transaction is older than a lease. */
     synchronized List<String> waiting(String database) throws SQLException {
         try (PreparedStatement query =

@@ -275,7 +275,7 @@ final class Trial {
         Duration bound = scene == Scene.MOVE && victim == Part.NEXT
                 ? FAILED_MOVE.plus(bounds.takeoverAfter(Mishap.CRASH).orElseThrow())
                 : bounds.takeoverAfter(Mishap.PARTITION).orElseThrow();
-        return bound.toNanos();
+        return bound.toNanos() + (scene == Scene.MOVE && victim == Part.ASKER ? setUp.readerPatience() : 0);
     }
 
     private List<String> waiting() throws SQLException {
