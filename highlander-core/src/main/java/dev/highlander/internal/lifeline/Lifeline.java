@@ -236,7 +236,8 @@ public final class Lifeline {
         }
     }
 
-    private void accept() throws IOException {
+    /** Never runs during {@link #close()}, because the JDK may fail to close a selector during a registration. */
+    private synchronized void accept() throws IOException {
         SocketChannel channel = server.accept();
         if (channel == null) {
             return;
@@ -375,7 +376,7 @@ public final class Lifeline {
     }
 
     /** For tests only, which open more listeners than a process should. */
-    void close() throws IOException {
+    synchronized void close() throws IOException {
         server.close();
         selector.close();
     }

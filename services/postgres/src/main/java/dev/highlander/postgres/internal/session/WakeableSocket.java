@@ -22,9 +22,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <p>One thread reads and writes. Any thread may call {@link #wake} and {@link #close}. Unlike with a plain socket, the
  * timeout also holds for writing, so a peer that reads nothing can't block the writer for ever.
  */
-@SuppressWarnings("UnsynchronizedOverridesSynchronized")
-public // the options have a lock of their own
-final class WakeableSocket extends Socket implements Connector.Waker {
+@SuppressWarnings("UnsynchronizedOverridesSynchronized") // the options have a lock of their own
+public final class WakeableSocket extends Socket implements Connector.Waker {
     /**
      * The timeout that the driver sets when it polls for notifications, which it does after each statement. With this
      * timeout, the socket does not wait at all. A millisecond for each poll would be most of the time of a takeover.
@@ -90,7 +89,6 @@ final class WakeableSocket extends Socket implements Connector.Waker {
     public void connect(SocketAddress endpoint, int timeout) throws IOException {
         options.connect(endpoint, timeout);
         channel.configureBlocking(false);
-        channel.register(selector, SelectionKey.OP_READ);
     }
 
     @Override
@@ -185,18 +183,23 @@ final class WakeableSocket extends Socket implements Connector.Waker {
             }
             millis = 1 + nanos / 1_000_000;
         }
-        for (SelectionKey key : selector.keys()) {
-            key.interestOps(what);
-        }
+        register(what);
         boolean interrupted = Thread.interrupted(); // otherwise select would not wait
         try {
-            selector.select(millis);
+            selector.select(ready -> {}, millis);
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();
             }
         }
-        selector.selectedKeys().clear();
+    }
+
+    /**
+     * Never runs during {@link #close}. If a selector is closed during a registration, the JDK throws an unchecked exception
+     * in one of the two threads.
+     */
+    private synchronized void register(int what) throws ClosedChannelException {
+        channel.register(selector, what);
     }
 
     private static SocketException closed(Exception cause) {
@@ -208,8 +211,9 @@ final class WakeableSocket extends Socket implements Connector.Waker {
     /** Closes the selector first, because a registered channel is not closed before its selector is. */
     @Override
     public synchronized void close() throws IOException {
-        selector.close();
-        channel.close();
+        try (channel) {
+            selector.close();
+        }
     }
 
     @Override

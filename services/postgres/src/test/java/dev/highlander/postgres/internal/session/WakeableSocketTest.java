@@ -28,6 +28,7 @@ import org.junit.jupiter.api.condition.OS;
 /** A reader that waits for a silent server, and is woken, answered or cut off. */
 class WakeableSocketTest {
     private static final int WAKES = 5000;
+    private static final int CLOSES = 2000;
 
     private ServerSocket listening;
     private WakeableSocket socket;
@@ -104,6 +105,27 @@ class WakeableSocketTest {
         reader.get(120, TimeUnit.SECONDS);
         socket.wake();
         assertThat(socket.isClosed()).isTrue();
+    }
+
+    /** Both ends learn of a new connection at the same time, so some closes fall into the last steps of connecting. */
+    @Test
+    void a_close_while_connecting_succeeds_and_the_driver_gets_an_io_exception() throws Exception {
+        listening.setSoTimeout(120_000);
+        for (int i = 0; i < CLOSES; i++) {
+            socket.close();
+            socket = new WakeableSocket();
+            CompletableFuture<Void> driver = reading(in -> assertThatThrownBy(() -> {
+                        socket.connect(listening.getLocalSocketAddress());
+                        in.read();
+                    })
+                    .isInstanceOf(IOException.class));
+            try (Socket accepted = listening.accept()) {
+                accepted.setSoLinger(true, 0); // leaves no port in TIME_WAIT
+                socket.close();
+                driver.get(120, TimeUnit.SECONDS);
+            }
+            assertThat(socket.isClosed()).isTrue();
+        }
     }
 
     /** A selector does not wait on an interrupted thread, so its reader would take a whole core. */
