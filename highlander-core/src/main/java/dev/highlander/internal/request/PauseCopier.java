@@ -11,19 +11,23 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 
 /** Carries out the comparisons of {@link PauseCopy}, one at a time, each on a thread of its own. */
 final class PauseCopier {
     private final OptionalRecords records;
     private final JobRecords store;
     private final Time time;
+    private final BooleanSupplier isNeeded;
     private volatile boolean hasStore;
     private volatile boolean hasWarned;
 
-    PauseCopier(OptionalRecords records, Time time) {
+    /** Warns of a failed comparison only if {@code isNeeded} returns true at the time of the failure. */
+    PauseCopier(OptionalRecords records, Time time, BooleanSupplier isNeeded) {
         this.records = records;
         this.store = records.pauses();
         this.time = time;
+        this.isNeeded = isNeeded;
     }
 
     /** Writes the changes in {@code known}. {@code then} gets the pauses that were stored, even if a write has failed. */
@@ -64,7 +68,7 @@ final class PauseCopier {
     }
 
     private Result failed(Throwable why) {
-        if (!hasWarned) {
+        if (!hasWarned && isNeeded.getAsBoolean()) {
             hasWarned = true;
             Problem problem = new Problem(
                     "PAUSES_NOT_STORED",

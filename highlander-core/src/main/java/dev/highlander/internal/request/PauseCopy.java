@@ -65,6 +65,11 @@ final class PauseCopy {
         return now < startsAt;
     }
 
+    /** Whether nothing is {@code known} that needs a copy, and the first comparison still delays the start of children. */
+    boolean isOnlyForStart(List<SharedRecord> known, long now) {
+        return known.isEmpty() && delaysStart(now);
+    }
+
     boolean delaysAnswer(long now) {
         return busySince != NEVER && result == Result.COPIED && now - busySince < ANSWER_NANOS;
     }

@@ -103,11 +103,17 @@ public final class StandstillRunner {
     /** Makes this node keep a copy of the pauses in {@code store}, and read it before its next start of a child. */
     public synchronized void copyPausesTo(OptionalRecords store) {
         if (copier == null) {
-            copier = new PauseCopier(store, locks.time());
+            copier = new PauseCopier(store, locks.time(), this::needsComparison);
             if (decisions != null) {
                 decisions.execute(() -> step(machine::tick));
             }
         }
+    }
+
+    /** A node that closes just after it has opened cuts its first comparison short, which does no harm. */
+    private synchronized boolean needsComparison() {
+        return decisions != null
+                || !copy.isOnlyForStart(machine.remembered(), locks.time().nanos());
     }
 
     private boolean isInformed(long now) {

@@ -26,6 +26,21 @@ class PauseCopyTest {
     }
 
     @Test
+    void a_comparison_is_only_for_the_start_until_a_child_may_start_without_it() {
+        assertThat(copy.begins(List.of(), 0)).isTrue();
+
+        assertThat(copy.isOnlyForStart(List.of(), PauseCopy.START_NANOS - 1)).isTrue();
+        assertThat(copy.isOnlyForStart(List.of(), PauseCopy.START_NANOS)).isFalse();
+    }
+
+    @Test
+    void a_comparison_is_not_only_for_the_start_once_a_pause_has_arrived() {
+        assertThat(copy.begins(List.of(), 0)).isTrue();
+
+        assertThat(copy.isOnlyForStart(List.of(record(PAUSE, 1)), 1)).isFalse();
+    }
+
+    @Test
     void only_a_pause_is_copied_and_only_a_later_resume_removes_it() {
         String stored = record(PAUSE, 2).text();
 
