@@ -24,7 +24,8 @@ import java.util.Optional;
  * @param next the next tick; in the past while that tick waits or no node takes it
  * @param lastSuccess the end of the latest run that succeeded
  * @param unsuccessfulSince the earliest tick that was due after the last success. Alert if this is too long ago
- * @param overdue whether a tick should have begun and has not, because a run hangs, no node runs the job, or a clock was wrong
+ * @param overdue whether a tick should have begun and has not, because a run hangs, no node runs the job, or a clock was wrong;
+ *     also true while a run goes on after its time limit
  * @param stored whether the lock service stores this job's record. Otherwise only running nodes know it
  * @param problem why this node can't read or write the record, or that it is ahead of the clock, and what to do
  * @param history the latest runs, and ticks that did not run; the newest first, and at most twenty entries

@@ -37,7 +37,10 @@ final class JobMeters {
                 "stalled",
                 "Whether a run hangs, or no run has succeeded for over an hour after a tick; 0 during a pause",
                 job -> NodeHealth.stallOf(singleton, job, time.instant()).isPresent());
-        flag("overdue", "Whether a tick should have begun and has not", JobStatus::overdue);
+        flag(
+                "overdue",
+                "Whether a tick should have begun and has not, or a run goes on after its time limit",
+                JobStatus::overdue);
         flag(
                 "running",
                 "Whether a run goes on, on any node",

@@ -63,6 +63,13 @@ final class JobRules {
     }
 
     private static Optional<Concern> lateness(JobStatus job, String of, boolean hasFailed, Instant now) {
+        Optional<RunRecord> overLimit = job.running().filter(run -> run.outcome() == Outcome.TIMED_OUT);
+        if (overLimit.isPresent()) {
+            return overLimit.map(run -> PROBLEM.of(
+                    "A run" + of + " goes on after its time limit. No later tick can begin until it ends.",
+                    "If the run does not end soon, restart " + run.node()
+                            + ". Change the job so that it ends when it is told to stop."));
+        }
         Optional<Stall> stall = Stall.of(job, now);
         String remedy = job.running()
                 .map(run -> "Check the run on " + run.node()

@@ -194,7 +194,8 @@ final class Situation {
         for (Outcome outcome : outcomes) {
             Instant due = isOneTick ? tick : tick.minusSeconds(runs.size());
             int attempt = isOneTick ? outcomes.length - runs.size() : 1;
-            Optional<Instant> ended = at.filter(any -> outcome != Outcome.RUNNING);
+            boolean isOpen = outcome == Outcome.RUNNING || (outcome == Outcome.TIMED_OUT && overdue);
+            Optional<Instant> ended = at.filter(any -> !isOpen);
             runs.add(new RunRecord(due, due, 1, outcome, attempt, false, "a", 1, at, ended, ""));
         }
         Optional<Instant> next =

@@ -21,6 +21,7 @@ import static dev.highlander.job.RunRecord.Outcome.MISSED;
 import static dev.highlander.job.RunRecord.Outcome.RUNNING;
 import static dev.highlander.job.RunRecord.Outcome.SKIPPED;
 import static dev.highlander.job.RunRecord.Outcome.SUCCEEDED;
+import static dev.highlander.job.RunRecord.Outcome.TIMED_OUT;
 import static dev.highlander.job.RunRecord.Outcome.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -143,6 +144,19 @@ class VerdictTest {
         assertThat(ended(STOPPED, 0).job(FAILED).verdict().concerns().toString())
                 .contains("failed")
                 .doesNotContain("Fix");
+    }
+
+    @Test
+    void a_job_whose_run_outlasts_its_time_limit_is_not_told_to_get_one() {
+        String advice = "give the job a time limit";
+        Verdict unlimited = running().job("daily", true, 0, RUNNING).verdict();
+        assertThat(unlimited.concerns().toString()).contains(advice);
+
+        for (int hours : List.of(0, 5)) {
+            Verdict limited = running().job("daily", true, hours, TIMED_OUT).verdict();
+            assertThat(limited.overall()).isEqualTo(Verdict.Overall.PROBLEM);
+            assertThat(limited.concerns().toString()).doesNotContain(advice);
+        }
     }
 
     @Test

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param next the next tick
  * @param lastSuccess the end of the latest run that succeeded
  * @param unsuccessfulSince the earliest tick that was due after the last success
- * @param overdue whether a tick should have begun and has not
+ * @param overdue whether a tick should have begun and has not, or a run goes on after its time limit
  * @param stored whether the lock service stores the job's record
  * @param problem why this instance can't read or write the record
  * @param history the latest runs on all instances, and ticks that did not run; the newest first
