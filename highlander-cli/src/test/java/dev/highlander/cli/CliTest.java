@@ -148,7 +148,7 @@ class CliTest {
             schema --database mysql --schema ops     | --schema is about the ledger, and --database about the tables that keep keys. Give one of them.
             run --key k --directory d -- x           | --directory says where lock files are.
             run --key k --local --lease 9s -- x      | --lease has no meaning with --local, where a key can't be lost while its process lives. Leave it out.
-            run --key k --postgres mysql://h/d -- x  | Invalid value of --postgres: The database URL has the scheme "mysql", which is none of Postgres. Write
+            run --key k --postgres mysql://h/d -- x  | Invalid value of --postgres: The database URL has the scheme "mysql", which is not a Postgres scheme. Write
             run --key k --local --directory /dev/null -- sh | The lock files can't be in the directory /dev/null: there is something else than a directory in its place. Give
             status --local --interval 1s             | --interval
             run --key k --cluster c --once-per 1h -- x | --once-per

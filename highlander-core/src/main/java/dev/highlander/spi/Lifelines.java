@@ -226,7 +226,7 @@ public final class Lifelines {
         if (!listen.isOn() && !hinted.getAndSet(true)) {
             ADVICE.log(
                     Level.INFO,
-                    "node " + node + ": a holder did not report the end of its child, which costs a settle. With"
+                    "node " + node + ": the last holder did not report that it stopped, which delays a takeover. With"
                             + " listen=auto on all nodes, a killed process is replaced at once (Spring Boot:"
                             + " highlander.listen=auto, command line: --listen auto).");
         }

@@ -145,8 +145,8 @@ class DatabaseUrlTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             ''                             | The database URL is empty. Write postgres://user@host:5432/database or jdbc:postgresql://host:5432/database.
-            mysql://h/d                    | The database URL has the scheme "mysql", which is none of Postgres. Write postgres://
-            mysql+pymysql://h/d            | The database URL has the scheme "mysql+pymysql", which is none of Postgres.
+            mysql://h/d                    | The database URL has the scheme "mysql", which is not a Postgres scheme. Write postgres://
+            mysql+pymysql://h/d            | The database URL has the scheme "mysql+pymysql", which is not a Postgres scheme.
             "postgres://h/d"               | The database URL is in quotes, which became part of it. Leave them out. Write postgres://
             DATABASE_URL=postgres://h/d    | The database URL begins with the name of a variable. Leave the name out.
             psql postgres://h/d            | The database URL is a whole command. Leave psql and the quotes out.

@@ -134,8 +134,9 @@ public final class LedgerProblems {
     public static Problem noHistory(String name) {
         return new Problem(
                 NO_LEDGER,
-                "There is no table " + name + " in this database, so no history of this namespace is kept.",
-                "Give all nodes of the namespace the ledger: ledger() in the library, --ledger on the command line.");
+                "There is no table " + name + " in this database, so no history of terms is kept.",
+                "To record terms, give all nodes of the namespace the ledger: ledger() in the library, --ledger on the"
+                        + " command line. The history of jobs needs no ledger.");
     }
 
     public static Problem noNotes(Namespace namespace) {

@@ -83,7 +83,7 @@ public final class DatabaseUrlParser {
         }
         Matcher other = SCHEME.matcher(text);
         if (other.matches() && text.startsWith("://", other.end(1))) {
-            return "The database URL has the scheme \"" + other.group(1) + "\", which is none of Postgres.";
+            return "The database URL has the scheme \"" + other.group(1) + "\", which is not a Postgres scheme.";
         }
         if (ContainerUrl.isOne(text)) {
             return "The database URL leads to a container, and only Testcontainers knows where that is. Give its data source,"
