@@ -158,6 +158,11 @@ final class DoubleClaim implements Claim, Claimant {
         }
 
         @Override
+        public boolean hasSeenEndOf(long token) {
+            return first.hasSeenEndOf(token) || second().hasSeenEndOf(token);
+        }
+
+        @Override
         public long startNotBefore() {
             return Math.max(first.startNotBefore(), second().startNotBefore());
         }

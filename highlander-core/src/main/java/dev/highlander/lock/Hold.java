@@ -28,6 +28,14 @@ public interface Hold {
     }
 
     /**
+     * Whether the child of the term with {@code token} is known to have stopped, because its holder released the key or its process is
+     * certainly dead. A lease that has run out proves nothing, because a run that has reserved its key outlasts it. False by default.
+     */
+    default boolean hasSeenEndOf(long token) {
+        return false;
+    }
+
+    /**
      * The time at which the hold should be startable, in {@link dev.highlander.time.Time#nanos()}. Use it for a
      * countdown only: {@link Claimant#startable} permits the start.
      */

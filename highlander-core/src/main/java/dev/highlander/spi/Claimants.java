@@ -85,6 +85,7 @@ public final class Claimants {
         private final Queued claim;
         private final long startNotBefore;
         private volatile boolean isInterrupted;
+        private volatile long endedToken;
 
         Granted(long number, Queued claim, Trust trust, long startNotBefore) {
             super(claim.key, claim.claimant);
@@ -107,6 +108,11 @@ public final class Claimants {
         @Override
         public boolean isInterrupted() {
             return isInterrupted;
+        }
+
+        @Override
+        public boolean hasSeenEndOf(long token) {
+            return token != 0 && token == endedToken;
         }
 
         @Override
@@ -193,6 +199,14 @@ public final class Claimants {
         Granted granted = new Granted(hold, of, trust, startNotBefore);
         holds.put(hold, granted);
         return granted;
+    }
+
+    /** Gives a hold the {@linkplain Hold#hasSeenEndOf proof} that the child of the term with {@code token} has stopped. */
+    public void sawEnd(long hold, long token) {
+        Granted granted = holds.get(hold);
+        if (granted != null) {
+            granted.endedToken = token;
+        }
     }
 
     public void lost(long hold, Loss why) {

@@ -1,0 +1,51 @@
+package dev.highlander.internal.shared;
+
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Locks;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The part of a lock service that reservations need: their records, which are on the {@link KeyShelf}, and the nodes that would
+ * ignore them. A node carries a <em>mark</em> in the lock service if it obeys reservations.
+ *
+ * <p>{@link #read}, {@link #replace} and {@link #unmarkedNodes} block for a bounded time, and throw
+ * {@link dev.highlander.lock.LocksUnavailableException} with a remedy if the answer is unknown. Two threads may call them at once. They
+ * work on a node without the records of jobs, create no table, and never cost a running child its key. All other methods return at once.
+ */
+public interface ReservationShelf {
+    /** The {@link dev.highlander.lock.JobRecords} of a node whose lock service has reservations, even if that node stores no records. */
+    interface Source {
+        ReservationShelf reservations();
+    }
+
+    static Optional<ReservationShelf> of(Locks locks) {
+        return locks.jobRecords() instanceof Source source ? Optional.of(source.reservations()) : Optional.empty();
+    }
+
+    /** Whether any node may reserve {@code key}. A key that is shared with other libraries is never reserved, because they would not wait. */
+    boolean covers(Key key);
+
+    /**
+     * Whether this node makes reservations. It makes none with {@code stop-on-outage}. On a server that is not known to keep its records,
+     * it makes them only if the setting {@code outlast} {@code isSet}.
+     */
+    boolean reserves(boolean isSet);
+
+    /**
+     * Reads those of the records that exist, without a round trip for each. The result includes every write that had completed before
+     * the call. A node without the mark finds none.
+     */
+    Map<String, String> read(Collection<String> ids);
+
+    /** Like {@link KeyShelf#replaceKeyRecord}. If this returns true, every marked node reads the new text. */
+    boolean replace(String id, String expected, String text);
+
+    /** The names of the namespace's connected nodes that lack the mark, perhaps with this node. Frozen nodes count, but visitors do not. */
+    List<String> unmarkedNodes();
+
+    /** Says whether a run relies on a reservation. If so, the node reconnects without backing off, so that it sees an unmarked node in time. */
+    void reconnectUrgently(boolean isUrgent);
+}
