@@ -171,6 +171,7 @@ class LosingAKeyTest {
 
         assertThat(singleton.state()).isEqualTo(State.STUCK);
         assertThat(stage.halts.at).containsExactly(deadBy - new Lease(Stage.LEASE).margin());
+        assertThat(stage.halts.killedCommandsAt).containsExactly(deadBy - new Lease(Stage.LEASE).margin() * 5 / 4);
     }
 
     @Test
@@ -207,6 +208,7 @@ class LosingAKeyTest {
         puppets.last().end(Exit.stopped());
         stage.time.advance(Stage.LEASE);
 
+        assertThat(stage.halts.killedCommandsAt).isEmpty();
         assertThat(stage.halts.at).isEmpty();
         assertThat(singleton.state()).isEqualTo(State.STANDBY);
         assertThat(stage.hold().isReleased()).isTrue();

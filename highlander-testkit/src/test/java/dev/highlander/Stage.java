@@ -194,6 +194,7 @@ final class Stage {
     static final class Halts implements JvmHalt {
         final List<String> prepared = new ArrayList<>();
         final List<Long> at = new ArrayList<>();
+        final List<Long> killedCommandsAt = new ArrayList<>();
         private final ManualTime time;
 
         Halts(ManualTime time) {
@@ -203,6 +204,16 @@ final class Stage {
         @Override
         public void prepare(String why) {
             prepared.add(why);
+        }
+
+        @Override
+        public boolean hasCommands() {
+            return true;
+        }
+
+        @Override
+        public void killCommands() {
+            killedCommandsAt.add(time.nanos());
         }
 
         @Override

@@ -1,8 +1,7 @@
 package dev.highlander.supervisor;
 
 import dev.highlander.internal.supervisor.CommandChild;
-import dev.highlander.internal.supervisor.ProcessStart;
-import dev.highlander.internal.thread.Daemons;
+import dev.highlander.internal.supervisor.RunningCommands;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -100,13 +99,10 @@ public final class Command implements Start {
         } else {
             builder.inheritIO();
         }
-        ProcessStart start = ProcessBuilder::start;
-        Process process = start.startOrKill(builder);
-        String name = words.get(0);
-        CommandChild child = new CommandChild(name, process, Daemons.factory(name + "-descendants"));
+        CommandChild child = RunningCommands.start(builder);
         ChildRun.announce(child);
         if (silent) {
-            process.getOutputStream().close();
+            child.closeInput();
         }
         return child;
     }

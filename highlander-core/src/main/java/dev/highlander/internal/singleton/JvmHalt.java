@@ -1,15 +1,27 @@
 package dev.highlander.internal.singleton;
 
 import dev.highlander.WhenStuck;
+import dev.highlander.internal.supervisor.RunningCommands;
 import dev.highlander.internal.thread.Daemons;
 
-/** Halts this JVM, without shutdown hooks. Tests replace it. */
+/** Kills the commands of this JVM and halts it, without shutdown hooks. Tests replace it. */
 public interface JvmHalt {
+    /** How long a halt waits for the search for descendants. With the last signals, it is at most 500 ms late. */
+    long SEARCH_MILLIS = 450;
+
     /** Writes a thread dump for later diagnosis. Returns at once. */
     void prepare(String why);
 
     /** Begins to halt; returns at once, since a halt can take long and other children still have to be stopped. */
     void now();
+
+    /** Whether a halt would have commands to kill. */
+    default boolean hasCommands() {
+        return false;
+    }
+
+    /** Kills the commands ahead of a halt, so that they do not delay it. Returns at once. */
+    default void killCommands() {}
 
     /** Returns the implementation that really halts. */
     static JvmHalt real() {
@@ -21,15 +33,44 @@ public interface JvmHalt {
             }
 
             @Override
+            public boolean hasCommands() {
+                return RunningCommands.any();
+            }
+
+            @Override
+            public void killCommands() {
+                Daemons.shared("highlander-kill", RunningCommands::kill).start();
+            }
+
+            @Override
             public void now() {
                 try {
-                    Daemons.shared("highlander-halt", () -> Runtime.getRuntime().halt(WhenStuck.EXIT_STATUS))
-                            .start();
+                    Daemons.shared("highlander-halt", JvmHalt::killAndHalt).start();
                 } catch (OutOfMemoryError e) { // no new thread is available, so halt on this one
-                    Runtime.getRuntime().halt(WhenStuck.EXIT_STATUS);
+                    killAndHalt();
                 }
             }
         };
+    }
+
+    private static void killAndHalt() {
+        try {
+            killInTime();
+        } finally {
+            Runtime.getRuntime().halt(WhenStuck.EXIT_STATUS);
+        }
+    }
+
+    private static void killInTime() {
+        try {
+            Thread killer = Daemons.shared("highlander-kill", RunningCommands::killForGood);
+            killer.start();
+            killer.join(SEARCH_MILLIS);
+        } catch (OutOfMemoryError | InterruptedException e) { // no thread can limit the time, so wait for nothing
+            RunningCommands.killListed();
+        } finally {
+            RunningCommands.killKnown();
+        }
     }
 
     private static void printThreads(String why) {

@@ -534,6 +534,18 @@ public final class SingletonMachine {
         return lostDeadBy == NEVER ? Long.MIN_VALUE : lostDeadBy - policy.marginNanos;
     }
 
+    /**
+     * The time at which the JVM's commands must be killed, so that they do not delay the halt: a quarter of the margin before
+     * it. Never if no halt is ahead, or if the child needs that time to obey its kill.
+     */
+    long killCommandsAt(long now) {
+        if (!state.hasChild() || !lost || !killed || !policy.halt || now >= haltAt()) {
+            return NEVER;
+        }
+        long at = Math.max(haltAt() - policy.marginNanos / 4, plus(killAt, HaltReprieve.OBEYS_NANOS));
+        return at < haltAt() ? at : NEVER;
+    }
+
     /** The time at which a stop must begin, so that the child is dead in time. */
     private long stopAt(long deadBy) {
         return deadBy == NEVER ? NEVER : deadBy - policy.stopBudgetNanos - policy.marginNanos;

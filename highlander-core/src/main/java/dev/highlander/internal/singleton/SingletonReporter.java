@@ -167,6 +167,13 @@ final class SingletonReporter {
         events.execute(() -> TypedLog.log(log, Level.ERROR, new TypedLog.IgnoredKill(text), null));
     }
 
+    void killingCommands() {
+        error(
+                "killing all commands of this JVM, which is about to halt because the child " + child
+                        + " has not ended.",
+                null);
+    }
+
     void broken(SingletonMachine.Action action, Throwable cause) {
         error("could not carry out " + action + ". Highlander goes on without it; please report this.", cause);
     }

@@ -70,6 +70,7 @@ public final class SingletonRunner implements Child {
     private LeaseDisturbances disturbances = new LeaseDisturbances();
     private Agenda.@Nullable Timer timer;
     private long wakeAt = Long.MAX_VALUE;
+    private long killCommandsAt = Long.MAX_VALUE;
     private final Runnable wake; // made beforehand, since there may be no memory for it later
     private boolean closing;
     /** A release that waits for the removal of the label, and all actions since. There is no child meanwhile. */
@@ -278,6 +279,24 @@ public final class SingletonRunner implements Child {
         if (before != null) {
             before.cancel();
         }
+        if (halt.hasCommands()) {
+            watchCommands();
+        }
+    }
+
+    private void watchCommands() {
+        long at = machine.killCommandsAt(locks.time().nanos());
+        ChildUnderTerm killed = child;
+        if (at == Long.MAX_VALUE || at == killCommandsAt || killed == null) {
+            return;
+        }
+        killCommandsAt = at;
+        decisions.at(at, () -> {
+            if (!killed.hasEnded() && machine.killCommandsAt(locks.time().nanos()) == at) {
+                halt.killCommands();
+                reporter.killingCommands();
+            }
+        });
     }
 
     private void decide(Event event) {

@@ -4,15 +4,16 @@ import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.CommandFailedException;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.StopReason;
+import java.io.IOException;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** A command that runs. */
 public final class CommandChild implements Child {
@@ -22,7 +23,11 @@ public final class CommandChild implements Child {
     private final Process process;
     private final ThreadFactory threads;
     private final CompletableFuture<Exit> ended = new CompletableFuture<>();
-    private final Set<ProcessHandle> descendants = new LinkedHashSet<>();
+    /** Held during a search for descendants, so that the command does not count as ended meanwhile. */
+    private final Object search = new Object();
+    /** The process and the descendants that have been found, parents first. */
+    private volatile List<ProcessHandle> family;
+
     private volatile boolean asked;
 
     /** {@code threads} makes the thread that waits for descendants. */
@@ -30,6 +35,7 @@ public final class CommandChild implements Child {
         this.name = name;
         this.process = process;
         this.threads = threads;
+        this.family = List.of(process.toHandle());
         var unused = process.onExit().thenAccept(gone -> awaitDescendants());
     }
 
@@ -55,13 +61,13 @@ public final class CommandChild implements Child {
     }
 
     /**
-     * Whether all descendants have ended. The set can grow, because a kill looks for descendants again. In a container,
+     * Whether all descendants have ended. Their list can grow, because a kill looks for descendants again. In a container,
      * the first process inherits orphans, and {@code isAlive()} stays true for them. Only {@code onExit()} shows that
      * they have ended.
      */
     private boolean allGone(Map<ProcessHandle, CompletableFuture<ProcessHandle>> exits) {
-        synchronized (descendants) {
-            for (ProcessHandle known : descendants) {
+        synchronized (search) {
+            for (ProcessHandle known : family) {
                 if (known.isAlive()
                         && !exits.computeIfAbsent(known, ProcessHandle::onExit).isDone()) {
                     return false;
@@ -96,15 +102,29 @@ public final class CommandChild implements Child {
     /** Signals parents first, so that a shell does not start its next command when the present one dies. */
     private void signal(Consumer<ProcessHandle> how) {
         asked = true;
-        Set<ProcessHandle> all;
-        synchronized (descendants) {
-            process.descendants().forEach(descendants::add);
-            for (ProcessHandle known : Set.copyOf(descendants)) {
-                known.descendants().forEach(descendants::add);
+        synchronized (search) {
+            if (family.size() == 1) { // for a single process, the JDK's own search is faster
+                family = Stream.concat(family.stream(), process.descendants()).toList();
+            } else {
+                findDescendants(new ProcessList());
             }
-            all = new LinkedHashSet<>(descendants);
         }
-        how.accept(process.toHandle());
-        all.forEach(how);
+        family.forEach(how);
+    }
+
+    void findDescendants(ProcessList processes) {
+        synchronized (search) {
+            family = processes.withDescendants(family);
+        }
+    }
+
+    void killKnown() {
+        for (ProcessHandle known : family) {
+            known.destroyForcibly();
+        }
+    }
+
+    public void closeInput() throws IOException {
+        process.getOutputStream().close();
     }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
@@ -14,7 +15,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 @FunctionalInterface
 public interface ProcessStart {
-    /** The environment variable that identifies a process left by a failed start. Only Linux shows it to other processes. */
+    /** The environment variable that identifies the processes of one start. Only Linux shows it to other processes. */
     String MARK = "HIGHLANDER_PROCESS";
 
     long POLL_NANOS = 5_000_000L;
@@ -31,38 +32,39 @@ public interface ProcessStart {
         } catch (IOException e) { // there is no process
             throw e;
         } catch (Throwable t) {
-            killAll(mark);
+            killAll(List.of(mark));
             throw t;
         }
     }
 
-    private static void killAll(String mark) {
+    /** Kills the processes that have one of these marks, until none is left. */
+    static void killAll(Collection<String> marks) {
         boolean interrupted = false;
-        List<ProcessHandle> left = carriers(mark);
+        List<ProcessHandle> left = carriers(marks);
         while (!left.isEmpty()) {
             left.forEach(ProcessHandle::destroyForcibly);
             interrupted |= Thread.interrupted(); // or parkNanos would return at once
             LockSupport.parkNanos(POLL_NANOS);
-            left = carriers(mark);
+            left = carriers(marks);
         }
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private static List<ProcessHandle> carriers(String mark) {
-        return ProcessHandle.current()
-                .descendants()
-                .filter(process -> carries(process, mark))
+    private static List<ProcessHandle> carriers(Collection<String> marks) {
+        return ProcessHandle.allProcesses()
+                .filter(process -> carries(process, marks))
                 .toList();
     }
 
-    /** Whether the process has the mark in its environment. A dead process has no environment, even before it is reaped. */
-    private static boolean carries(ProcessHandle process, String mark) {
+    /** Whether the process has one of the marks in its environment. A dead process has no environment, even before it is reaped. */
+    private static boolean carries(ProcessHandle process, Collection<String> marks) {
         try {
             Path environment = Path.of("/proc", Long.toString(process.pid()), "environ");
-            return new String(Files.readAllBytes(environment), StandardCharsets.ISO_8859_1).contains(MARK + "=" + mark);
-        } catch (IOException e) { // the process is gone
+            String variables = new String(Files.readAllBytes(environment), StandardCharsets.ISO_8859_1);
+            return marks.stream().anyMatch(mark -> variables.contains(MARK + "=" + mark));
+        } catch (IOException e) { // the process is gone, or belongs to another user
             return false;
         }
     }

@@ -312,6 +312,26 @@ class SingletonMachineTest {
         }
 
         @Test
+        void commands_are_killed_ahead_of_the_halt_unless_the_child_ends() {
+            MachineBench bench = plain().running();
+            bench.at(6).tick();
+            assertThat(bench.machine.killCommandsAt(bench.now)).isEqualTo(MachineBench.NEVER);
+            bench.at(8.4).tick();
+            assertThat(bench.machine.killCommandsAt(bench.now)).isEqualTo(seconds(8.75));
+            bench.on(ENDED);
+            assertThat(bench.machine.killCommandsAt(bench.now)).isEqualTo(MachineBench.NEVER);
+        }
+
+        @Test
+        void commands_are_spared_while_a_thawed_child_may_still_obey_its_kill() {
+            MachineBench bench = plain().running();
+            bench.at(8.96).tick();
+            assertThat(bench.machine.killCommandsAt(bench.now)).isEqualTo(MachineBench.NEVER);
+            assertThat(lostAndStuck(plain()).machine.killCommandsAt(seconds(20)))
+                    .isEqualTo(MachineBench.NEVER);
+        }
+
+        @Test
         void a_stuck_child_that_ends_after_all_spares_the_jvm() {
             MachineBench bench = lostAndStuck(plain());
             assertThat(bench.at(8.9).on(ENDED)).isEqualTo("release, STANDBY STOPPED");

@@ -25,17 +25,19 @@ record Version(String name, Path jar, Path spring, List<String> options) {
     private static final Map<String, String> COMMITS = Map.of(
             "0.1.0", "f2423bb92abdb0ddbb87414d6fc15f91ad19fe82",
             "0.2.0", "6f850b0b180f8beb0c4c0c17e81476759db92aac",
-            "0.3.0", "4b902873a09a767c894966183ea29205bb9992e2");
+            "0.3.0", "4b902873a09a767c894966183ea29205bb9992e2",
+            "0.4.0", "75bcb02fbbeb3778d74d4d7305b42a371994cba2");
 
     /** The folders of the module for Spring Boot, in the releases whose applications are tested. */
-    private static final Map<String, String> SPRING = Map.of("0.2.0", "highlander-spring-boot", "0.3.0", "spring/boot");
+    private static final Map<String, String> SPRING =
+            Map.of("0.2.0", "highlander-spring-boot", "0.3.0", "spring/boot", "0.4.0", "spring/boot");
 
     private static final Path JAR = Path.of("highlander-cli", "target", "highlander.jar");
     private static final File NOTHING = new File("/dev/null");
 
-    /** Builds the releases ahead of the tests. {@code .ci/run} runs this file as a source, so it may use only the JDK. */
+    /** Builds the named releases, or all, ahead of the tests. {@code .ci/run} runs this file as a source, so it may use only the JDK. */
     public static void main(String[] args) throws IOException, InterruptedException {
-        for (String number : COMMITS.keySet()) {
+        for (String number : args.length == 0 ? COMMITS.keySet() : List.of(args)) {
             released(number);
         }
     }

@@ -142,7 +142,7 @@ class DrillIT {
         assertThat(verdict.overlapsAfter(FREEZE_GROUP))
                 .as("only a freeze leads to an overlap")
                 .hasSameSizeAs(verdict.overlaps())
-                .allMatch(nanos -> nanos < LEASE.nanos() / 2);
+                .allMatch(nanos -> nanos < Duration.ofMillis(150).toNanos());
     }
 
     /** What the silence of the judge above is worth. */
