@@ -230,4 +230,18 @@ class HungJobTest {
 
         time.runUntil(() -> steps.containsAll(List.of("hook", "cancel", "interrupt")));
     }
+
+    @Test
+    void a_run_that_an_outage_has_stopped_names_that_cause() {
+        startAndReachFirstTick(JobSpec.of("prices", EACH_MINUTE, run -> {
+            begun.incrementAndGet();
+            answer.acquire();
+        }));
+
+        locks.cutOff();
+        locks.holds().get(0).lose(Loss.DISCONNECTED);
+
+        awaitHistory("prices", Outcome.LOST);
+        assertThat(status("prices").history().get(0).detail()).contains("outage of the lock service");
+    }
 }

@@ -240,13 +240,39 @@ class JobsTest {
     }
 
     @Test
+    void a_tick_may_be_ten_minutes_late_by_default() {
+        stop(node("a", hourly));
+        until(ofMinutes(70));
+
+        node("b", hourly);
+
+        assertThat(runs).containsExactly("b 60");
+    }
+
+    @ParameterizedTest(name = "stored: {0}")
+    @ValueSource(booleans = {true, false})
+    void a_tick_waits_for_an_interrupted_hold_if_the_next_term_could_run_it(boolean stored) {
+        shared.store.storeJobRecords(stored);
+        node("a", hourly);
+        until(ofMinutes(59));
+        shared.isInterrupted = true;
+        until(ofMinutes(61));
+        assertThat(runs).hasSize(stored ? 0 : 1);
+
+        shared.isInterrupted = false;
+        time.advance(ofSeconds(1));
+
+        assertThat(runs).containsExactly("a 60");
+    }
+
+    @Test
     void ticks_of_a_long_outage_are_missed_and_only_the_latest_is_caught_up() {
         stop(node("a", hourly));
-        until(ofMinutes(190));
+        until(ofMinutes(191));
         Highlander b = node("b", hourly);
         assertThat(runs).isEmpty();
         stop(b);
-        until(ofMinutes(310));
+        until(ofMinutes(330));
 
         Highlander c = node("c", hourly.catchUp(ofHours(1)));
 
@@ -436,7 +462,7 @@ class JobsTest {
                 .orElse(Duration.ZERO);
         until(ofHours(1).plus(takeover).plusSeconds(20));
 
-        b.start(b.jobs("report", hourly).shutdown(Shutdown.forEver()));
+        b.start(b.jobs("report", hourly.catchUp(Duration.ZERO)).shutdown(Shutdown.forEver()));
         time.advance(ofSeconds(5));
 
         assertThat(runs).containsExactly("b 60");

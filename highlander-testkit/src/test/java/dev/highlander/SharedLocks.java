@@ -58,6 +58,9 @@ final class SharedLocks {
     /** The takeover that the nodes are promised. */
     Bounds bounds = Bounds.NONE;
 
+    /** Whether an outage has interrupted all holds. */
+    boolean isInterrupted;
+
     /** Whether a text is lost. */
     Predicate<String> loses = text -> false;
 
@@ -279,6 +282,11 @@ final class SharedLocks {
         @Override
         public long deadBy() {
             return Long.MAX_VALUE;
+        }
+
+        @Override
+        public boolean isInterrupted() {
+            return isInterrupted;
         }
 
         @Override

@@ -42,7 +42,7 @@ public final class JobSpec {
     private static final class Settings implements Cloneable {
         int retries;
         Duration retryPause = Duration.ofSeconds(10);
-        Duration catchUp = Duration.ZERO;
+        Optional<Duration> catchUp = Optional.empty();
         boolean lateTicks = true;
         boolean startedByAnybody;
         Optional<Duration> timeLimit = Optional.empty();
@@ -134,13 +134,14 @@ public final class JobSpec {
 
     /**
      * Runs the latest missed tick if it is at most {@code within} old, for example after all nodes were down. Without this setting,
-     * a tick may be as late as the grace plus the longest takeover. A late tick always needs proof that it never began.
+     * a tick may be ten minutes late, so that it outlasts a failover. Even with zero, it may be as late as the grace plus the longest
+     * takeover. A late tick always needs proof that it never began.
      * Only calendars need this setting, because an overdue rate or delay runs however late.
      */
     @CheckReturnValue
     public JobSpec catchUp(Duration within) {
-        Duration checked = positive("time to catch up", within);
-        return with(changed -> changed.catchUp = checked);
+        Duration checked = Duration.ZERO.equals(within) ? within : positive("time to catch up", within);
+        return with(changed -> changed.catchUp = Optional.of(checked));
     }
 
     /**
@@ -226,9 +227,14 @@ public final class JobSpec {
         return settings.retryPause;
     }
 
-    /** The age up to which a missed tick runs; zero by default. */
+    /** The age up to which a missed tick runs; zero if it is not {@linkplain #hasCatchUp() set}. */
     public Duration catchUp() {
-        return settings.catchUp;
+        return settings.catchUp.orElse(Duration.ZERO);
+    }
+
+    /** Whether {@link #catchUp(Duration)} has replaced the default of ten minutes. */
+    public boolean hasCatchUp() {
+        return settings.catchUp.isPresent();
     }
 
     public boolean runsLateTicks() {

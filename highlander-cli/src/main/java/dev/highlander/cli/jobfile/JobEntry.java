@@ -4,7 +4,6 @@ import dev.highlander.cli.run.ChildOptions;
 import dev.highlander.internal.crypto.Sha256;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Key;
-import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -156,17 +155,13 @@ final class JobEntry {
         return new JobDefinition.Timing(
                 hashed(schedule),
                 zone,
-                hashed(limit(Setting.TIME_LIMIT)),
+                hashed(get(Setting.TIME_LIMIT).filter(limit -> !limit.isZero())),
                 retries,
                 hashed(get(Setting.RETRY_PAUSE).filter(pause -> retries > 0).orElse(Values.STANDARD.retryPause())),
-                hashed(limit(Setting.CATCH_UP)),
+                hashed(get(Setting.CATCH_UP)),
                 hashed(get(Setting.OVERLAP).orElse(Values.STANDARD.overlap())),
                 hashed(get(Setting.STARTED_BY_ANYBODY).orElse(false)),
                 hashed(get(Setting.PING)));
-    }
-
-    private Optional<Duration> limit(Setting<Duration> setting) {
-        return get(setting).filter(limit -> !limit.isZero());
     }
 
     private <T> T hashed(T value) {

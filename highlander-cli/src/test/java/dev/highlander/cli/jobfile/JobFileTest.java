@@ -179,6 +179,7 @@ class JobFileTest {
                 "zone: Asia/Tokyo",
                 "time-limit: 1h",
                 "catch-up: 1h",
+                "catch-up: 0",
                 "retries: 1",
                 "retries: 1, retry-pause: 1s",
                 "overlap: wait",

@@ -70,12 +70,21 @@ final class JobRunner {
             return;
         }
         try {
-            machine.held(term.isHeld());
+            showHold();
             event.run();
         } catch (RuntimeException | Error e) {
             child.end(Exit.failed(e), "a schedule of its key has failed");
         }
         child.step(group);
+    }
+
+    /** Tells the machine the state of the hold. Returns whether the key is held and confirmed. */
+    private boolean showHold() {
+        boolean isHeld = term.isHeld();
+        boolean isInterrupted = InterruptibleTerm.isInterrupted(term);
+        machine.held(isHeld);
+        machine.interrupted(isInterrupted);
+        return isHeld && !isInterrupted;
     }
 
     private long now() {
@@ -89,8 +98,7 @@ final class JobRunner {
     /** Lets the machine act. Returns the turn that the next job of the group finds. */
     Turn step(Turn turn) {
         long now = now(); // read first, so that the key was still held at this time
-        boolean isHeld = term.isHeld();
-        machine.held(isHeld);
+        boolean isConfirmed = showHold();
         if (child.isOver()) {
             machine.abandon(child.hasFailed());
         } else if (child.isStopping()) {
@@ -101,7 +109,7 @@ final class JobRunner {
         actions.forEach(this::perform);
         timer.cancel();
         if (!child.isOver()) {
-            long longest = isHeld ? LONGEST_WAIT_MILLIS : UNCERTAIN_WAIT_MILLIS;
+            long longest = isConfirmed ? LONGEST_WAIT_MILLIS : UNCERTAIN_WAIT_MILLIS;
             timer = after(Math.min(machine.wakeAt() - now, longest), () -> {});
         }
         return turn.and(machine.turn());
@@ -152,7 +160,7 @@ final class JobRunner {
         RunThread run = new RunThread(job, entry, new RunTerm(term, job.label(), time), this::left);
         latest = run;
         if (!child.enter(run)) {
-            machine.ended(Outcome.LOST, "its term ended first", now());
+            machine.ended(Outcome.LOST, "its node gave up or lost the key just as it began", now());
             return;
         }
         JobLog.begins(job.label(), entry, term.since());

@@ -1,5 +1,6 @@
 package dev.highlander.internal.job;
 
+import dev.highlander.Term;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.internal.shared.SharedRecord;
@@ -212,5 +213,12 @@ public final class JobStorage {
     boolean send(List<String> texts) {
         locks.messages().ifPresent(nodes -> MessageCodec.send(nodes, texts));
         return locks.messages().isPresent();
+    }
+
+    /** Says why a run has ended with the key of {@code term}, in words for its record. May be called on any thread. */
+    String lossOf(Term term) {
+        return InterruptibleTerm.isInterrupted(term) || !locks().condition().isReached()
+                ? "its key is lost in an outage of the lock service"
+                : "its key is lost";
     }
 }

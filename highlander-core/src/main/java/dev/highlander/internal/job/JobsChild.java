@@ -43,6 +43,7 @@ final class JobsChild implements Child {
 
     private final Term term;
     private final Time time;
+    private final JobStorage storage;
     private final Agenda agenda;
     private final List<JobRunner> runners = new ArrayList<>();
     private final Map<String, List<JobRunner>> groups = new HashMap<>();
@@ -61,14 +62,15 @@ final class JobsChild implements Child {
     // Used on the agenda.
     private Agenda.Timer patience = () -> {};
 
-    private JobsChild(Term term, Time time, Agenda agenda) {
+    private JobsChild(Term term, Time time, JobStorage storage) {
         this.term = term;
         this.time = time;
-        this.agenda = agenda;
+        this.storage = storage;
+        this.agenda = storage.agenda();
     }
 
     static Child start(List<OpenJob> jobs, Term term, Time time) {
-        JobsChild child = new JobsChild(term, time, jobs.get(0).storage().agenda());
+        JobsChild child = new JobsChild(term, time, jobs.get(0).storage());
         for (OpenJob job : jobs) {
             List<JobRunner> group = job.spec()
                     .group()
@@ -187,7 +189,7 @@ final class JobsChild implements Child {
             present = List.copyOf(runs);
         }
         if (hurry || (why != StopReason.SHUTDOWN && why != StopReason.YIELDED)) {
-            String detail = why == StopReason.NO_PROGRESS ? "it reported no progress" : "its key is lost";
+            String detail = why == StopReason.NO_PROGRESS ? "it reported no progress" : storage.lossOf(term);
             end(Exit.stopped(), why, detail, HURRIED_HOOK_NANOS);
         } else {
             present.forEach(run -> run.graceBegins(why));

@@ -38,6 +38,8 @@ public final class OpenJob {
 
     /** Even without a grace and a takeover, a busy machine must not lose ticks. */
     private static final long LEAST_LATE_MILLIS = 5_000;
+    /** Covers the failover of a managed database, and the settle after it. */
+    private static final long DEFAULT_CATCH_UP_MILLIS = 600_000;
     /** A move ends long before this time, even on a slow lock service. */
     private static final long MOVE_MILLIS = 20_000;
 
@@ -202,6 +204,7 @@ public final class OpenJob {
                 term.previousToken(),
                 term.since().toEpochMilli(),
                 lateMillis(),
+                DEFAULT_CATCH_UP_MILLIS,
                 locks.guarantee()
                         .lease()
                         .map(lease -> lease.length().toMillis())

@@ -82,7 +82,7 @@ final class RunThread implements Run, CommandRun {
         boolean hasCalledHooks = endTerm();
         Outcome ofCut = Outcome.LOST;
         if (cut == null && failure instanceof NotHeldException && !term.isHeld()) {
-            cut = "its key is lost";
+            cut = job.storage().lossOf(term);
         } else if (cut == null && failure instanceof CutShortException early) {
             cut = early.getMessage();
             ofCut = early.outcome;

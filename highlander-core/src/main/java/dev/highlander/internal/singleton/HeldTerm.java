@@ -1,6 +1,7 @@
 package dev.highlander.internal.singleton;
 
 import dev.highlander.Term;
+import dev.highlander.internal.job.InterruptibleTerm;
 import dev.highlander.internal.job.RunTerm;
 import dev.highlander.internal.location.LocationMessage;
 import dev.highlander.lock.Hold;
@@ -21,7 +22,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link Term} that a child sees. Its answers come from the hold that the lock service has granted. */
-final class HeldTerm implements Term {
+final class HeldTerm implements InterruptibleTerm {
     private final Hold hold;
     private final String node;
     private final Time time;
@@ -71,7 +72,8 @@ final class HeldTerm implements Term {
         return Optional.ofNullable(ending);
     }
 
-    boolean isInterrupted() {
+    @Override
+    public boolean isInterrupted() {
         return hold.isInterrupted();
     }
 

@@ -75,7 +75,7 @@ public @interface ClusterSingleton {
 
     /**
      * Whether the latest missed tick runs however late it is, for example after all instances were down. Without this, a cron tick may
-     * be as late as the grace plus the longest takeover. Only for {@code @Scheduled} methods, like the next five attributes.
+     * be ten minutes late. Only for {@code @Scheduled} methods, like the next five attributes.
      */
     boolean catchUp() default false;
 

@@ -49,6 +49,9 @@ public record JobRecord(
     /** The detail of ticks that were skipped while the job waited for its turn. It is part of the format. */
     public static final String BEHIND_ITS_GROUP = "a run of another job of its group had not ended";
 
+    /** The detail of a run whose end was never written. A later term can't tell the two causes apart. */
+    public static final String NO_END = "its node died, or lost the key in an outage";
+
     /** Clocks may differ by this time before a record counts as ahead. */
     private static final long TOLERATED_SKEW_MILLIS = 60_000;
 
@@ -181,7 +184,7 @@ public record JobRecord(
     }
 
     JobRecord withOpenAsLost() {
-        return open().map(run -> withOpenAs(Entries.ended(run, Outcome.LOST, NEVER, "its term ended first")))
+        return open().map(run -> withOpenAs(Entries.ended(run, Outcome.LOST, NEVER, NO_END)))
                 .orElse(this);
     }
 

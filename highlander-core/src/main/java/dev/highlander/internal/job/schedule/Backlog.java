@@ -80,11 +80,11 @@ class Backlog {
                 String why = run == null ? JobRecord.BEHIND_ITS_GROUP : "an earlier run had not ended";
                 next = term.pass(record, until, Outcome.SKIPPED, why, actions);
             } else {
-                long until = isTooLate(timeOf(latest), now) ? latest : latest - 1;
+                long until = isTooLate(timeOf(latest), false, now) ? latest : latest - 1;
                 next = term.pass(record, until, Outcome.MISSED, "no node could begin it in time", actions);
             }
         }
-        if (isTooLate(timeOfOwed(next.retryAt()), now)) {
+        if (isTooLate(timeOfOwed(next.retryAt()), false, now)) {
             actions.add(new JobAction.Warn("is not retried, because no node could do that in time."));
             next = next.withRetryAt(NEVER);
         }
@@ -119,8 +119,8 @@ class Backlog {
         return term.spec().runsLateTicks() ? NEVER : time;
     }
 
-    boolean isTooLate(long time, long now) {
-        return !isBlocked && now - Math.max(time, blockedAt) > term.latest();
+    boolean isTooLate(long time, boolean byHand, long now) {
+        return !isBlocked && now - Math.max(time, blockedAt) > (byHand ? term.latestByHand() : term.latest());
     }
 
     /** The time of the next {@link #review}, after one at {@code now}. */

@@ -58,6 +58,7 @@ public class JobMachine {
     private boolean hasWritten;
 
     private boolean isHeld;
+    private boolean isInterrupted;
     private boolean isAbandoned;
     private boolean isSuperseded;
     private @Nullable Ending stopping;
@@ -90,6 +91,19 @@ public class JobMachine {
     /** Says whether this node certainly holds the key. */
     public void held(boolean isCertain) {
         isHeld = isCertain;
+    }
+
+    /** Says whether an outage has interrupted the hold, and no check has confirmed it since. */
+    public void interrupted(boolean isUnconfirmed) {
+        isInterrupted = isUnconfirmed;
+    }
+
+    /**
+     * A run that begins under an interrupted hold may be lost a second later, whereas a tick that waits runs late in the next term.
+     * Without a store that term would not run it, so waiting gains nothing.
+     */
+    private boolean awaitsHold() {
+        return isInterrupted && Objects.requireNonNull(found).stored();
     }
 
     /** Answers a read. Without a store, also call this for each record that another node tells. */
@@ -144,7 +158,7 @@ public class JobMachine {
         if (!mayBegin) {
             takeBackBeginning();
             leaveToOthers(next.run.tick().toEpochMilli());
-        } else if (mayStart(next.time, now) && !isStale(next.run, now)) {
+        } else if (mayStart(next.time, next.run.byHand(), now) && !isStale(next.run, now)) {
             beginning = null;
             running = next.run;
             actions.add(new JobAction.Start(next.run));
@@ -154,8 +168,8 @@ public class JobMachine {
     }
 
     /** A write may take long, so the reasons for a run are checked again. */
-    boolean mayStart(long time, long now) {
-        return isHeld && !backlog.isTooLate(time, now);
+    boolean mayStart(long time, boolean byHand, long now) {
+        return isHeld && !awaitsHold() && !backlog.isTooLate(time, byHand, now);
     }
 
     /** After an outage of the store, a later tick may be due, and the record would show a wrong beginning. */
@@ -318,7 +332,7 @@ public class JobMachine {
 
     private void close(Ending how) {
         if (beginning == null) {
-            dropRequest("its term ended first");
+            dropRequest("its node gave up or lost the key before it could begin");
         }
         if (record != null && turn() == Turn.FREE && present().ending() != how) {
             record = present().by(term.token(), how, term.schedule());
@@ -345,11 +359,11 @@ public class JobMachine {
             update(takeover.byThisClock(present(), now, actions));
             backlog.restart(present(), now);
         }
-        boolean isReady = isReady(turn);
+        boolean isReady = isReady(turn) && !awaitsHold();
         waitingSince = wantsSince() <= now ? wantsSince() : NEVER;
         update(backlog.review(present(), running, turn, isReady, now, reports()));
         if (isReady) {
-            if (asked != null && backlog.isTooLate(asked.at, now)) {
+            if (asked != null && backlog.isTooLate(asked.at, true, now)) {
                 dropRequest("no node could begin it in time");
             }
             waitingSince = NEVER;

@@ -17,6 +17,7 @@ import java.util.OptionalLong;
  * @param previous the token of the term just before, if it is certain
  * @param since the beginning of the term
  * @param late the grace plus the longest takeover
+ * @param defaultCatchUp how late a calendar's tick may begin if its job sets no limit
  * @param lease a time within which a lost key is noticed; zero if a key can't be lost
  * @param answer how long other nodes may take to tell what they know
  * @param expected the next tick, as this node knew it before the term
@@ -30,6 +31,7 @@ public record JobTerm(
         OptionalLong previous,
         long since,
         long late,
+        long defaultCatchUp,
         long lease,
         long answer,
         long expected,
@@ -48,8 +50,13 @@ public record JobTerm(
         return JobRecord.fitted(spec.schedule().toString());
     }
 
-    /** How late a tick of a calendar, or a run by hand, may begin. */
+    /** How late a tick may begin. Without late ticks the default does not apply, because another scheduler may have done the work. */
     long latest() {
+        return spec.hasCatchUp() || !spec.runsLateTicks() ? latestByHand() : Math.max(late, defaultCatchUp);
+    }
+
+    /** How late a run by hand may begin. */
+    long latestByHand() {
         return Math.max(late, spec.catchUp().toMillis());
     }
 

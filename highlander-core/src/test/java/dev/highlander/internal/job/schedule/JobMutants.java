@@ -154,8 +154,8 @@ enum JobMutants implements JobSim.Parts {
         }
 
         @Override
-        boolean mayStart(long time, long now) {
-            return super.mayStart(mistake == STARTS_WHATEVER_THE_WRITE_TOOK ? now : time, now);
+        boolean mayStart(long time, boolean byHand, long now) {
+            return super.mayStart(mistake == STARTS_WHATEVER_THE_WRITE_TOOK ? now : time, byHand, now);
         }
 
         @Override
@@ -245,8 +245,8 @@ enum JobMutants implements JobSim.Parts {
         }
 
         @Override
-        boolean isTooLate(long time, long now) {
-            return mistake != RUNS_ANY_LATE_TICK && super.isTooLate(time, now);
+        boolean isTooLate(long time, boolean byHand, long now) {
+            return mistake != RUNS_ANY_LATE_TICK && super.isTooLate(time, byHand, now);
         }
 
         @Override

@@ -9,9 +9,12 @@ import static dev.highlander.job.RunRecord.Outcome.FAILED;
 import static java.time.Duration.ofHours;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.job.JobSpec;
 import dev.highlander.job.JobSpec.Overlap;
 import dev.highlander.job.Schedule;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -167,5 +170,41 @@ class LatenessTest {
         job.turn = Turn.FREE;
         job.spec = every(Schedule.cron("0,30 * * * *"));
         assertThat(job.termAt(3915).started).containsExactly("3600");
+    }
+
+    /** A term that allows ten minutes by default, and whose hold is interrupted from second 10. */
+    private static OneJob inAnOutage(JobSpec spec) {
+        OneJob job = new OneJob(spec);
+        job.defaultCatchUp = 600_000;
+        job.termAt(10).machine.interrupted(true);
+        return job;
+    }
+
+    private static List<String> historyIfBackAt(long second, OneJob job) {
+        job.until(second).machine.interrupted(false);
+        return job.step().history();
+    }
+
+    @Test
+    void the_default_limit_is_only_for_ticks_of_jobs_that_set_none() {
+        assertThat(historyIfBackAt(4200, inAnOutage(HOURLY))).containsExactly("3600 RUNNING");
+        assertThat(historyIfBackAt(4201, inAnOutage(HOURLY))).containsExactly("3600 MISSED");
+        for (JobSpec strict : List.of(HOURLY.catchUp(Duration.ZERO), HOURLY.withoutLateTicks())) {
+            assertThat(historyIfBackAt(3625, inAnOutage(strict))).containsExactly("3600 RUNNING");
+            assertThat(historyIfBackAt(3626, inAnOutage(strict))).containsExactly("3600 MISSED");
+        }
+        OneJob asked = inAnOutage(HOURLY);
+        asked.runNow();
+        assertThat(historyIfBackAt(36, asked)).containsExactly("10 by hand MISSED");
+    }
+
+    @Test
+    void a_tick_is_left_to_the_next_term_if_the_store_is_back_before_the_hold() {
+        OneJob job = new OneJob(HOURLY);
+        job.isStoreSlow = true;
+        job.until(3604).machine.interrupted(true);
+
+        assertThat(job.answer().started).isEmpty();
+        assertThat(job.lose().termAt(3620).history()).containsExactly("3600 RUNNING");
     }
 }

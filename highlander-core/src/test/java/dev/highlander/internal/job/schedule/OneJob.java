@@ -35,6 +35,7 @@ final class OneJob {
     OptionalLong former = OptionalLong.empty();
     boolean hasStore = true;
     boolean isRestored;
+    long defaultCatchUp;
     long expected = NEVER;
     JobTerm.Pause pause = JobTerm.Pause.NONE;
     boolean isStoreSlow;
@@ -78,8 +79,19 @@ final class OneJob {
         now = millis(second);
         token = newToken;
         unanswered = null;
-        machine = new JobMachine(
-                new JobTerm(Key.of("key"), spec, "node", token, previous, now, 25_000, 8_000, 1_000, expected, pause));
+        machine = new JobMachine(new JobTerm(
+                Key.of("key"),
+                spec,
+                "node",
+                token,
+                previous,
+                now,
+                25_000,
+                defaultCatchUp,
+                8_000,
+                1_000,
+                expected,
+                pause));
         return step();
     }
 

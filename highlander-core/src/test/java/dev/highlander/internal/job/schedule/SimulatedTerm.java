@@ -49,6 +49,7 @@ final class SimulatedTerm {
                     previous,
                     since,
                     JobSim.LATE,
+                    JobSim.LATE,
                     JobSim.LEASE,
                     SECOND,
                     NEVER,
