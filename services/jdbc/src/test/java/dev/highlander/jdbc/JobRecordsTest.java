@@ -188,6 +188,29 @@ final class JobRecordsTest {
     }
 
     @Test
+    void a_pool_of_one_connection_does_not_hide_records_that_the_node_may_use() throws Exception {
+        assertThat(visitorOf(database).<Boolean>visitJobRecords(records -> records.replace(ID, "", "text")))
+                .isTrue();
+        Administrator.execute(administrator, "revoke update on highlander_job from " + JdbcContract.USER);
+        try (BasicDataSource pool = pool(1)) {
+            pool.setUrl(ordinary);
+            pool.setMaxWait(Duration.ofMillis(50));
+            try (JdbcLocks locks = JdbcLocks.connect(pool)) {
+                new Claimed(locks, "relay").end();
+                assertThat(locks.jobRecords().absence()).isPresent();
+
+                Administrator.execute(administrator, "grant update on highlander_job to " + JdbcContract.USER);
+                assertThatThrownBy(locks.jobRecords()::absence)
+                        .isInstanceOf(LocksUnavailableException.class)
+                        .hasMessageContaining("[JOBS_NO_CONNECTION]");
+
+                pool.setMaxTotal(2);
+                assertThat(locks.jobRecords().absence()).isEmpty();
+            }
+        }
+    }
+
+    @Test
     void a_call_that_waits_for_a_pool_delays_no_key_and_leaves_no_waiter() throws Exception {
         try (BasicDataSource pool = pool(1);
                 JdbcLocks locks = JdbcLocks.connect(pool)) {

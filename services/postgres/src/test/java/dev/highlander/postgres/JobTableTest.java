@@ -41,6 +41,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The table of job records: its place, its creation, and the message of a node that can't use it. */
 @Execution(ExecutionMode.CONCURRENT)
@@ -117,8 +118,46 @@ final class JobTableTest {
         assertThatThrownBy(denied::absence).hasMessageContainingAll("second connection", "job-records=false");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"alter role ROLE connection limit 9", "revoke select on pg_roles from public"})
+    void stored_records_are_used_where_the_default_would_store_none(String sql) throws Exception {
+        mayCreateIn("older", "newer");
+        create("older");
+        create("newer", database.role);
+        assertThat(ready(node()).jobRecords().replace(ID, "", "one")).isTrue();
+        create("older", database.role);
+        database.execute(sql.replace("ROLE", database.role));
+
+        PostgresLocks locks = ready(node());
+        assertThat(OptionalRecords.of(locks).orElseThrow().ifPresent().readAll())
+                .containsKey(ID);
+        assertThat(locks.jobRecords().absence()).isEmpty();
+        assertThat(ready(node().namespace(new Namespace("other"))).jobRecords().absence())
+                .isPresent();
+
+        database.execute("revoke update on newer.highlander_jobs from " + database.role);
+        assertThat(ready(node()).jobRecords().absence()).isPresent();
+    }
+
     @Test
-    void only_an_agent_goes_on_using_its_table_under_a_connection_limit() throws Exception {
+    void neither_a_locked_table_nor_a_reached_limit_proves_that_nothing_is_stored() throws Exception {
+        create("public", database.role);
+        assertThat(OptionalRecords.of(ready(node())).orElseThrow().pauses().replace(ID, "", "one"))
+                .isTrue();
+        JobRecords records = ready(node()).jobRecords();
+        database.execute("alter role " + database.role + " connection limit 1");
+
+        database.execute("begin; lock table highlander_jobs");
+        assertThatThrownBy(records::absence).hasMessageContaining("[LEDGER_LOCKED]");
+        database.execute("commit");
+        assertThatThrownBy(records::absence).hasMessageContaining("[TOO_MANY_CONNECTIONS]");
+
+        database.execute("alter role " + database.role + " connection limit 9");
+        assertThat(records.absence()).isEmpty();
+    }
+
+    @Test
+    void only_an_agent_uses_an_empty_table_under_a_connection_limit() throws Exception {
         create("public", database.role);
         database.execute("create publication p for all tables; alter role " + database.role + " connection limit 9");
         PostgresLocks locks = ready(node());

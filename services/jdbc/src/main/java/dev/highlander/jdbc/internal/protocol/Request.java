@@ -99,6 +99,9 @@ public sealed interface Request {
     /** Reads all notes for a caller. */
     record Load(long number) implements Question {}
 
+    /** Counts the records of jobs that this user could use. */
+    record CountJobs(long number) implements Question {}
+
     /** Reads who holds a key. */
     record Ask(long number, String key) implements Question {}
 }

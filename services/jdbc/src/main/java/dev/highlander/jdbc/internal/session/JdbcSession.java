@@ -48,7 +48,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -127,11 +129,7 @@ public final class JdbcSession {
         this.identity = identity;
         this.logIns = new LogIns(time, connector, identity.name());
         this.jobRecords = new NodeJobRecords(
-                connector,
-                identity.namespace(),
-                identity.name(),
-                this::awaitPlace,
-                () -> conditions.present().isReached());
+                connector, identity.namespace(), identity.name(), this::awaitPlace, this::hasNoJobRecords);
         this.work = time.agenda("highlander-jdbc " + identity.name());
         this.telling = time.agenda("highlander-jdbc-claimants " + identity.name());
         this.lifelines = openLifelines(listen);
@@ -194,6 +192,20 @@ public final class JdbcSession {
             throw new LocksUnavailableException(why.toString(), null);
         }
         return known;
+    }
+
+    /** Asks on the connection of the locks. Without an answer, there may be records. */
+    private boolean hasNoJobRecords() {
+        try {
+            return conditions.present().isReached()
+                    && ask(Request.CountJobs::new, reply -> ((Reply.Rows) reply).count() == 0)
+                            .get(JobLink.LIMIT.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 
     private final class Store implements NoteBoard.Store {
@@ -371,7 +383,8 @@ public final class JdbcSession {
     /** Records the problems in a result, and returns the reply for the protocol. */
     private Reply read(Request request, TableLink.Result result) {
         if (result instanceof TableLink.Failed failed) {
-            if (request instanceof Request.Replace && Problems.keepsConnection(failed.problem())) {
+            if ((request instanceof Request.Replace || request instanceof Request.CountJobs)
+                    && Problems.keepsConnection(failed.problem())) {
                 lastFailure = failed.problem(); // only the caller has a problem
             } else {
                 trouble(failed.problem());

@@ -26,7 +26,7 @@ final class NodeJobRecords extends TableJobRecords implements AutoCloseable {
     private final Connector connector;
     private final JobLink link;
     private final Tables tables;
-    private final BooleanSupplier isReached;
+    private final BooleanSupplier isEmpty;
 
     private final Lock turn = new ReentrantLock(true);
     /** Whether the table was usable, and no statement was refused since. */
@@ -39,15 +39,18 @@ final class NodeJobRecords extends TableJobRecords implements AutoCloseable {
         TablePlace place() throws InterruptedException;
     }
 
-    /** {@code isReached} tells whether the node's first connection works. */
-    NodeJobRecords(Connector connector, Namespace namespace, String node, Tables tables, BooleanSupplier isReached) {
+    /** {@code isEmpty} tells whether the node's first connection shows that there are no records for it. */
+    NodeJobRecords(Connector connector, Namespace namespace, String node, Tables tables, BooleanSupplier isEmpty) {
         this.connector = connector;
         this.link = new JobLink(connector, namespace, node);
         this.tables = tables;
-        this.isReached = isReached;
+        this.isEmpty = isEmpty;
     }
 
-    /** A pool or a limit that was sized for one connection must not stop the jobs, so it counts as an absence. */
+    /**
+     * A pool or a limit that was sized for one connection must not stop the jobs, so it counts as an absence. But if records are
+     * stored, the jobs must wait, or they would repeat ticks.
+     */
     @Override
     public Optional<Problem> absence() {
         if (isPresent) {
@@ -58,10 +61,14 @@ final class NodeJobRecords extends TableJobRecords implements AutoCloseable {
             isPresent = absence.isEmpty();
             return absence;
         } catch (Failure e) {
-            if (e.kind == Failure.Kind.NO_CONNECTION && !hasConnected && isReached.getAsBoolean()) {
-                return Optional.of(Problems.oneConnectionOnly(e.problem));
+            if (e.kind != Failure.Kind.NO_CONNECTION || hasConnected) {
+                throw e;
             }
-            throw e;
+            Problem why = Problems.oneConnectionOnly(e.problem);
+            if (!isEmpty.getAsBoolean()) {
+                throw new LocksUnavailableException(why.toString(), e);
+            }
+            return Optional.of(why);
         }
     }
 

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads and writes the records of jobs of one namespace, on a connection that no lease depends on. */
+/** Reads and writes the records of jobs of one namespace. Only {@link #countUsable} may run on a connection that a lease depends on. */
 public final class JobTable {
     private static final int ATTEMPTS = 5;
 
@@ -19,7 +19,11 @@ public final class JobTable {
     private final OutputTable outputs;
 
     public JobTable(Connection connection, TablePlace place, Namespace namespace) throws SQLException {
-        this.statements = Statements.at(connection, place);
+        this(Statements.at(connection, place), namespace);
+    }
+
+    JobTable(Statements statements, Namespace namespace) {
+        this.statements = statements;
         this.texts = new TextTable(statements, SideTable.JOBS, "job_id", KeyId.of(namespace));
         this.ofKeys = new TextTable(statements, SideTable.JOBS, "job_id", KeyId.ofKeyRecords(namespace));
         this.outputs = new OutputTable(statements, namespace);
@@ -59,6 +63,22 @@ public final class JobTable {
                 throw e;
             }
             return Optional.of(e.problem());
+        }
+    }
+
+    /** Counts the rows of the namespace. Returns 0 if the table is missing, or if this user may not read and write it. */
+    long countUsable() throws SQLException, RefusedException {
+        try {
+            long count = texts.count() + ofKeys.count();
+            if (count > 0) {
+                texts.probeWrites();
+            }
+            return count;
+        } catch (SQLException e) {
+            if (Errors.isRefused(e)) {
+                return 0;
+            }
+            throw SideTable.JOBS.explain(statements, SideTable.WRITE, e);
         }
     }
 

@@ -159,6 +159,8 @@ public final class Tables {
             return new Reply.Rows(notes.replace(replace.id(), replace.expected(), replace.text()) ? 1 : 0);
         } else if (request instanceof Request.Load) {
             return load();
+        } else if (request instanceof Request.CountJobs) {
+            return new Reply.Rows(new JobTable(statements, identity.namespace()).countUsable());
         } else if (request instanceof Request.Recall) {
             return recall();
         } else if (request instanceof Request.Ask ask) {

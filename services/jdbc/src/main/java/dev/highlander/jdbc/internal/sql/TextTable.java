@@ -45,6 +45,11 @@ final class TextTable {
         return statements.queryMap(Sql.of(select, namespace), row -> row.getString(2));
     }
 
+    long count() throws SQLException {
+        Sql count = Sql.of("select count(*) from " + table + " where namespace_id = ?", namespace);
+        return statements.query(count, row -> row.getLong(1)).get(0);
+    }
+
     Map<String, String> read(Collection<String> ids) throws SQLException {
         List<String> all = List.copyOf(ids);
         Map<String, String> texts = new TreeMap<>();

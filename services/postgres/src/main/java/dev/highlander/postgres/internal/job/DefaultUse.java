@@ -5,6 +5,7 @@ import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.postgres.internal.session.PostgresSession;
 import dev.highlander.postgres.internal.session.Problems;
 import dev.highlander.postgres.internal.session.Query;
+import dev.highlander.postgres.internal.session.RefusedException;
 import dev.highlander.postgres.internal.session.SideTables;
 import dev.highlander.postgres.internal.session.TableAccess;
 import java.sql.Connection;
@@ -20,12 +21,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether a node uses a table that no setting has asked for. That must not harm an installation that works without it, so the
  * catalog is read on the connection of the locks, before a second one is opened. A yes is final.
+ *
+ * <p>A table that has rows of the namespace is always used, because a node that ignored them would repeat ticks.
  */
 final class DefaultUse {
     /** For a visitor, and for a node whose settings ask for the tables. */
     static final DefaultUse ALWAYS = new DefaultUse(null);
 
     private static final long PATIENCE_SECONDS = 10;
+    private static final long LOCK_MILLIS = 50;
+    private static final String NOT_ALLOWED = "42501";
     private static final String LIMITED = "select 'The role ' || rolname from pg_roles"
             + " where rolname = session_user and rolconnlimit >= 0 union all select 'The database ' || datname"
             + " from pg_database where datname = current_database() and datconnlimit >= 0";
@@ -56,12 +61,15 @@ final class DefaultUse {
             return Optional.empty();
         }
         try {
-            Optional<Problem> why = session.readCatalog(on -> look(on, table)).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            Optional<Problem> why = session.read(on -> look(on, table)).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
             if (why.isEmpty()) {
                 allowed.add(table);
             }
             return why;
         } catch (ExecutionException | TimeoutException e) {
+            if (e.getCause() instanceof RefusedException refused) {
+                throw new LocksUnavailableException(refused.problem().toString(), refused);
+            }
             throw new LocksUnavailableException(
                     "Postgres has not answered whether it can store " + table.content()
                             + ". Check this node's connection.",
@@ -79,7 +87,19 @@ final class DefaultUse {
         });
     }
 
-    private Optional<Problem> look(Connection on, FoundTable table) throws SQLException {
+    private Optional<Problem> look(Connection on, FoundTable table) throws SQLException, RefusedException {
+        Optional<Problem> why = inCatalog(on, table);
+        try {
+            return why.isPresent() && table.hasRows(on, LOCK_MILLIS) ? Optional.empty() : why;
+        } catch (SQLException e) {
+            if (!NOT_ALLOWED.equals(e.getSQLState())) {
+                throw e;
+            }
+            return why; // this role can't even find the table
+        }
+    }
+
+    private Optional<Problem> inCatalog(Connection on, FoundTable table) throws SQLException {
         try {
             TableAccess access = table.inCatalog(on);
             String publication =
@@ -101,7 +121,7 @@ final class DefaultUse {
                                             + " takes a second connection.",
                                     "Set job-records=true if the limit allows two connections for each node.")));
         } catch (SQLException e) {
-            if (!"42501".equals(e.getSQLState())) {
+            if (!NOT_ALLOWED.equals(e.getSQLState())) {
                 throw e;
             }
             return Optional.of(new Problem(

@@ -143,6 +143,18 @@ final class FoundTable {
         return oldestUsable(connection, kind.everywhere(connection));
     }
 
+    /** Whether a table that this role can use has rows of the namespace. Waits at most {@code waitMillis} for each lock. */
+    boolean hasRows(Connection connection, long waitMillis) throws SQLException, RefusedException {
+        for (TableAccess each : kind.everywhere(connection)) {
+            for (String suffix : List.of("", PostgresJobRecords.OF_PAUSES, PostgresJobRecords.OF_KEYS)) {
+                if (isUsable(each) && each.hasRowsOf(connection, hash + suffix, waitMillis)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
     private TableAccess oldestUsable(Connection connection, List<TableAccess> all) throws SQLException {
         if (!all.isEmpty()) {
             return all.stream().filter(this::isUsable).findFirst().orElse(all.get(0));

@@ -42,10 +42,10 @@ public final class PostgresJobRecords
     private static final Lease OF_VISITOR = Lease.of(Duration.ofSeconds(30));
 
     /** Sets the rows of pauses apart, because 0.3.0 would show them as damaged records. It is part of the stored format. */
-    private static final String OF_PAUSES = " pauses";
+    static final String OF_PAUSES = " pauses";
 
     /** The same for the records about keys. */
-    private static final String OF_KEYS = " keys";
+    static final String OF_KEYS = " keys";
 
     private final JobConnection connection;
     private final DefaultUse byDefault;

@@ -223,13 +223,13 @@ public final class PostgresSession implements Runnable {
         return ask(present -> present.holder(lock, backend -> conversation.tokenHeard(lock, backend)));
     }
 
-    /** Statements that only read the catalog, and so wait for no lock. */
-    public interface CatalogQuery<T> {
-        T on(Connection connection) throws SQLException;
+    /** Statements that only read. They may wait for a lock only for a moment, because they delay the next check. */
+    public interface QuickQuery<T> {
+        T on(Connection connection) throws SQLException, RefusedException;
     }
 
     /** Runs {@code query} on this session's connection, when the protocol has no request. */
-    public <T> CompletableFuture<T> readCatalog(CatalogQuery<T> query) {
+    public <T> CompletableFuture<T> read(QuickQuery<T> query) {
         return ask(present -> query.on(present.plain()));
     }
 
