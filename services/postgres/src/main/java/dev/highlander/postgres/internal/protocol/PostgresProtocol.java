@@ -170,6 +170,11 @@ public class PostgresProtocol {
         ownBeats.enable();
     }
 
+    /** Names the shared locks that the session holds beside its lease lock, for the digest. Call this only between two requests. */
+    public void sharing(List<LockId> locks) {
+        tenures.share(locks);
+    }
+
     public List<Action> on(Event event, long now) {
         actions = new ArrayList<>();
         if (event instanceof Event.Claim claim) {
@@ -325,6 +330,20 @@ public class PostgresProtocol {
     public OptionalLong previousToken(long hold) {
         Tenure held = tenures.get(hold);
         return held == null || held.previous == 0 ? OptionalLong.empty() : OptionalLong.of(previous(held));
+    }
+
+    /**
+     * The token of an earlier term whose child is proven to be down, or 0. This never skips an unused term, which may only have waited for
+     * the run of the term before it.
+     */
+    public long endedToken(long hold) {
+        Tenure held = tenures.get(hold);
+        if (held == null) {
+            return 0;
+        }
+        return isCertified(held)
+                ? held.previous
+                : held.ended; // one message has named the process and the previous token
     }
 
     private long previous(Tenure held) {
@@ -508,6 +527,7 @@ public class PostgresProtocol {
             }
             held.after = lastHeard.lastProcess(held.lock);
             held.previous = rules.previous(lastHeard.of(held.lock));
+            held.ended = rules.ended(lastHeard.of(held.lock));
             held.settlesFrom = rules.settlesFrom(lastHeard.of(held.lock), held.settlesFrom);
             boolean evidence = rules.isEvidence(lastHeard.of(held.lock));
             if (keepsLedger && !evidence && !isCertified(held)) {
@@ -524,6 +544,7 @@ public class PostgresProtocol {
                 if (held.previous == 0) {
                     held.previous = rules.previous(ledger, held.lock);
                 }
+                held.ended = rules.ended(ledger, held.lock);
                 settle(held, rules.leaseLeft(ledger, held.lock, lease), now);
             } else if (rules.keepsTerm(ledger.last().get(held.lock), held.token)) {
                 tenures.become(held, Phase.BEGUN);

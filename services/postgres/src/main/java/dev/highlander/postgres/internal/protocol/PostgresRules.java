@@ -121,6 +121,20 @@ public class PostgresRules {
         return row == null || row.end() == Outcome.LOST || !ledger.present().equals(row.written()) ? 0 : row.token();
     }
 
+    /**
+     * Returns the token of a term whose child is proven to be down by the last message before the mark, or 0. A settle proves nothing
+     * here, because a run that has reserved its key outlasts it.
+     */
+    long ended(@Nullable Said last) {
+        return last != null && last.clean() ? last.token() : 0;
+    }
+
+    /** The same by the ledger. Only the holder writes a clean end. A successor marks a term as lost, although its child may still run. */
+    long ended(LedgerView ledger, LockId lock) {
+        LedgerRow row = ledger.last().get(lock);
+        return row != null && row.end() == Outcome.CLEAN ? row.token() : 0;
+    }
+
     /** Rule 8: a certificate ends a settle only if the dead run was the lock's last one at the mark, and still is. */
     boolean endsSettle(RunId dead, @Nullable RunId lastAtMark, @Nullable RunId last) {
         return dead.equals(lastAtMark) && dead.equals(last);

@@ -37,6 +37,8 @@ final class Tenures {
         long token;
         /** The token of the term before this one; 0 if it is not certain. */
         long previous;
+        /** The token of an earlier term whose child is known to be down; 0 if there is none. */
+        long ended;
         /** Whether the claimant has been notified of the grant. */
         boolean told;
         /** Whether a child may have started. */
@@ -72,11 +74,17 @@ final class Tenures {
     private final Map<Phase, Set<Tenure>> byPhase = new EnumMap<>(Phase.class);
     private final Set<Tenure> givenUp = new LinkedHashSet<>();
     private final Set<Tenure> interrupted = new LinkedHashSet<>();
+    private List<LockId> shared = List.of();
     private @Nullable String digest;
 
     /** Every session holds {@code leaseLock}, so the digest includes it. */
     Tenures(LockId leaseLock) {
         this.leaseLock = leaseLock;
+    }
+
+    void share(List<LockId> locks) {
+        shared = locks;
+        digest = null;
     }
 
     void add(Tenure held) {
@@ -186,6 +194,7 @@ final class Tenures {
         if (known == null) {
             List<LockId> expected = new ArrayList<>(tenures.size() + 1);
             expected.add(leaseLock);
+            expected.addAll(shared);
             for (Tenure held : tenures.values()) {
                 if (held.phase().hasLock()) {
                     expected.add(held.lock);

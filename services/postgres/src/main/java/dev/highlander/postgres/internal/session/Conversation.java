@@ -225,6 +225,7 @@ public final class Conversation {
     OptionalLong earliestDeadBy() {
         return grantsByHold.values().stream()
                 .filter(granted -> protocol.standing(granted.lock) != Standing.WAITING)
+                .filter(granted -> protocol.phase(granted.lock) != Phase.FORFEITED)
                 .mapToLong(granted -> granted.hold.deadBy())
                 .findFirst();
     }
@@ -377,6 +378,7 @@ public final class Conversation {
                 grantsByHold.computeIfPresent(
                         startable.hold(),
                         (hold, about) -> new Granted(about.hold, about.lock, Optional.of(time.instant())));
+                claimants.sawEnd(startable.hold(), protocol.endedToken(startable.hold()));
                 claimants.startable(startable.hold(), startable.token(), protocol.previousToken(startable.hold()));
             } else if (action instanceof Action.Say text) {
                 say.accept(text.text());

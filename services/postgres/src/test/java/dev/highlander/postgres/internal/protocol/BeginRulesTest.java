@@ -62,6 +62,49 @@ class BeginRulesTest {
     }
 
     @Test
+    void the_end_of_a_term_that_only_waited_does_not_stand_for_the_term_before_it() {
+        node.hearRun(HOLDER - 1, KEY, 3);
+        node.hearRun(HOLDER, KEY, 4);
+        node.hear(HOLDER, "say unused " + KEY.wire() + " 4 3");
+        node.hearClean(HOLDER, KEY, 4);
+
+        assertThat(node.protocol.endedToken(node.startable(1, KEY, 5).hold())).isEqualTo(4);
+    }
+
+    @Test
+    void a_settle_proves_the_end_of_no_term() {
+        node.hearRun(HOLDER, KEY, 4);
+
+        assertThat(node.protocol.endedToken(node.startable(1, KEY, 5).hold())).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CLEAN, 4", "HELD, 0", "LOST, 0"})
+    void only_a_row_that_its_holder_has_closed_proves_an_end(Outcome end, long ended) {
+        HandTurned keeper = HandTurned.keepingLedger(LEASE);
+        keeper.claim(1, KEY);
+        keeper.got(KEY);
+
+        keeper.marked(new LedgerView(HISTORY, HISTORY, LEASE, Map.of(KEY, new LedgerRow(4, end, LEASE, HISTORY))));
+
+        assertThat(keeper.protocol.endedToken(keeper.the(Action.Grant.class).hold()))
+                .isEqualTo(ended);
+    }
+
+    @Test
+    void a_hold_that_has_waited_for_minutes_is_still_given_back_as_unused() {
+        node.hearRun(HOLDER, KEY, 4);
+        long hold = node.startable(1, KEY, 5).hold();
+        node.pass(301 * HandTurned.SECOND);
+        assertThat(node.nothingTold()).isTrue();
+
+        node.on(new Event.Release(hold, true));
+        node.cleaned();
+
+        assertThat(node.the(Action.Say.class).text()).isEqualTo("unused " + KEY.wire() + " 5 4");
+    }
+
+    @Test
     void unused_terms_are_forgotten_with_the_session_because_another_server_may_reuse_their_tokens() {
         node.hear(HOLDER, "say unused " + KEY.wire() + " 4 3");
         node.disconnected(Loss.DISCONNECTED);

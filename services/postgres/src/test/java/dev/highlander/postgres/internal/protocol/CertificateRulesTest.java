@@ -87,6 +87,20 @@ class CertificateRulesTest {
     }
 
     @Test
+    void a_certificate_proves_the_end_of_the_term_that_named_its_process() {
+        hearRun(7, KEY, 5, ONE);
+        hearRun(8, KEY, 6, TWO);
+        long hold = granted().hold();
+
+        node.on(new Event.Certified(ONE.run()));
+        assertThat(node.protocol.endedToken(hold)).isZero();
+
+        node.on(new Event.Certified(TWO.run()));
+        node.ran(7);
+        assertThat(node.protocol.endedToken(hold)).isEqualTo(6);
+    }
+
+    @Test
     void the_death_of_an_earlier_holder_says_nothing() {
         hearRun(7, KEY, 5, ONE);
         hearRun(8, KEY, 6, TWO);

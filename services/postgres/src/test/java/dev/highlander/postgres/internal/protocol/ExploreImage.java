@@ -97,6 +97,8 @@ final class ExploreImage extends Image {
         // Only jobs read it.
         rule(SKIP, "Tenure.previous", "ServiceHold.previousToken", "LedgerRow.token");
         rule(SKIP, "Tenure.isUsed", "PostgresProtocol.unused");
+        // Only reservations use it.
+        rule(SKIP, "Tenure.ended", "Granted.endedToken", "Tenures.shared");
         // What the ledger tells people.
         rule(SKIP, "Conversation.keysByLock", "Conversation.endings");
         rule(when(ExploreImage::isTimed, PLAIN), "ExploreNode.sent");

@@ -63,6 +63,11 @@ final class SimHold implements Hold {
     }
 
     @Override
+    public boolean hasSeenEndOf(long token) {
+        return real.hasSeenEndOf(token);
+    }
+
+    @Override
     public long startNotBefore() {
         return real.startNotBefore();
     }

@@ -50,6 +50,12 @@ final class SimJudge {
         if (before != null && !again && previous < before) {
             violated("the previous token is " + previous + ", but the term " + before + " came between");
         }
+        for (SimChild other : alive) { // also a frozen one, whose reserved run would go on afterwards
+            Request.Term term = other.hold().term();
+            if (term != null && other.hold().key().equals(key) && child.hold().hasSeenEndOf(term.token())) {
+                violated("the end of term " + term.token() + " was seen while its child was alive");
+            }
+        }
         if (child.hold().isReleased()) {
             violated("a child was started under a hold that was given back on "
                     + child.process().name());

@@ -22,6 +22,7 @@ final class SimLedgerMutants {
         SimOptions switched = SimOptions.real().kept(Kept.SWITCHED);
         all.put("reads the ledger before it has the lock", new Mutant(kept.protocol(ReadBeforeTheGrant::new), 438));
         all.put("goes by a row of another timeline", new Mutant(kept.rules(new AnyTimeline()), 2679));
+        all.put("takes any row for the end of its term", new Mutant(kept.rules(new AnyRowEndsTerm()), 80));
         all.put("takes the previous token from another timeline", new Mutant(kept.rules(new AnyPrevious()), 53));
         all.put(
                 "is let in without the ledger",
@@ -46,6 +47,13 @@ final class SimLedgerMutants {
             LedgerRow row = ledger.last().get(lock);
             Lineage present = row == null ? ledger.present() : row.written();
             return super.leaseLeft(new LedgerView(present, ledger.open(), ledger.ceiling(), ledger.last()), lock, own);
+        }
+    }
+
+    private static final class AnyRowEndsTerm extends PostgresRules {
+        @Override
+        long ended(LedgerView ledger, LockId lock) {
+            return previous(ledger, lock);
         }
     }
 

@@ -65,6 +65,7 @@ final class SimMutants {
         all.put("takes any reply for a check", new Mutant(real.protocol(AnyReplyIsACheck::new), 17));
         all.put("keeps evidence over a reconnect", new Mutant(real.rules(new EvidenceKept()), 8));
         all.put("takes any clean for evidence, whatever ran since", new Mutant(real.rules(new RunNotHeard()), 11));
+        all.put("takes a settle for the end of a term", new Mutant(real.rules(new SettleEndsTerm()), 37));
         all.put("does not wait for its mark", new Mutant(real.protocol(MarkNotAwaited::new), 23));
         all.put("takes another's mark for its own", new Mutant(real.rules(new AnyMark()), 174));
         all.put("says clean of a term that never ran", new Mutant(real.rules(new CleanBeforeRun()), 835));
@@ -111,6 +112,13 @@ final class SimMutants {
 
     private static Mutant of(Mistake mistake, int seed) {
         return new Mutant(real().mistake(mistake), seed);
+    }
+
+    private static final class SettleEndsTerm extends PostgresRules {
+        @Override
+        long ended(LastHeard.Said last) {
+            return previous(last);
+        }
     }
 
     private static final class AnyLease extends PostgresRules {

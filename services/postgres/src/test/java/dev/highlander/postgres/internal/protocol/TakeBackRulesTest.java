@@ -91,6 +91,54 @@ class TakeBackRulesTest {
         }
 
         @Test
+        void leaves_an_expired_key_alone_for_hours_and_claims_it_again_after_its_release() {
+            node.disconnected(Loss.DISCONNECTED);
+            node.on(new Event.Overdue(hold));
+            node.connect();
+            node.hearFree(OTHER_NODE, KEY);
+
+            assertOnlyChecksForHours();
+            start(2, OTHER_KEY);
+
+            node.release(hold);
+            node.got(KEY);
+            node.marked();
+            assertThat(node.the(Action.Grant.class).startNotBefore()).isEqualTo(node.now + LEASE.settle());
+        }
+
+        @Test
+        void keeps_a_lock_that_came_too_late_for_hours_and_closes_after_its_release() {
+            reconnect();
+            node.got(KEY);
+            node.on(new Event.Overdue(hold));
+            node.hear(NEXT_BACKEND, "mark " + node.mark());
+            node.the(Action.Lose.class);
+            node.close();
+
+            assertOnlyChecksForHours();
+            assertThat(node.protocol.isFinished()).isFalse();
+
+            node.release(hold);
+            node.unlocked();
+            assertThat(node.protocol.isFinished()).isTrue();
+        }
+
+        /** A reserved run keeps its lost hold for that long. */
+        private void assertOnlyChecksForHours() {
+            long from = node.now;
+            for (int step = 0; step < 20_000; step++) {
+                if (node.next() == null) {
+                    node.turn(node.protocol.wakeAt() - node.now);
+                } else {
+                    answerCheck();
+                }
+            }
+            node.pass(1);
+            assertThat(node.now - from).isGreaterThan(2 * 3600 * HandTurned.SECOND);
+            assertThat(node.nothingTold()).isTrue();
+        }
+
+        @Test
         void keeps_its_hold_when_the_connection_is_lost() {
             assertThat(node.protocol.isInterrupted(KEY)).isFalse();
 
