@@ -21,6 +21,7 @@ import dev.highlander.lock.Node;
 import dev.highlander.lock.Notes;
 import dev.highlander.lock.Subscription;
 import dev.highlander.postgres.internal.job.PostgresJobRecords;
+import dev.highlander.postgres.internal.job.PostgresReservations;
 import dev.highlander.postgres.internal.protocol.LockId;
 import dev.highlander.postgres.internal.session.Connector;
 import dev.highlander.postgres.internal.session.PostgresSession;
@@ -89,8 +90,13 @@ public final class PostgresLocks implements Locks {
         boolean isAskedFor = builder.keepsLedger || Boolean.TRUE.equals(builder.storesJobs);
         this.jobRecords = isAskedFor || builder.storesJobs == null
                 ? new PostgresJobRecords(connector, settings, time, session, isAskedFor)
-                : JobRecords.none(new Condition.Problem(
-                        "JOBS_NOT_STORED", "This node has the setting job-records=false.", builder.jobRecordsHint));
+                : PostgresReservations.withoutRecords(
+                        session,
+                        settings,
+                        new Condition.Problem(
+                                "JOBS_NOT_STORED",
+                                "This node has the setting job-records=false.",
+                                builder.jobRecordsHint));
         session.start();
     }
 

@@ -5,6 +5,7 @@ import static dev.highlander.postgres.internal.session.TableAccess.WRITE;
 
 import dev.highlander.internal.access.OptionalRecords;
 import dev.highlander.internal.shared.KeyShelf;
+import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
@@ -26,6 +27,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("deprecation") // keeps the table of ticks of 0.2.0
 public final class PostgresJobRecords
-        implements JobRecords, KeyShelf, OptionalRecords, OutputStore.Source, AutoCloseable {
+        implements JobRecords, KeyShelf, OptionalRecords, OutputStore.Source, ReservationShelf.Source, AutoCloseable {
     private static final String NAME = "highlander-jobs";
     /** A visitor has no lease. This one gives it the time limits of other visits. */
     private static final Lease OF_VISITOR = Lease.of(Duration.ofSeconds(30));
@@ -45,7 +47,7 @@ public final class PostgresJobRecords
     static final String OF_PAUSES = " pauses";
 
     /** The same for the records about keys. */
-    static final String OF_KEYS = " keys";
+    static final String OF_KEYS = TextRows.OF_KEYS;
 
     private final JobConnection connection;
     private final DefaultUse byDefault;
@@ -59,6 +61,9 @@ public final class PostgresJobRecords
     private final Time time;
     /** The session that creates the ledger, if this node keeps one. */
     private final @Nullable PostgresSession keeper;
+
+    /** Null for a visitor. */
+    private final @Nullable ReservationShelf reservations;
 
     private Consumer<List<Problem>> warnings = problems -> {};
 
@@ -76,6 +81,7 @@ public final class PostgresJobRecords
         this.ticks = settings.keepsLedger() ? new TickTable(settings, connection.lockMillis()) : null;
         this.time = time;
         this.keeper = settings.keepsLedger() ? session : null;
+        this.reservations = new PostgresReservations(session, settings, connection);
         this.warnings = problems -> session.conditions.warn(OF_PAUSES, problems, Runnable::run);
     }
 
@@ -90,6 +96,7 @@ public final class PostgresJobRecords
         this.ticks = null;
         this.time = Time.system();
         this.keeper = null;
+        this.reservations = null;
     }
 
     /** Another view of the table, on the connection of {@code whole}. */
@@ -103,6 +110,7 @@ public final class PostgresJobRecords
         this.ticks = null;
         this.time = whole.time;
         this.keeper = whole.keeper;
+        this.reservations = whole.reservations;
     }
 
     @Override
@@ -201,12 +209,17 @@ public final class PostgresJobRecords
     }
 
     @Override
+    public ReservationShelf reservations() {
+        return Objects.requireNonNull(reservations, "Only a node has reservations.");
+    }
+
+    @Override
     public Optional<OutputStore> outputs() {
         return Optional.of(outputs);
     }
 
     /** A repeated write that changes nothing may have met the effect of its own first attempt. */
-    private static boolean certain(boolean written, boolean again) throws RefusedException {
+    static boolean certain(boolean written, boolean again) throws RefusedException {
         if (again && !written) {
             throw new RefusedException(new Problem(
                     "CONNECTION_LOST",

@@ -49,7 +49,7 @@ public final class Admission {
     record Admitted(
             int backend, Timeline timeline, @Nullable LedgerAccess ledger) {}
 
-    Admitted admit() throws Exception {
+    Admitted admit(ReservationMark mark) throws Exception {
         // Warnings of the log-in do not matter here. A collation of another version causes one each time.
         connection.clearWarnings();
         connection.setAutoCommit(true);
@@ -57,6 +57,7 @@ public final class Admission {
         callServersOwn(connection);
         int backend = identify();
         applySettings();
+        mark.take(connection); // first, because a holder that sees a node without the mark may stop its run
         takeLeaseLock();
         Timeline timeline = timeline();
         LedgerAccess access = ledger(timeline);
@@ -164,6 +165,9 @@ public final class Admission {
         // The statements are always the same, and each takes longer to plan than to execute.
         useful.put("plan_cache_mode", "force_generic_plan");
         useful.put("jit", "off");
+        // At a stricter level, a table that ALTER TABLE has just rewritten looks empty, so its reservations would be
+        // missed.
+        useful.put("default_transaction_isolation", "read committed");
         for (Map.Entry<String, String> setting : needed.entrySet()) {
             set(setting.getKey(), setting.getValue());
         }

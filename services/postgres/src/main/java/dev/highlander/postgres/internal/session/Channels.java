@@ -28,6 +28,15 @@ public final class Channels {
     }
 
     /**
+     * The lock that the nodes of a namespace share if they obey reservations. Its first number must differ from {@link #nodes}, or other
+     * nodes would take its second number for a lease.
+     */
+    public static LockId reservationMark(Namespace namespace) {
+        LockId nodes = LockId.of(NODES, namespace);
+        return new LockId(~nodes.classId(), nodes.objId(), true);
+    }
+
+    /**
      * The lock that every node of a namespace shares. Its second number is the lease in milliseconds, negative for a node
      * that keeps the ledger. So nodes with and without a ledger detect each other.
      */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Executes the protocol's requests. With a ledger, {@link LedgerRequests} executes some of them. Used by one thread. */
 final class LockRequests {
     /** More rounds would cost a new node more than they save in a takeover. */
-    private static final int WARM_UPS = 10;
+    static final int WARM_UPS = 10;
 
     private final SessionConnection connection;
     private final SessionSettings settings;

@@ -40,7 +40,7 @@ final class LogIns {
     }
 
     /**
-     * Begins further attempts beside one that hangs, because it would use up the time of an interrupted hold. The first attempt
+     * Begins further attempts beside one that hangs, because it would use up the time of an interrupted hold. One attempt at a time
      * keeps the usual limit, as the server may only be slow. The others leave a silent host sooner. Once {@code isUrgent} is
      * false, this works like {@link #once}.
      */
@@ -49,9 +49,12 @@ final class LogIns {
         AtomicInteger underWay = new AtomicInteger();
         long apart = Intervals.logInsApart(lease);
         try {
-            for (long millis = limit.millis(); isUrgent.getAsBoolean(); millis = 2 * apart / 1_000_000) {
+            long patientAt = time.nanos();
+            while (isUrgent.getAsBoolean()) {
                 if (underWay.get() < MOST_ATTEMPTS) {
-                    attempt(millis, underWay, first);
+                    boolean isPatient = time.nanos() - patientAt >= 0;
+                    patientAt = isPatient ? time.nanos() + limit.millis() * 1_000_000 : patientAt;
+                    attempt(isPatient ? limit.millis() : 2 * apart / 1_000_000, underWay, first);
                 }
                 try {
                     return first.get(apart, TimeUnit.NANOSECONDS);

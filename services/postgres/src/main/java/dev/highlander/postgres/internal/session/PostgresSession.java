@@ -43,8 +43,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -62,6 +64,9 @@ public final class PostgresSession implements Runnable {
     /** The most texts in one statement, so that it does not delay the next check. */
     private static final int MOST_TEXTS = 100;
 
+    /** The id of no record. */
+    private static final List<String> NO_RECORD = List.of("00000000-0000-0000-0000-000000000000");
+
     private final Connector connector;
     private final SessionSettings settings;
     private final Lease lease;
@@ -77,6 +82,7 @@ public final class PostgresSession implements Runnable {
     private final boolean listens;
     private final JdbcNeighbours neighbours;
     private final LogIns logIns;
+    private final ReservationMark mark;
     private final Obstacle obstacle = new Obstacle();
     private final Thread thread;
     private final ConcurrentLinkedQueue<Runnable> inbox = new ConcurrentLinkedQueue<>();
@@ -87,6 +93,8 @@ public final class PostgresSession implements Runnable {
 
     private volatile @Nullable SessionConnection connection;
     private volatile boolean closing;
+    private volatile boolean hasReservedRun;
+    private int readsToWarmUp;
     private long retry = Intervals.FIRST_RETRY_NANOS;
     private volatile long connectedAt;
     /** The longest lease of all nodes, as far as it is known. */
@@ -111,8 +119,12 @@ public final class PostgresSession implements Runnable {
         }
     }
 
-    private record Question<T>(Errand<T> errand, CompletableFuture<T> answer) {
+    /** {@code isAwaited} says that the asker only waits for the answer, and has no callback. */
+    private record Question<T>(Errand<T> errand, CompletableFuture<T> answer, boolean isAwaited) {
         void ask(SessionConnection present) throws SQLException {
+            if (answer.isCancelled() && isAwaited) {
+                return;
+            }
             try {
                 T found = errand.run(present);
                 tell(asker -> asker.complete(found));
@@ -126,9 +138,13 @@ public final class PostgresSession implements Runnable {
             }
         }
 
-        /** Answers on another thread, because the asker's callback may be slow or wait for the session's thread. */
+        /** A callback gets another thread, because it may be slow or wait for the session's thread. */
         void tell(Consumer<CompletableFuture<T>> how) {
-            answer.defaultExecutor().execute(() -> how.accept(answer));
+            if (isAwaited) {
+                how.accept(answer);
+            } else {
+                answer.defaultExecutor().execute(() -> how.accept(answer));
+            }
         }
     }
 
@@ -159,6 +175,7 @@ public final class PostgresSession implements Runnable {
         }
         conversation.whenSettlingAfterFailure(lifelines::settles);
         this.neighbours = new JdbcNeighbours(settings, time, conversation::keyOf);
+        this.mark = new ReservationMark(settings, time, this::longestLease, protocol::sharing);
         this.nodeNotes = new NodeNotes(settings, time, notes::read);
         conversation.exchangeTexts(this::send, (text, sender) -> messages.arrived(text, () -> roleOf(sender)));
         // This is a platform thread, because interrupting a virtual one inside a driver's call closes the connection.
@@ -269,15 +286,7 @@ public final class PostgresSession implements Runnable {
 
         private <T> CompletionStage<T> explained(CompletableFuture<T> answer) {
             return answer.exceptionally(failure -> {
-                String why = failure instanceof NoSessionException
-                        ? failure.getMessage()
-                                + conditions
-                                        .present()
-                                        .problem()
-                                        .map(problem -> " " + problem)
-                                        .orElse("")
-                        : Problems.behind(failure, connector.where()).toString();
-                throw new LocksUnavailableException(why, failure);
+                throw unavailable(failure);
             });
         }
     }
@@ -287,8 +296,82 @@ public final class PostgresSession implements Runnable {
         post(nodeNotes::listenerAdded);
     }
 
+    /** Statements about reservations, on this session's connection. */
+    public interface ReservationQuery<T> {
+        T on(ReservationMark mark, Connection connection) throws SQLException, RefusedException;
+    }
+
+    /** Like {@link #await}, for the read of each handover. */
+    public Map<String, String> readReservations(List<String> ids) {
+        return await(reading(ids));
+    }
+
+    private static ReservationQuery<Map<String, String>> reading(List<String> ids) {
+        return (mark, on) -> mark.read(on, ids);
+    }
+
+    private <T> Question<T> awaited(ReservationQuery<T> query) {
+        return new Question<>(present -> query.on(mark, present.plain()), new CompletableFuture<>(), true);
+    }
+
+    /** Runs {@code query} when the protocol has no request. Waits for at most a lease, and throws {@link LocksUnavailableException}. */
+    public <T> T await(ReservationQuery<T> query) {
+        requireConnection();
+        CompletableFuture<T> answer = ask(awaited(query));
+        try {
+            return answer.get(lease.nanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException e) {
+            throw unavailable(Objects.requireNonNullElse(e.getCause(), e));
+        } catch (TimeoutException e) {
+            answer.cancel(false);
+            throw new LocksUnavailableException(
+                    "Postgres at " + connector.where() + " has not answered about reservations within "
+                            + DurationText.of(lease.length()) + ". Check the server and the network.",
+                    e);
+        } catch (InterruptedException e) {
+            answer.cancel(false);
+            Thread.currentThread().interrupt();
+            throw new LocksUnavailableException("The wait for reservations was interrupted.", e);
+        }
+    }
+
+    /** Throws {@link LocksUnavailableException} between two sessions. */
+    public void requireConnection() {
+        if (connection == null) {
+            throw unavailable(new NoSessionException(notConnected()));
+        }
+    }
+
+    private String notConnected() {
+        return "Not connected to " + connector.where() + ".";
+    }
+
+    private LocksUnavailableException unavailable(Throwable failure) {
+        String why = failure instanceof NoSessionException
+                ? failure.getMessage()
+                        + conditions
+                                .present()
+                                .problem()
+                                .map(problem -> " " + problem)
+                                .orElse("")
+                : Problems.behind(failure, connector.where()).toString();
+        return new LocksUnavailableException(why, failure);
+    }
+
+    /** Makes this node reconnect as quickly as it does to take a key back. */
+    public void reconnectUrgently(boolean isUrgent) {
+        hasReservedRun = isUrgent;
+    }
+
+    private boolean isUrgent() {
+        return conversation.takesBack() || (hasReservedRun && !closing);
+    }
+
     private <T> CompletableFuture<T> ask(Errand<T> errand) {
-        Question<T> question = new Question<>(errand, new CompletableFuture<>());
+        return ask(new Question<>(errand, new CompletableFuture<>(), false));
+    }
+
+    private <T> CompletableFuture<T> ask(Question<T> question) {
         questions.add(question);
         wake();
         if (finished.isDone()) {
@@ -402,12 +485,15 @@ public final class PostgresSession implements Runnable {
         long timeoutMillis = logIns.limitMillis();
         Connector.Link link = logIns.urgently(() -> {
             doInbox();
-            return conversation.takesBack();
+            if (hasReservedRun && !conversation.takesBack()) {
+                refuseQuestions(notConnected()); // these attempts may go on for minutes
+            }
+            return isUrgent();
         });
         try {
             link.connection().setNetworkTimeout(Runnable::run, (int) (lease.replyLimit() / 1_000_000));
             PoolerCheck poolerCheck = new PoolerCheck(link.connection(), connector, timeoutMillis);
-            Admission.Admitted admitted = new Admission(link.connection(), settings, poolerCheck).admit();
+            Admission.Admitted admitted = new Admission(link.connection(), settings, poolerCheck).admit(mark);
             SessionConnection made =
                     new SessionConnection(link, settings, admitted.timeline(), admitted.ledger(), conversation);
             if (listens) {
@@ -424,6 +510,8 @@ public final class PostgresSession implements Runnable {
             }
             conversation.connected(admitted.backend(), admitted.ledger());
             nodeNotes.connected();
+            mark.admitted();
+            readsToWarmUp = LockRequests.WARM_UPS;
             connection = made;
             connectedAt = time.nanos();
             firstAdmission.countDown();
@@ -478,6 +566,7 @@ public final class PostgresSession implements Runnable {
             watch(); // only when idle, so that it delays no takeover
             if (neighbours.isLookDue() && !closing) {
                 neighbours.look(present.plain());
+                mark.review(present.plain());
                 continue; // a check may be due
             }
             showCondition();
@@ -539,7 +628,22 @@ public final class PostgresSession implements Runnable {
         }
         OptionalLong last = conversation.tokenToExceed();
         return (last.isPresent() && present.requests().makeToken(last.getAsLong()))
+                || warmUpRead(present)
                 || present.requests().warmUpFurther();
+    }
+
+    /** Prepares the read of a handover, in this JVM and on the server. A failure, as on a locked table, ends the warm-up. */
+    private boolean warmUpRead(SessionConnection present) throws SQLException {
+        if (readsToWarmUp == 0) {
+            return false;
+        }
+        if (readsToWarmUp == LockRequests.WARM_UPS) {
+            mark.review(present.plain()); // finds the tables, or logs why this node has no mark
+        }
+        Question<?> question = awaited(reading(NO_RECORD));
+        question.ask(present);
+        readsToWarmUp = question.answer.isCompletedExceptionally() ? 0 : readsToWarmUp - 1;
+        return true;
     }
 
     /** Publishes the condition of a connected node. */
@@ -617,7 +721,7 @@ public final class PostgresSession implements Runnable {
             LOG.log(System.Logger.Level.WARNING, "node " + node.name() + ": " + problem);
         }
         become(Problems.conditionOf(problem));
-        if (conversation.takesBack()) {
+        if (isUrgent()) {
             pause(last == null ? Intervals.takeBackRetry(lease) : Math.min(retry, Intervals.takeBackRetry(lease)));
         } else {
             pause(refused && !Problems.mayPassSoon(problem) ? Intervals.REFUSED_RETRY_NANOS : retry);
@@ -631,7 +735,7 @@ public final class PostgresSession implements Runnable {
                 + Intervals.jittered(nanos, ThreadLocalRandom.current().nextDouble());
         while (!conversation.isFinished()) {
             doInbox();
-            refuseQuestions("Not connected to " + connector.where() + ".");
+            refuseQuestions(notConnected());
             long left = until - time.nanos();
             if (left <= 0) {
                 return;

@@ -43,6 +43,11 @@ public final class Query {
                 + " pg_catalog.set_config('client_min_messages', 'warning', true);\n" + sql;
     }
 
+    /** Like {@link #within}, and the commit waits for neither the disk nor a standby. */
+    static String atOnce(long lockMillis, String sql) {
+        return limit(lockMillis) + Sql.AT_ONCE + ";\n" + sql;
+    }
+
     private static String limit(long lockMillis) {
         return LIMIT + lockMillis + "', true), pg_catalog.set_config('row_security', 'off', true)";
     }

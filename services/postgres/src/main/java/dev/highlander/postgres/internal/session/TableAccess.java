@@ -109,11 +109,7 @@ public record TableAccess(
         Problem problem = switch (e.getSQLState()) {
             case LedgerSchema.NOT_ALLOWED -> denied(privileges);
             case "55P03" -> locked(Query.texts(connection, BLOCKERS, oid));
-            case "42703", "42804", "42883", "42P10" ->
-                new Problem(
-                        "LEDGER_UNFIT",
-                        "The table " + table + " has other columns than Highlander needs: " + Problems.message(e),
-                        "Rename or drop it, and let an administrator execute what \"highlander schema\" prints.");
+            case "42703", "42804", "42883", "42P10" -> unfit(": " + Problems.message(e));
             default -> Problems.of(e, "this server");
         };
         return new RefusedException(problem, e);
@@ -126,6 +122,13 @@ public record TableAccess(
             throw e;
         }
         return of(connection, table).explain(connection, e, privileges);
+    }
+
+    Problem unfit(String detail) {
+        return new Problem(
+                "LEDGER_UNFIT",
+                "The table " + table + " has other columns than Highlander needs" + detail,
+                "Rename or drop it, and let an administrator execute what \"highlander schema\" prints.");
     }
 
     private Problem locked(List<String> blockers) {

@@ -8,16 +8,26 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * The texts of one namespace in the table of notes or of job records, by their ids. Each write is one durable statement. A read
+ * The texts of one namespace in the table of notes or of job records, by their ids. Each write is one statement. A read
  * fails if row-level security applies, so a hidden text never counts as absent.
  *
  * @param table the name of the table, as SQL
  * @param column the column that has the texts
  * @param namespace the hash of the namespace
  * @param lockMillis how long a statement may wait for a lock
+ * @param isDurable whether a commit waits for the disk and the synchronous standbys
  */
-public record TextRows(Connection connection, String table, String column, String namespace, long lockMillis) {
+public record TextRows(
+        Connection connection, String table, String column, String namespace, long lockMillis, boolean isDurable) {
+    /** Follows the hash of the namespace in the records about keys, which sets them apart. It is part of the stored format. */
+    public static final String OF_KEYS = " keys";
+
     private static final String OF_ID = " where namespace = ? and id = ?::uuid";
+
+    /** With durable writes. */
+    public TextRows(Connection connection, String table, String column, String namespace, long lockMillis) {
+        this(connection, table, column, namespace, lockMillis, true);
+    }
 
     public Map<String, String> all() throws SQLException {
         return select("", List.of(namespace));
@@ -62,6 +72,7 @@ public record TextRows(Connection connection, String table, String column, Strin
     }
 
     private boolean write(String sql, Object... parameters) throws SQLException {
-        return Query.durably(connection, lockMillis, sql, parameters) > 0;
+        String limited = isDurable ? Query.durable(lockMillis, sql) : Query.atOnce(lockMillis, sql);
+        return Query.update(connection, limited, parameters) > 0;
     }
 }

@@ -1,0 +1,126 @@
+package dev.highlander.postgres.internal.job;
+
+import dev.highlander.internal.shared.ReservationShelf;
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.JobRecords;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.postgres.internal.session.PostgresSession;
+import dev.highlander.postgres.internal.session.ReservationTables;
+import dev.highlander.postgres.internal.session.SessionSettings;
+import dev.highlander.spi.NoteBoard;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The reservations of a node. They use the connection of its locks, so a node with singletons alone needs no other. Only a node that
+ * stores records writes on its second connection, where a commit may wait for a standby without delaying a check.
+ */
+public final class PostgresReservations implements ReservationShelf {
+    private static final long SECOND_LOOK_MILLIS = 50;
+
+    private final PostgresSession session;
+    private final boolean stopsOnOutage;
+    private final @Nullable Writer writer;
+
+    /** The backends that lacked the mark at the latest look. */
+    private volatile Set<Integer> unmarked = Set.of();
+
+    /** Only the thread of {@code connection} uses {@code tables}. */
+    private record Writer(JobConnection connection, ReservationTables tables) {}
+
+    /** {@code records} is null for a node that stores none. */
+    PostgresReservations(PostgresSession session, SessionSettings settings, @Nullable JobConnection records) {
+        this.session = session;
+        this.stopsOnOutage = settings.stopsOnOutage();
+        this.writer =
+                records == null ? null : new Writer(records, new ReservationTables(settings, records.lockMillis()));
+    }
+
+    /** Like {@link JobRecords#none}, for a node that still obeys reservations. */
+    public static JobRecords withoutRecords(PostgresSession session, SessionSettings settings, Problem why) {
+        return new WithoutRecords(JobRecords.none(why), new PostgresReservations(session, settings, null));
+    }
+
+    private record WithoutRecords(JobRecords none, ReservationShelf reservations) implements JobRecords, Source {
+        @Override
+        public Optional<Problem> absence() {
+            return none.absence();
+        }
+
+        @Override
+        public Map<String, String> read(Collection<String> ids) {
+            return none.read(ids);
+        }
+
+        @Override
+        public Map<String, String> readAll() {
+            return none.readAll();
+        }
+
+        @Override
+        public boolean replace(String id, String expected, String text) {
+            return none.replace(id, expected, text);
+        }
+    }
+
+    @Override
+    public boolean covers(Key key) {
+        return key instanceof Key.Named;
+    }
+
+    /** A reservation must be durable, so it needs the second connection. A job with stored records opens that before its first run. */
+    @Override
+    public boolean reserves(boolean isSet) {
+        return !stopsOnOutage && writer != null && !writer.connection.awaitsFirstOpening();
+    }
+
+    @Override
+    public Map<String, String> read(Collection<String> ids) {
+        return session.readReservations(List.copyOf(ids));
+    }
+
+    @Override
+    public boolean replace(String id, String expected, String text) {
+        NoteBoard.check(id, text);
+        Writer durable = writer;
+        if (durable == null || durable.connection.awaitsFirstOpening()) {
+            return session.await((mark, on) -> mark.replace(on, id, expected, text));
+        }
+        // A node that can't look for unmarked nodes must not renew. Besides, the write would hang on a server that is
+        // gone.
+        session.requireConnection();
+        return durable.connection.ask(
+                (on, again) -> PostgresJobRecords.certain(durable.tables.replace(on, id, expected, text, true), again));
+    }
+
+    /** A session that ends loses its locks one by one. So a new sighting, which may stop a run, gets a second look. */
+    @Override
+    public List<String> unmarkedNodes() {
+        Map<Integer, String> found = look();
+        if (!unmarked.containsAll(found.keySet())) {
+            try {
+                Thread.sleep(SECOND_LOOK_MILLIS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new LocksUnavailableException("The look for nodes that ignore reservations was interrupted.", e);
+            }
+            found = look();
+        }
+        unmarked = found.keySet();
+        return found.values().stream().distinct().sorted().toList();
+    }
+
+    private Map<Integer, String> look() {
+        return session.await((mark, on) -> mark.unmarked(on));
+    }
+
+    @Override
+    public void reconnectUrgently(boolean isUrgent) {
+        session.reconnectUrgently(isUrgent);
+    }
+}

@@ -1,0 +1,215 @@
+package dev.highlander.postgres.internal.session;
+
+import dev.highlander.lock.Condition.Problem;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tables that may have a reservation: {@code highlander_jobs} beside the ledger, or without a ledger, in any schema. If several have
+ * the same record, that of the oldest table counts.
+ *
+ * <p>Each call searches the catalog anew, because another node may just have created a table. A read also asks the tables of the
+ * previous search, so it takes one round trip unless they have changed. Used by one thread.
+ */
+public final class ReservationTables {
+    /** The type of a column is checked, because a foreign table of this name must neither fail each read nor run its owner's casts. */
+    private static final String USABLE = "has_schema_privilege(n.oid, 'USAGE') and not row_security_active(c.oid)"
+            + " and has_table_privilege(c.oid, 'SELECT') and has_table_privilege(c.oid, 'INSERT')"
+            + " and has_table_privilege(c.oid, 'UPDATE') and has_table_privilege(c.oid, 'DELETE')"
+            + " and (select count(*) = 3 from pg_attribute a where a.attrelid = c.oid"
+            + " and (a.attname = 'id' and a.atttypid = 'uuid'::regtype or a.attname in ('namespace', 'record')"
+            + " and a.atttypid in ('text'::regtype, 'varchar'::regtype)))";
+
+    private final String search;
+    private final String hash;
+    private final String namespace;
+    private final long lockMillis;
+
+    /** The schemas that have a usable table, the oldest table first. */
+    private List<String> schemas = List.of();
+
+    private @Nullable String unusable;
+    private String read;
+
+    public ReservationTables(SessionSettings settings, long lockMillis) {
+        String besideLedger = " and exists (select from pg_class l where l.relnamespace = n.oid and l.relname = '"
+                + LedgerTable.nameOf(settings.namespace()) + "')";
+        this.search = "select n.nspname, " + USABLE + " as usable from pg_class c"
+                + " join pg_namespace n on n.oid = c.relnamespace where c.relname = 'highlander_jobs'"
+                + " and c.relkind in ('r', 'p') and c.relpersistence <> 't'"
+                + (settings.keepsLedger() ? besideLedger : "") + " order by c.oid";
+        this.hash = Channels.hash(settings.namespace());
+        this.namespace = hash + TextRows.OF_KEYS;
+        this.lockMillis = lockMillis;
+        this.read = statementsOfRead();
+    }
+
+    /** The condition, as SQL, that this role may use every table. */
+    String allUsable() {
+        return "not exists (select from (" + search + ") t where not t.usable)";
+    }
+
+    /** Reads only the catalog. */
+    void search(Connection on) throws SQLException {
+        try (PreparedStatement statement = on.prepareStatement(Query.within(lockMillis, search))) {
+            statement.execute();
+            see(nextResult(statement));
+        }
+    }
+
+    /** Whether the latest search has found only tables that this role may use. */
+    boolean areUsable() {
+        return unusable == null;
+    }
+
+    /** Says why the tables are not {@linkplain #areUsable usable}. */
+    Problem hindrance(Connection on) throws SQLException {
+        TableAccess access = TableAccess.of(on, SideTables.JOBS.in(String.valueOf(unusable)));
+        return access.mayWrite() ? access.unfit(".") : access.denied(TableAccess.WRITE);
+    }
+
+    /** The result is complete only if the tables {@linkplain #areUsable are usable} afterwards. */
+    Map<String, String> read(Connection on, Collection<String> ids) throws SQLException, RefusedException {
+        for (int attempt = 0; attempt < 3; attempt++) {
+            List<String> asked = schemas;
+            try {
+                Map<String, String> texts = searchAndRead(on, ids);
+                if (asked.equals(schemas)) {
+                    return texts;
+                }
+            } catch (SQLException e) {
+                if (Problems.isOfConnection(e)) {
+                    throw e;
+                }
+                search(on);
+                if (asked.equals(schemas)) {
+                    throw explain(on, e);
+                }
+            }
+        }
+        throw new RefusedException(new Problem(
+                "SERVER_ERROR",
+                "The tables named highlander_jobs changed during each read.",
+                "Wait until the migration has ended."));
+    }
+
+    /** Builds no string with {@code +} and uses no lambda, because their first use is slow and may be during a handover. */
+    private Map<String, String> searchAndRead(Connection on, Collection<String> ids) throws SQLException {
+        int tables = schemas.size();
+        String array = "{".concat(String.join(",", ids)).concat("}");
+        try (PreparedStatement statement = on.prepareStatement(read)) {
+            for (int table = 1; table <= tables; table++) {
+                statement.setString(table, array);
+            }
+            statement.execute();
+            see(nextResult(statement));
+            Map<String, String> texts = new HashMap<>();
+            for (int table = 1; table <= tables; table++) {
+                ResultSet row = nextResult(statement);
+                while (row.next()) {
+                    texts.putIfAbsent(row.getString(1), row.getString(2));
+                }
+            }
+            return texts;
+        }
+    }
+
+    private static ResultSet nextResult(PreparedStatement statement) throws SQLException {
+        statement.getMoreResults();
+        return statement.getResultSet();
+    }
+
+    private void see(ResultSet row) throws SQLException {
+        List<String> found = new ArrayList<>();
+        unusable = null;
+        while (row.next()) {
+            if (row.getBoolean(2)) {
+                found.add(row.getString(1));
+            } else {
+                unusable = row.getString(1);
+            }
+        }
+        if (!found.equals(schemas)) {
+            schemas = found;
+            read = statementsOfRead();
+        }
+    }
+
+    private String statementsOfRead() {
+        StringBuilder sql = new StringBuilder(search);
+        for (String schema : schemas) {
+            sql.append(";\nselect id::text, record from ")
+                    .append(SideTables.JOBS.in(schema).sql())
+                    .append(" where namespace = '")
+                    .append(namespace)
+                    .append("' and id = any (?::uuid[])");
+        }
+        return Query.within(lockMillis, sql.toString());
+    }
+
+    private RefusedException explain(Connection on, SQLException e) throws SQLException {
+        if (schemas.size() == 1) {
+            return TableAccess.explain(on, SideTables.JOBS.in(schemas.get(0)), e, TableAccess.WRITE);
+        }
+        return new RefusedException(
+                new Problem(
+                        "SERVER_ERROR",
+                        "This node could not read the tables named highlander_jobs in the schemas " + schemas + ": "
+                                + Problems.message(e),
+                        "Check whether another session has locked one of them."),
+                e);
+    }
+
+    /** Like {@link TextRows#replace}. */
+    public boolean replace(Connection on, String id, String expected, String text, boolean isDurable)
+            throws SQLException, RefusedException {
+        search(on);
+        if (!areUsable()) {
+            throw new RefusedException(hindrance(on));
+        }
+        if (schemas.isEmpty()) {
+            throw new RefusedException(new Problem(
+                    "JOBS_MISSING",
+                    "There is no table highlander_jobs for the reservation.",
+                    "Let an administrator execute what \"highlander schema --job-records\" prints."));
+        }
+        LedgerTable table = SideTables.JOBS.in(schemas.size() == 1 ? schemas.get(0) : schemaFor(on, id));
+        try {
+            return new TextRows(on, table.sql(), "record", namespace, lockMillis, isDurable)
+                    .replace(id, expected, text);
+        } catch (SQLException e) {
+            throw TableAccess.explain(on, table, e, TableAccess.WRITE);
+        }
+    }
+
+    /** A record stays where reads find it. A new one goes beside the records of the jobs, where the status looks for it. */
+    private String schemaFor(Connection on, String id) throws SQLException, RefusedException {
+        try {
+            for (String schema : schemas) {
+                TextRows rows = new TextRows(on, SideTables.JOBS.in(schema).sql(), "record", namespace, lockMillis);
+                if (!rows.read(List.of(id)).isEmpty()) {
+                    return schema;
+                }
+            }
+        } catch (SQLException e) {
+            if (Problems.isOfConnection(e)) {
+                throw e;
+            }
+            throw explain(on, e);
+        }
+        for (String schema : schemas) {
+            if (TableAccess.of(on, SideTables.JOBS.in(schema)).hasRowsOf(on, hash, lockMillis)) {
+                return schema;
+            }
+        }
+        return schemas.get(0);
+    }
+}

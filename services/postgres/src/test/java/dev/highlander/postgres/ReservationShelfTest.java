@@ -1,0 +1,323 @@
+package dev.highlander.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.highlander.internal.shared.KeyShelf;
+import dev.highlander.internal.shared.ReservationShelf;
+import dev.highlander.lock.Hold;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.lock.Namespace;
+import dev.highlander.lock.Node;
+import dev.highlander.postgres.internal.protocol.LockId;
+import dev.highlander.postgres.internal.session.Channels;
+import dev.highlander.postgres.internal.session.Query;
+import dev.highlander.postgres.internal.session.SideTables;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The records of reservations, and the mark of the nodes that obey them. */
+@Execution(ExecutionMode.CONCURRENT)
+@Tag("thorough")
+final class ReservationShelfTest {
+    private static final Key KEY = Key.of("backup");
+    private static final String ID = UUID.randomUUID().toString();
+    private static final List<String> IDS = List.of(ID, UUID.randomUUID().toString());
+
+    /** So long that no settle ends, and no node reviews its mark by itself. */
+    private static final Lease LONG = Lease.of(Duration.ofMinutes(20));
+
+    private final List<Claims> claims = new ArrayList<>();
+    private OwnDatabase database;
+
+    @BeforeEach
+    void open() throws SQLException {
+        database = new OwnDatabase();
+    }
+
+    @AfterEach
+    void close() throws SQLException {
+        claims.forEach(Claims::end);
+        database.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_node_without_jobs_creates_nothing_and_finds_a_later_table_on_its_one_connection(boolean stores)
+            throws Exception {
+        database.execute("grant create on schema public to " + database.role);
+        ReservationShelf shelf = shelf(node("a").jobRecords(stores));
+        assertThat(shelf.read(IDS)).isEmpty();
+        assertThatThrownBy(() -> shelf.replace(ID, "", "one")).hasMessageContaining("[JOBS_MISSING]");
+        assertThat(shelf.unmarkedNodes()).isEmpty();
+        assertThat(shelf.reserves(true)).isFalse();
+
+        createTable("Odd's ?");
+        insert("Odd's ?", "one");
+
+        assertThat(shelf.read(IDS)).isEqualTo(Map.of(ID, "one"));
+        assertThat(shelf.replace(ID, "other", "two")).isFalse();
+        assertThat(shelf.replace(ID, "one", "two")).isTrue();
+        assertThat(shelf.read(IDS)).isEqualTo(Map.of(ID, "two"));
+        assertThat(database.ask("select pid from pg_stat_activity where usename = '" + database.role + "'"))
+                .hasSize(1);
+    }
+
+    @Test
+    void a_holder_writes_where_the_status_reads() throws Exception {
+        createTable("older");
+        createTable("used");
+        database.execute("insert into used.highlander_jobs values ('" + hash() + "', gen_random_uuid(), 'a job')");
+        ReservationShelf shelf = shelf(node("a"));
+        assertThat(database.nodes.opened().jobRecords().absence()).isEmpty();
+
+        assertThat(shelf.reserves(false)).isTrue();
+        assertThat(shelf.replace(ID, "", "one")).isTrue();
+
+        assertThat(((KeyShelf) database.nodes.opened().jobRecords()).readKeyRecords())
+                .isEqualTo(Map.of(ID, "one"));
+        assertThat(shelf(node("b").jobRecords(false)).read(IDS)).isEqualTo(Map.of(ID, "one"));
+    }
+
+    @Test
+    void numeric_keys_and_nodes_that_stop_on_an_outage_reserve_nothing() throws Exception {
+        createTable("public");
+        ReservationShelf shelf = shelf(node("a").stopOnOutage());
+        assertThat(database.nodes.opened().jobRecords().absence()).isEmpty();
+
+        assertThat(shelf.reserves(true)).isFalse();
+        assertThat(List.of(KEY, Key.number(1), Key.pair(1, 2)))
+                .filteredOn(shelf::covers)
+                .containsExactly(KEY);
+    }
+
+    @Test
+    void a_record_is_found_in_any_table_also_after_a_move_and_a_later_copy_does_not_count() throws Exception {
+        createTable("empty");
+        createTable("used");
+        createTable("backup");
+        insert("used", "one");
+        insert("backup", "stale");
+        ReservationShelf shelf = shelf(node("a"));
+        assertThat(shelf.read(IDS)).isEqualTo(Map.of(ID, "one"));
+        assertThat(shelf.replace(ID, "", "two")).isFalse();
+        assertThat(shelf.replace(ID, "one", "two")).isTrue();
+
+        database.execute("alter schema used rename to moved");
+
+        assertThat(shelf.read(IDS)).isEqualTo(Map.of(ID, "two"));
+    }
+
+    @Test
+    void with_a_ledger_only_the_table_beside_it_counts() throws Exception {
+        database.execute("create schema other; create table other.highlander_jobs ()");
+        database.openLedger();
+        insert("public", "one");
+
+        assertThat(shelf(database.builder("a")).read(IDS)).isEqualTo(Map.of(ID, "one"));
+    }
+
+    @Test
+    void a_locked_table_fails_a_read_and_a_write_but_costs_neither_a_key_nor_the_mark() throws Exception {
+        createTable("public");
+        try (Connection other = database.connect()) {
+            other.setAutoCommit(false);
+            Query.update(other, "lock table highlander_jobs");
+            ReservationShelf shelf = shelf(node("a").lease(Nodes.LEASE));
+            Hold hold = hold();
+
+            assertThatThrownBy(() -> shelf.read(IDS)).hasMessageContaining("[LEDGER_LOCKED]");
+            assertThatThrownBy(() -> shelf.replace(ID, "", "one")).hasMessageContaining("[LEDGER_LOCKED]");
+            assertThat(shelf.unmarkedNodes()).isEmpty();
+            assertConfirmed(hold);
+        }
+    }
+
+    @Test
+    void an_older_node_is_unmarked_but_a_second_connection_or_another_namespace_does_not_count() throws Exception {
+        createTable("public");
+        ReservationShelf shelf = shelf(node("a"));
+        assertThat(database.nodes.opened().jobRecords().absence()).isEmpty();
+        String asNode = "select set_config('application_name', ?, false), pg_advisory_lock_shared(?, 1200000)";
+        try (Connection older = database.connect();
+                Connection stranger = database.connect();
+                Connection elsewhere = database.nodes.server.connect("postgres")) {
+            Query.one(older, asNode, "older", Channels.nodes(database.nodes.namespace));
+            Query.one(stranger, asNode, "stranger", Channels.nodes(new Namespace("other")));
+            Query.one(elsewhere, asNode, "elsewhere", Channels.nodes(database.nodes.namespace));
+
+            assertThat(shelf.unmarkedNodes()).containsExactly("older");
+        }
+    }
+
+    /** After a failover, all nodes connect while the holder looks. */
+    @Test
+    void a_node_is_not_unmarked_at_any_step_of_its_admission() throws Exception {
+        ReservationShelf holder = shelf(node("a"));
+        List<String> seen = new CopyOnWriteArrayList<>();
+
+        shelf(connectedBy(() -> {
+            Connection real = database.connect();
+            return (Connection) Proxy.newProxyInstance(
+                    ReservationShelfTest.class.getClassLoader(),
+                    new Class<?>[] {Connection.class},
+                    (self, method, arguments) -> {
+                        if (method.getName().endsWith("Statement")) {
+                            seen.addAll(holder.unmarkedNodes());
+                        }
+                        try {
+                            return method.invoke(real, arguments);
+                        } catch (InvocationTargetException e) {
+                            throw e.getCause();
+                        }
+                    });
+        }));
+
+        assertThat(seen).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "revoke update on jobs.highlander_jobs from ROLE",
+                "revoke usage on schema jobs from ROLE",
+                "alter table jobs.highlander_jobs enable row level security",
+                "create table highlander_jobs (id int); grant all on highlander_jobs to public"
+            })
+    void a_table_that_the_role_can_not_use_costs_a_marked_node_a_settle_and_a_new_node_nothing(String change)
+            throws Exception {
+        createTable("jobs");
+        insert("jobs", "one");
+        ReservationShelf marked = shelf(node("a"));
+        assertThat(marked.read(IDS)).isNotEmpty();
+
+        database.execute(change.replace("ROLE", database.role));
+
+        assertThatThrownBy(() -> marked.read(IDS)).hasMessageContaining("[PRIVILEGE]");
+        assertThat(shelf(node("b")).read(IDS)).isEmpty();
+        assertThat(marked.unmarkedNodes()).containsExactly("a", "b");
+    }
+
+    @Test
+    void a_mark_that_is_lost_between_two_sessions_costs_a_settle_too() throws Exception {
+        ReservationShelf shelf = shelf(node(database.name));
+
+        database.execute("create table highlander_jobs ()");
+        database.nodes.terminate(database.name);
+
+        eventually(() -> !shelf.unmarkedNodes().isEmpty());
+        assertThatThrownBy(() -> shelf.read(IDS)).hasMessageContaining("[PRIVILEGE]");
+    }
+
+    @Test
+    void a_holder_keeps_its_key_while_its_mark_follows_its_rights() throws Exception {
+        ReservationShelf shelf = shelf(node("a").lease(Nodes.LEASE));
+        Hold hold = hold();
+
+        database.execute(String.join(";", SideTables.JOBS.statements("public", List.of())));
+        insert("public", "one");
+        eventually(() -> shelf.read(IDS).isEmpty());
+        assertThat(shelf.unmarkedNodes()).containsExactly("a");
+
+        database.execute("grant all on highlander_jobs to " + database.role);
+        eventually(() -> shelf.unmarkedNodes().isEmpty());
+        assertThat(shelf.read(IDS)).isEqualTo(Map.of(ID, "one"));
+        assertConfirmed(hold);
+    }
+
+    @Test
+    void an_urgent_node_does_not_wait_for_a_log_in_that_hangs() throws Exception {
+        AtomicInteger logIns = new AtomicInteger();
+        CountDownLatch over = new CountDownLatch(1);
+        ReservationShelf shelf = shelf(connectedBy(() -> {
+                    if (logIns.incrementAndGet() == 2) {
+                        over.await();
+                    }
+                    return database.connect();
+                })
+                .lease(Nodes.LEASE));
+        try {
+            shelf.reconnectUrgently(true);
+            database.nodes.terminate(database.name);
+
+            eventually(() -> logIns.get() > 2 && shelf.unmarkedNodes().isEmpty());
+        } finally {
+            over.countDown();
+        }
+    }
+
+    private PostgresLocks.Builder node(String name) {
+        return database.nodes.builder(name).url(database.url()).lease(LONG);
+    }
+
+    private PostgresLocks.Builder connectedBy(Callable<Connection> connections) {
+        return PostgresLocks.builder()
+                .connections(connections)
+                .namespace(database.nodes.namespace)
+                .node(Node.named(database.name))
+                .lease(LONG);
+    }
+
+    private ReservationShelf shelf(PostgresLocks.Builder builder) throws Exception {
+        PostgresLocks locks = database.nodes.open(builder);
+        Nodes.awaitReady(locks);
+        return ReservationShelf.of(locks).orElseThrow();
+    }
+
+    /** On the latest node, and without a settle. */
+    private Hold hold() throws Exception {
+        Namespace namespace = database.nodes.namespace;
+        database.execute("notify " + Channels.channel(namespace) + ", 'clean "
+                + LockId.of(KEY, namespace).wire() + " 1'");
+        claims.add(new Claims(database.nodes.opened(), KEY));
+        return claims.get(0).awaitStartable();
+    }
+
+    private void assertConfirmed(Hold hold) {
+        long before = hold.deadBy();
+        eventually(() -> hold.deadBy() > before || claims.get(0).wasLost());
+        assertThat(claims.get(0).wasLost()).isFalse();
+    }
+
+    private static void eventually(Callable<Boolean> condition) {
+        await().atMost(Nodes.PATIENCE)
+                .ignoreException(LocksUnavailableException.class)
+                .until(condition);
+    }
+
+    private void createTable(String schema) throws SQLException {
+        database.execute("create schema if not exists \"" + schema + "\"; grant usage on schema \"" + schema + "\" to "
+                + database.role + ";" + String.join(";", SideTables.JOBS.statements(schema, List.of(database.role))));
+    }
+
+    private void insert(String schema, String text) throws SQLException {
+        database.execute("insert into " + SideTables.JOBS.in(schema).sql() + " values ('" + hash() + " keys', '" + ID
+                + "', '" + text + "')");
+    }
+
+    private String hash() {
+        return Channels.hash(database.nodes.namespace);
+    }
+}
