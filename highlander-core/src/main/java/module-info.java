@@ -34,6 +34,8 @@ module dev.highlander.core {
             dev.highlander.postgres;
     exports dev.highlander.internal.log to
             dev.highlander.spring;
+    exports dev.highlander.internal.reservation to
+            dev.highlander.jdbc;
     exports dev.highlander.internal.shared to
             dev.highlander.jdbc,
             dev.highlander.postgres,

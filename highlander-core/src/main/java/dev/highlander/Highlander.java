@@ -12,6 +12,7 @@ import dev.highlander.internal.placement.Mobility;
 import dev.highlander.internal.placement.Placement;
 import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.Requester;
+import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.singleton.JvmHalt;
 import dev.highlander.internal.singleton.NodeRuntime;
 import dev.highlander.internal.singleton.OfAgent;
@@ -109,6 +110,7 @@ public final class Highlander implements AutoCloseable {
         boolean ownsLocks;
         boolean storedRequestsOnly;
         Optional<OfAgent> ofAgent = Optional.empty();
+        Optional<Duration> outlast = Optional.empty();
         JvmHalt halt = JvmHalt.real();
         DoubleSupplier random = () -> ThreadLocalRandom.current().nextDouble();
 
@@ -232,6 +234,22 @@ public final class Highlander implements AutoCloseable {
             Intensity other = changed.intensity;
             changed.intensity = new Intensity(other.most(), other.windowNanos(), other.inPlace(), nanos);
         });
+    }
+
+    /**
+     * Sets how long an outage of the lock service may last before a job's run is stopped. The run reserves its key for that time, so
+     * after a crash during a run, the key waits 1.25 times as long. The default is the job's period, up to three minutes. A job with a
+     * period below 30 seconds reserves only for runs that last longer than that.
+     *
+     * <p>With zero, runs reserve nothing, but this node still waits for the reservations of others. Singletons without jobs never reserve.
+     *
+     * @throws IllegalArgumentException unless {@code outage} is zero, or between the lease and a day
+     */
+    @CheckReturnValue
+    public Highlander outlast(Duration outage) {
+        Reservation.checkSetting(
+                Objects.requireNonNull(outage, "outage"), locks.guarantee().lease());
+        return with(changed -> changed.outlast = Optional.of(outage));
     }
 
     /**
@@ -779,7 +797,12 @@ public final class Highlander implements AutoCloseable {
         }
         if (child.start() instanceof StartWithTerm start && start.recipe() instanceof JobsStart recipe) {
             JobsStart jobs = runtime.openJobs(
-                    key, recipe, child.shutdown().nanos(), settings.storedRequestsOnly, settings.ofAgent);
+                    key,
+                    recipe,
+                    child.shutdown().nanos(),
+                    settings.storedRequestsOnly,
+                    settings.ofAgent,
+                    settings.outlast);
             OpenSingleton singleton = open(key, child.start(new StartWithTerm(child.id(), jobs)), policy, closer);
             var unused = singleton.runner().ended().thenRun(() -> runtime.jobs().close(jobs));
             return singleton;

@@ -51,6 +51,7 @@ class ArchitectureTest {
     private static final String FILES = "dev.highlander.internal.files";
     private static final String CHILDREN = "dev.highlander.internal.supervisor";
     private static final String LIFELINE = "dev.highlander.internal.lifeline";
+    private static final String RESERVATION = "dev.highlander.internal.reservation";
     private static final String TIME = "dev.highlander.time";
     private static final String JOB = "dev.highlander.internal.job";
 
@@ -67,13 +68,14 @@ class ArchitectureTest {
             REQUEST,
             PLACEMENT,
             LOCATION,
+            RESERVATION,
             ACCESS);
 
     private static final String MACHINES = "dev\\.highlander\\.("
             + "internal\\.singleton\\.(SingletonMachine|ProgressWatch|HaltReprieve|LeaseDisturbances)"
             + "|internal\\.\\w+\\.((Location|Move|Placement|Request|Standstill)Machine|StandstillRecords|PauseCopy|RollCall|Balance|Mobility)"
-            + "|internal\\.shared\\.Gossip"
-            + "|internal\\.job\\.\\w+\\.(Job(Machine|Term|Record|Action)|Takeover|Backlog|Turn|ByHand|Ticks|Entries|Stall|BackgroundWork)"
+            + "|internal\\.shared\\.Gossip" + "|internal\\.reservation\\.Reservation(Machine|Wait|Action|Status)?"
+            + "|internal\\.job\\.\\w+\\.(Job(Machine|Term|Record|Action)|Outlast|Takeover|Backlog|Turn|ByHand|Ticks|Entries|Stall|BackgroundWork)"
             + "|supervisor\\.(SupervisorMachine|ChildStates?|RestartWindow|Refusals)"
             + ")(\\$.*)?";
 
@@ -203,6 +205,7 @@ class ArchitectureTest {
                 .containsOnly(
                         TOP,
                         VERDICT,
+                        RESERVATION,
                         TOP + ".internal.log",
                         ACCESS,
                         TOP + ".internal.crypto",
@@ -344,6 +347,8 @@ class ArchitectureTest {
                 LOCK + ".Key",
                 LOCK + ".Holder",
                 LOCK + ".Loss",
+                LOCK + ".Lease",
+                TIME + ".DurationText",
                 TIME + ".Time",
                 SUPERVISOR + ".Exit",
                 SUPERVISOR + ".Exit$Kind",

@@ -84,15 +84,17 @@ final class Deadline {
     /** Keeps the guard's deadline current until {@code isOver}, and runs {@code afterEachPause} in between. */
     void tellUntil(BooleanSupplier isOver, Runnable afterEachPause) {
         while (!isOver.getAsBoolean()) {
-            Duration next;
-            try {
-                next = tell();
-            } catch (IOException e) {
-                LOG.log(Level.WARNING, "The uptime can't be read; trying again.", e);
-                next = SHORTEST;
-            }
-            LockSupport.parkNanos(next.toNanos());
+            LockSupport.parkNanos(tellOrWarn().toNanos());
             afterEachPause.run();
+        }
+    }
+
+    Duration tellOrWarn() {
+        try {
+            return tell();
+        } catch (IOException e) {
+            LOG.log(Level.WARNING, "The uptime can't be read; trying again.", e);
+            return SHORTEST;
         }
     }
 

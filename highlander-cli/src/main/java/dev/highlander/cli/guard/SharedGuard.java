@@ -1,6 +1,8 @@
 package dev.highlander.cli.guard;
 
 import dev.highlander.Term;
+import dev.highlander.internal.reservation.Reserver;
+import dev.highlander.lock.Subscription;
 import dev.highlander.time.Time;
 import java.io.IOException;
 import java.time.Duration;
@@ -12,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One {@code guard.sh} for all commands of an agent. It sees them as a single command: they share a cookie, the first digits of
- * their marks, and a parent control group. Its deadline is the earliest of theirs, which are equal while the node has its lease.
+ * their marks, and a parent control group. Its deadline is the earliest of theirs. These differ only if some runs have reserved their keys.
  */
 final class SharedGuard {
     private static final Duration NO_END = Duration.ofNanos(Long.MAX_VALUE);
@@ -93,6 +95,7 @@ final class SharedGuard {
         private final long run = runs.begin();
         private final CompletableFuture<String> failed = new CompletableFuture<>();
         private volatile NestedEnclosures.@Nullable Nested enclosure;
+        private volatile Subscription freeing = () -> {};
 
         // Guarded by this.
         private @Nullable Term term;
@@ -113,6 +116,7 @@ final class SharedGuard {
 
         @Override
         public synchronized Deadline deadline(Term of, Duration margin) throws IOException {
+            freeing = Reserver.of(of).beforeFreeing(this::shorten);
             lastLookNanos = System.nanoTime();
             lastLeft = of.remaining();
             if (lastLeft.isZero()) {
@@ -120,6 +124,14 @@ final class SharedGuard {
             }
             term = of;
             return deadline;
+        }
+
+        private void shorten(Duration left) {
+            synchronized (this) {
+                lastLookNanos = System.nanoTime();
+                lastLeft = left;
+            }
+            deadline.tellOrWarn();
         }
 
         @Override
@@ -149,11 +161,15 @@ final class SharedGuard {
         @Override
         public void done() {
             runs.end(run);
+            freeing.close();
             synchronized (SharedGuard.this) {
                 shares.remove(this);
                 if (hasFailed) {
                     close();
                 }
+            }
+            if (!shares.isEmpty()) {
+                deadline.tellOrWarn(); // this command's deadline may be near, and must not kill the reserved runs
             }
         }
 

@@ -116,7 +116,7 @@ final class JobRecordWriter {
                         false, job.told().flatMap(told -> JobRecord.parse(told.content())), reading.former, false));
     }
 
-    private boolean isStored() {
+    boolean isStored() {
         return first != null && first.text.isPresent();
     }
 

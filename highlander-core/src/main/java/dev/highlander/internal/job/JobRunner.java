@@ -8,6 +8,7 @@ import dev.highlander.internal.job.schedule.JobAction;
 import dev.highlander.internal.job.schedule.JobMachine;
 import dev.highlander.internal.job.schedule.Takeover.Found;
 import dev.highlander.internal.job.schedule.Turn;
+import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.supervisor.Child;
@@ -39,6 +40,7 @@ final class JobRunner {
     private final List<JobRunner> group;
     private final JobMachine machine;
     private final JobRecordWriter record;
+    private final JobReservation reservation;
     private Agenda.Timer timer = () -> {};
     private Agenda.Timer limit = () -> {};
     private boolean finished;
@@ -57,6 +59,7 @@ final class JobRunner {
         this.group = group;
         this.machine = new JobMachine(job.during(term));
         this.record = new JobRecordWriter(job, term, child::isOver);
+        this.reservation = new JobReservation(job, Reserver.of(term), time);
     }
 
     void begin() {
@@ -107,6 +110,9 @@ final class JobRunner {
         List<JobAction> actions = machine.step(turn, now);
         machine.record().ifPresent(job::show);
         actions.forEach(this::perform);
+        if (reservation.isOpen()) {
+            agenda.execute(this::freeIfAtRest);
+        }
         timer.cancel();
         if (!child.isOver()) {
             long longest = isConfirmed ? LONGEST_WAIT_MILLIS : UNCERTAIN_WAIT_MILLIS;
@@ -123,10 +129,11 @@ final class JobRunner {
         if (action instanceof JobAction.Read) {
             record.read(this::found);
         } else if (action instanceof JobAction.Write write) {
-            record.write(
-                    write,
-                    mayBegin -> on(() -> machine.written(mayBegin, now())),
-                    (stored, isOlder) -> on(() -> machine.conflict(stored, isOlder, now())));
+            if (write.begins().isPresent() && record.isStored()) {
+                reservation.beforeRun(() -> write(write));
+            } else {
+                write(write);
+            }
         } else if (action instanceof JobAction.Start start) {
             start(start.run());
         } else if (action instanceof JobAction.Account account) {
@@ -135,11 +142,28 @@ final class JobRunner {
         } else if (action instanceof JobAction.Warn warn) {
             JobLog.warn(job.label(), warn.text());
         } else if (action instanceof JobAction.Superseded later) {
+            Reserver.of(term).superseded();
             child.end(
                     Exit.failed(
                             new IllegalStateException("Term " + term.token() + " of " + term.key() + " is over: term "
                                     + later.by() + " has written the record of the job " + job.label() + ".")),
                     "a later term has begun");
+        }
+    }
+
+    private void write(JobAction.Write write) {
+        if (!finished) {
+            record.write(
+                    write,
+                    mayBegin -> on(() -> machine.written(mayBegin, now())),
+                    (stored, isOlder) -> on(() -> machine.conflict(stored, isOlder, now())));
+        }
+    }
+
+    /** Runs after the step of the whole group, so that the key stays reserved if another of its jobs begins now. */
+    private void freeIfAtRest() {
+        if (machine.isAtRest() && !hasBackground()) {
+            reservation.free();
         }
     }
 
@@ -163,6 +187,7 @@ final class JobRunner {
             machine.ended(Outcome.LOST, "its node gave up or lost the key just as it began", now());
             return;
         }
+        reservation.runStarts(hasBackground());
         JobLog.begins(job.label(), entry, term.since());
         job.spec()
                 .timeLimit()
@@ -241,6 +266,7 @@ final class JobRunner {
             step(Turn.TAKEN);
         } finally {
             finished = true;
+            reservation.free();
             timer.cancel();
             Optional<JobRecord> last = machine.record();
             last.ifPresent(record::leave);

@@ -9,6 +9,7 @@ import dev.highlander.internal.job.record.Ticks;
 import dev.highlander.internal.job.schedule.ByHand;
 import dev.highlander.internal.job.schedule.JobTerm;
 import dev.highlander.internal.job.schedule.JobTerm.Pause;
+import dev.highlander.internal.job.schedule.Outlast;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.JobStatus;
@@ -16,6 +17,7 @@ import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Messages;
 import dev.highlander.supervisor.Shutdown;
@@ -38,7 +40,7 @@ public final class OpenJob {
 
     /** Even without a grace and a takeover, a busy machine must not lose ticks. */
     private static final long LEAST_LATE_MILLIS = 5_000;
-    /** Covers the failover of a managed database, and the settle after it. */
+    /** Covers the failover of a managed database, and the settle after it. The wait for a long reservation may need more. */
     private static final long DEFAULT_CATCH_UP_MILLIS = 600_000;
     /** A move ends long before this time, even on a slow lock service. */
     private static final long MOVE_MILLIS = 20_000;
@@ -77,6 +79,7 @@ public final class OpenJob {
             int takeovers,
             boolean obeysOnlyStored,
             Optional<String> file,
+            Optional<Duration> outlast,
             Supplier<Optional<Standstill>> standstill) {}
 
     OpenJob(JobStorage storage, Key key, JobSpec spec, Settings settings) {
@@ -163,8 +166,9 @@ public final class OpenJob {
         return Optional.ofNullable(runner).flatMap(here -> here.termOf(thread));
     }
 
-    void doubtStore() {
-        Optional.ofNullable(runner).ifPresent(JobRunner::doubtStore);
+    /** Makes the holder write its record again, because the store may have lost it. */
+    public void doubtStore() {
+        storage.agenda().execute(() -> Optional.ofNullable(runner).ifPresent(JobRunner::doubtStore));
     }
 
     /** The text that follows the content of each stored record. */
@@ -190,6 +194,10 @@ public final class OpenJob {
         return Math.max(LEAST_LATE_MILLIS, TimeUnit.NANOSECONDS.toMillis(graceNanos) + settings.takeovers * takeover);
     }
 
+    Outlast outlast() {
+        return new Outlast(settings.outlast, storage.locks().guarantee().lease().orElse(Lease.DEFAULT));
+    }
+
     boolean hasUnlimitedGrace() {
         return settings.graceNanos == Shutdown.forEver().nanos();
     }
@@ -204,7 +212,9 @@ public final class OpenJob {
                 term.previousToken(),
                 term.since().toEpochMilli(),
                 lateMillis(),
-                DEFAULT_CATCH_UP_MILLIS,
+                Math.max(
+                        DEFAULT_CATCH_UP_MILLIS,
+                        lateMillis() + 2 * outlast().ofLongRun().toMillis()),
                 locks.guarantee()
                         .lease()
                         .map(lease -> lease.length().toMillis())

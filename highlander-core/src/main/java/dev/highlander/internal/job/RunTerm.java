@@ -1,6 +1,7 @@
 package dev.highlander.internal.job;
 
 import dev.highlander.Term;
+import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.supervisor.StopHooks;
 import dev.highlander.internal.thread.ConnectionHook;
 import dev.highlander.lock.Key;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * The term as one run sees it, and the stop of that run. A stop calls the run's hooks, then cancels its statements, and then interrupts
  * it. Hooks that are left when the run ends pass to the term itself.
  */
-public final class RunTerm implements Term {
+public final class RunTerm implements Term, Reserver.Source {
     private final Term term;
     private final String job;
     private final Time time;
@@ -116,6 +117,11 @@ public final class RunTerm implements Term {
     @Override
     public boolean isKilled() {
         return killed || (ended && term.isKilled());
+    }
+
+    @Override
+    public Reserver reserver() {
+        return Reserver.of(term);
     }
 
     @Override

@@ -16,12 +16,15 @@ import java.util.Optional;
  * work on a node without the records of jobs, create no table, and never cost a running child its key. All other methods return at once.
  */
 public interface ReservationShelf {
-    /** The {@link dev.highlander.lock.JobRecords} of a node whose lock service has reservations, even if that node stores no records. */
+    /** The {@link Locks} of a service with reservations, or their job records if the class of the locks is public. */
     interface Source {
         ReservationShelf reservations();
     }
 
     static Optional<ReservationShelf> of(Locks locks) {
+        if (locks instanceof Source own) {
+            return Optional.of(own.reservations());
+        }
         return locks.jobRecords() instanceof Source source ? Optional.of(source.reservations()) : Optional.empty();
     }
 

@@ -4,6 +4,7 @@ import dev.highlander.Term;
 import dev.highlander.internal.job.InterruptibleTerm;
 import dev.highlander.internal.job.RunTerm;
 import dev.highlander.internal.location.LocationMessage;
+import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Subscription;
@@ -22,7 +23,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link Term} that a child sees. Its answers come from the hold that the lock service has granted. */
-final class HeldTerm implements InterruptibleTerm {
+final class HeldTerm implements InterruptibleTerm, Reserver.Source {
     private final Hold hold;
     private final String node;
     private final Time time;
@@ -79,6 +80,11 @@ final class HeldTerm implements InterruptibleTerm {
 
     Optional<URI> address() {
         return Optional.ofNullable(address);
+    }
+
+    @Override
+    public Reserver reserver() {
+        return hold instanceof Reserver reserver ? reserver : Reserver.NONE;
     }
 
     @Override

@@ -3,7 +3,9 @@ package dev.highlander.internal.singleton;
 import dev.highlander.NotHeldException;
 import dev.highlander.Reason;
 import dev.highlander.Transition;
+import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.lock.Holder;
+import dev.highlander.lock.Key;
 import dev.highlander.time.DurationText;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -120,6 +122,31 @@ final class LogLines {
 
     private static String text(long nanos) {
         return DurationText.of(Duration.ofNanos(nanos));
+    }
+
+    static Optional<Line> reservation(Key key, ReservationStatus status, Duration wait) {
+        String detail = status.detail();
+        String unreserved = "an outage of the lock service would stop this run, because its key can't be reserved. ";
+        String text = switch (status.kind()) {
+            case NONE, RESERVED -> null;
+            case WAITS ->
+                detail.isEmpty()
+                        ? "starting in " + DurationText.of(wait)
+                                + ", because the record of the key's reservation is damaged."
+                        : "waiting for a run on " + detail
+                                + ", which has reserved the key. Starting when that run ends, or in "
+                                + DurationText.of(wait) + " if " + detail
+                                + " stays silent. If you know that it is dead, use \"highlander unreserve " + key
+                                + " --force\".";
+            case UNKNOWN -> "not starting yet, because it is unknown whether a run has reserved the key. " + detail;
+            case WITHOUT_LOCK ->
+                "lost the lock, but the run goes on, because it has reserved the key. Other nodes wait for it.";
+            case PREVENTED ->
+                unreserved + "These nodes would ignore a reservation: " + detail
+                        + ". Upgrade them to 0.5.0, and let them use the records of jobs.";
+            case FAILED -> unreserved + detail;
+        };
+        return text == null ? Optional.empty() : Optional.of(new Line(Level.WARNING, text, null));
     }
 
     static String settling(Duration left) {

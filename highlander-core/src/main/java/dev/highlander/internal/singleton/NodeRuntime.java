@@ -13,6 +13,8 @@ import dev.highlander.internal.placement.PlacementRunner;
 import dev.highlander.internal.request.LocalSingleton;
 import dev.highlander.internal.request.MoveHandler;
 import dev.highlander.internal.request.StandstillRunner;
+import dev.highlander.internal.reservation.NodeReservations;
+import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
@@ -20,6 +22,7 @@ import dev.highlander.lock.Locks;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -56,14 +59,20 @@ public final class NodeRuntime {
     private long steps;
 
     /**
-     * The shared threads, and the placement that runs on them.
+     * The shared threads, and the parts that run on them.
      *
      * @param decisions decides and watches deadlines
      * @param executor starts and stops children
      * @param events logs and calls listeners
      * @param placements decides who gets the keys of this node
+     * @param reservations null if the lock service has none
      */
-    public record Threads(Agenda decisions, ChildExecutor executor, Agenda events, PlacementRunner placements) {}
+    public record Threads(
+            Agenda decisions,
+            ChildExecutor executor,
+            Agenda events,
+            PlacementRunner placements,
+            @Nullable NodeReservations reservations) {}
 
     /**
      * @param log gets the log lines of the singletons
@@ -100,7 +109,12 @@ public final class NodeRuntime {
 
     /** Opens the jobs of a singleton, and returns the recipe that runs them. */
     public JobsStart openJobs(
-            Key key, JobsStart recipe, long graceNanos, boolean obeysOnlyStored, Optional<OfAgent> ofAgent) {
+            Key key,
+            JobsStart recipe,
+            long graceNanos,
+            boolean obeysOnlyStored,
+            Optional<OfAgent> ofAgent,
+            Optional<Duration> outlast) {
         copyPauses();
         Optional<SameMachineGroup> machine = ofAgent.flatMap(OfAgent::machine);
         OpenJob.Settings settings = new OpenJob.Settings(
@@ -108,6 +122,7 @@ public final class NodeRuntime {
                 machine.isPresent() ? 2 : 1,
                 obeysOnlyStored,
                 ofAgent.map(OfAgent::file),
+                outlast,
                 () -> standstillOf(key, machine, obeysOnlyStored));
         return Daemons.callWith(loader, () -> jobs().open(key, recipe, settings));
     }
@@ -143,7 +158,10 @@ public final class NodeRuntime {
                     decisions,
                     executor,
                     time.agenda("highlander-events " + node),
-                    new PlacementRunner(locks, () -> List.copyOf(hints()), decisions));
+                    new PlacementRunner(locks, () -> List.copyOf(hints()), decisions),
+                    ReservationShelf.of(locks)
+                            .map(shelf -> new NodeReservations(locks, shelf, decisions))
+                            .orElse(null));
             threads = shared;
             leap = time.leap();
             steps = time.steps();
@@ -192,6 +210,9 @@ public final class NodeRuntime {
         if (open.remove(runner) && open.isEmpty() && shared != null) {
             threads = null;
             shared.placements.end();
+            if (shared.reservations != null) {
+                shared.reservations.close();
+            }
             // Close after the queued work, because a hold that was granted meanwhile has to be released.
             shared.decisions.execute(() -> {
                 shared.executor.close();

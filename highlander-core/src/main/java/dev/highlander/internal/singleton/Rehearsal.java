@@ -4,6 +4,7 @@ import dev.highlander.SingletonListener;
 import dev.highlander.State;
 import dev.highlander.TermTask;
 import dev.highlander.Transition;
+import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.internal.singleton.RestartPolicy.Intensity;
 import dev.highlander.internal.singleton.SingletonMachine.Policy;
 import dev.highlander.lock.Bounds;
@@ -24,7 +25,9 @@ import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.Restart;
 import dev.highlander.time.Time;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.ResourceBundle;
 import java.util.concurrent.CompletableFuture;
@@ -41,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * takeover, and most JVMs take over only once. Loading would also delay the stop of a child when a frozen process resumes after
  * the end of its lease.
  */
-final class Rehearsal implements Locks, SingletonListener {
+final class Rehearsal implements Locks, ReservationShelf.Source, SingletonListener {
     private static final AtomicBoolean DONE = new AtomicBoolean();
     private static final String NAME = "rehearsal";
     private static final long LONG_NANOS = 60_000_000_000L;
@@ -198,6 +201,41 @@ final class Rehearsal implements Locks, SingletonListener {
 
     @Override
     public void close() {}
+
+    @Override
+    public ReservationShelf reservations() {
+        return new EmptyShelf();
+    }
+
+    private static final class EmptyShelf implements ReservationShelf {
+        @Override
+        public boolean covers(Key key) {
+            return true;
+        }
+
+        @Override
+        public boolean reserves(boolean isSet) {
+            return false;
+        }
+
+        @Override
+        public Map<String, String> read(Collection<String> ids) {
+            return Map.of();
+        }
+
+        @Override
+        public boolean replace(String id, String expected, String text) {
+            return false;
+        }
+
+        @Override
+        public List<String> unmarkedNodes() {
+            return List.of();
+        }
+
+        @Override
+        public void reconnectUrgently(boolean isUrgent) {}
+    }
 
     /** Writes nothing. All levels are enabled, so that the code that builds log lines runs too. */
     private static final class Silent implements System.Logger {

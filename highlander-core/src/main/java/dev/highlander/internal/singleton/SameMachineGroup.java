@@ -5,6 +5,7 @@ import dev.highlander.Term;
 import dev.highlander.TermStart;
 import dev.highlander.internal.job.OpenJob;
 import dev.highlander.internal.placement.Placement;
+import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.lock.Key;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.Exit;
@@ -63,6 +64,14 @@ public final class SameMachineGroup implements TermStart {
         } else {
             jobs.add(runner);
         }
+    }
+
+    /** A run reserves the shared key too, because the loss of that key would stop it. */
+    Reserver reserverFor(SingletonRunner job) {
+        SingletonRunner present = shared;
+        return present == null || present == job
+                ? Reserver.NONE
+                : present.term().map(HeldTerm::reserver).orElse(Reserver.NONE);
     }
 
     boolean isHere() {

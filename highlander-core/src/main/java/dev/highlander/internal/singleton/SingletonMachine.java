@@ -50,6 +50,9 @@ public final class SingletonMachine {
 
         record Lost(Loss why) implements Event {}
 
+        /** The hold lasts only by a reservation, which no run needs any more. */
+        record Outlived() implements Event {}
+
         record Started() implements Event {}
 
         /** Nothing of the child runs: it ended, or could not be started. */
@@ -225,6 +228,8 @@ public final class SingletonMachine {
             startable(now, deadBy);
         } else if (event instanceof Event.Lost lostEvent) {
             lose(now, endBy, reasonOf(lostEvent.why));
+        } else if (event instanceof Event.Outlived) {
+            outlived(now);
         } else if (event instanceof Event.Started) {
             started(now);
         } else if (event instanceof Event.Ended ended) {
@@ -316,6 +321,12 @@ public final class SingletonMachine {
             case STOPPING -> hurry(lossKillAt(now));
             case STUCK -> stuck(now);
             case STANDBY, CLOSED -> {}
+        }
+    }
+
+    private void outlived(long now) {
+        if (state == State.STARTING || state == State.RUNNING) {
+            stop(StopReason.YIELDED, plus(now, policy.graceNanos), Reason.EXPIRED, null);
         }
     }
 

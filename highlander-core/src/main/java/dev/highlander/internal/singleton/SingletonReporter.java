@@ -6,6 +6,7 @@ import dev.highlander.SingletonListener;
 import dev.highlander.State;
 import dev.highlander.Transition;
 import dev.highlander.internal.log.TypedLog;
+import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.lock.Condition.Phase;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Holder;
@@ -70,6 +71,9 @@ final class SingletonReporter {
      * listeners.
      */
     private long changes;
+
+    /** Why the latest run had no reservation, so that each further run does not log the same. Used on the thread of listeners. */
+    private String unreserved = "";
 
     SingletonReporter(Key key, String child, Locks locks, NodeRuntime runtime, Agenda events) {
         this.key = key;
@@ -172,6 +176,20 @@ final class SingletonReporter {
                 "killing all commands of this JVM, which is about to halt because the child " + child
                         + " has not ended.",
                 null);
+    }
+
+    /** {@code wait} is the remaining wait of a successor. */
+    void reservation(ReservationStatus status, Duration wait) {
+        events.execute(() -> {
+            boolean isRepeated = status.lacksReservation() && status.detail().equals(unreserved);
+            if (status.lacksReservation() || status.kind() == ReservationStatus.Kind.RESERVED) {
+                unreserved = status.detail();
+            }
+            if (!isRepeated) {
+                LogLines.reservation(key, status, wait)
+                        .ifPresent(line -> log.log(line.level(), key + ": " + line.text()));
+            }
+        });
     }
 
     void broken(SingletonMachine.Action action, Throwable cause) {

@@ -7,10 +7,14 @@ import dev.highlander.State;
 import dev.highlander.Term;
 import dev.highlander.internal.job.JobsStart;
 import dev.highlander.internal.job.OpenJob;
+import dev.highlander.internal.reservation.NodeReservations;
+import dev.highlander.internal.reservation.ReservationStatus;
+import dev.highlander.internal.reservation.ReservedHold;
+import dev.highlander.internal.reservation.Reserver;
+import dev.highlander.internal.reservation.ReservingClaimant;
 import dev.highlander.internal.singleton.SingletonMachine.Action;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
 import dev.highlander.lock.Claim;
-import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
@@ -62,6 +66,8 @@ public final class SingletonRunner implements Child {
     private final SingletonHints hints;
     private final Agenda decisions;
     private final ChildExecutor executor;
+    private final @Nullable NodeReservations reservations;
+    private final Optional<SameMachineGroup> group;
     private final CompletableFuture<Exit> closed = new CompletableFuture<>();
     private final CompletableFuture<Void> stuckAtClose = new CompletableFuture<>();
 
@@ -73,7 +79,7 @@ public final class SingletonRunner implements Child {
     private long killCommandsAt = Long.MAX_VALUE;
     private final Runnable wake; // made beforehand, since there may be no memory for it later
     private boolean closing;
-    /** A release that waits for the removal of the label, and all actions since. There is no child meanwhile. */
+    /** A release that waits for the removal of the label or of a reservation, and all actions since. There is no child meanwhile. */
     private @Nullable List<Action> postponed;
 
     private long toldProgressOf = Long.MIN_VALUE;
@@ -98,6 +104,8 @@ public final class SingletonRunner implements Child {
         this.halt = halt;
         this.decisions = threads.decisions();
         this.executor = threads.executor();
+        this.reservations = threads.reservations();
+        this.group = settings.machine();
         this.wake = () -> handle(new Event.Tick());
         this.reporter = new SingletonReporter(key, spec.id(), locks, runtime, threads.events());
         this.hints = new SingletonHints(this, settings, runtime, threads);
@@ -166,6 +174,10 @@ public final class SingletonRunner implements Child {
     Optional<Duration> settling() {
         Hold hold = tenure.hold;
         return state == State.SETTLING && hold != null ? Optional.of(until(hold.startNotBefore())) : Optional.empty();
+    }
+
+    public ReservationStatus reservation() {
+        return tenure.hold instanceof ReservedHold hold ? hold.status() : ReservationStatus.NONE;
     }
 
     Optional<Duration> standingAside() {
@@ -260,6 +272,9 @@ public final class SingletonRunner implements Child {
             }
             decide(event);
             closing |= event instanceof Event.Close;
+            if (event instanceof Event.Close && tenure.hold instanceof ReservedHold hold) {
+                hold.shutsDown();
+            }
             if (closing && machine.state() == State.STUCK) {
                 stuckAtClose.complete(null);
                 synchronized (closed) {
@@ -318,8 +333,8 @@ public final class SingletonRunner implements Child {
         }
         asideUntil = machine.asideUntil();
         for (Action action : actions) {
-            if (action instanceof Action.Release && hints.hasLabel() && postponed == null) {
-                removeLabelBefore(action);
+            if (action instanceof Action.Release && postponed == null) {
+                cleanUpBefore(action);
             }
             if (postponed != null) {
                 postponed.add(action);
@@ -329,8 +344,8 @@ public final class SingletonRunner implements Child {
         }
     }
 
-    /** Postpones all actions until the label is removed, for a tenth of the lease at most. */
-    private void removeLabelBefore(Action release) {
+    /** Postpones all actions until the label and the reservation are removed, each for a tenth of the lease at most. */
+    private void cleanUpBefore(Action release) {
         try {
             endTerm();
             List<Action> actions = new ArrayList<>();
@@ -338,12 +353,21 @@ public final class SingletonRunner implements Child {
                 postponed = null;
                 actions.forEach(this::tryToPerform);
             };
-            if (hints.awaitsRemovalOfLabel(resume)) {
+            Runnable afterLabel = () -> {
+                if (!awaitsFreeing(resume)) {
+                    resume.run();
+                }
+            };
+            if ((hints.hasLabel() && hints.awaitsRemovalOfLabel(afterLabel)) || awaitsFreeing(resume)) {
                 postponed = actions;
             }
         } catch (Throwable t) {
             reporter.broken(release, t); // the key is released at once
         }
+    }
+
+    private boolean awaitsFreeing(Runnable then) {
+        return tenure.hold instanceof ReservedHold hold && hold.awaitsFreeing(then);
     }
 
     private void tryToPerform(Action action) {
@@ -457,7 +481,7 @@ public final class SingletonRunner implements Child {
         Tenure next = new Tenure();
         tenure = next;
         try {
-            claim = locks.claim(key, next);
+            claim = locks.claim(key, reservations == null ? next : reservations.around(key, next));
         } catch (IllegalStateException e) {
             reporter.locksClosed(e);
             stop(StopReason.SHUTDOWN, Long.MAX_VALUE);
@@ -550,7 +574,7 @@ public final class SingletonRunner implements Child {
     }
 
     /** One claim, and the hold that it is granted. Events of an earlier tenure are ignored. */
-    private final class Tenure implements Claimant {
+    private final class Tenure implements ReservingClaimant {
         private volatile @Nullable Hold hold;
         /** A hold that the decisions thread has not seen yet. */
         private volatile @Nullable Hold incoming;
@@ -596,6 +620,31 @@ public final class SingletonRunner implements Child {
         @Override
         public boolean diesWithProcess() {
             return spec.start().diesWithProcess();
+        }
+
+        @Override
+        public void deadlineFell() {
+            tick();
+        }
+
+        @Override
+        public void outlived(ReservedHold outlived) {
+            tell(outlived, new Event.Outlived());
+        }
+
+        @Override
+        public void doubtStore() {
+            jobs().forEach(OpenJob::doubtStore);
+        }
+
+        @Override
+        public void statusChanged(ReservedHold about) {
+            reporter.reservation(about.status(), until(about.startNotBefore()));
+        }
+
+        @Override
+        public Reserver sharedKey() {
+            return group.map(jobs -> jobs.reserverFor(SingletonRunner.this)).orElse(Reserver.NONE);
         }
 
         private void tell(Hold about, Event event) {

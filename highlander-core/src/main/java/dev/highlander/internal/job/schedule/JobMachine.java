@@ -446,7 +446,12 @@ public class JobMachine {
 
     /** Whether an orderly stop has nothing left to do. */
     public boolean isDone() {
-        return stopping != null && record != null && turn() == Turn.FREE && !writing && !dirty;
+        return stopping != null && isAtRest();
+    }
+
+    /** Whether no run is open, and every outcome is written. */
+    public boolean isAtRest() {
+        return record != null && turn() == Turn.FREE && !writing && !dirty;
     }
 
     /** The record as this term knows it, written or not. Empty until it has been read. */

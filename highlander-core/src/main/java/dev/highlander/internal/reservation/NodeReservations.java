@@ -1,0 +1,194 @@
+package dev.highlander.internal.reservation;
+
+import dev.highlander.internal.shared.ReservationShelf;
+import dev.highlander.internal.shared.StoredRequests;
+import dev.highlander.lock.Claimant;
+import dev.highlander.lock.Condition;
+import dev.highlander.lock.Hold;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.Loss;
+import dev.highlander.lock.Subscription;
+import dev.highlander.time.Agenda;
+import dev.highlander.time.Time;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The way from the holds of one node to its {@link ReservationShelf}. Reads, looks and writes each have a thread while there is work, so
+ * a write that waits for a dead server delays neither a start nor a look.
+ */
+public final class NodeReservations implements AutoCloseable {
+    final ReservationShelf shelf;
+    final Agenda decisions;
+    final Time time;
+    final Lease lease;
+    final String name;
+
+    private final String process = UUID.randomUUID().toString().substring(0, 13);
+    private final Lane<String, Map<String, String>> reads;
+    private final Lane<String, List<String>> looks;
+    private final Lane<Runnable, Boolean> writes;
+    private final Subscription conditions;
+
+    // Used on the decisions thread.
+    private final Set<ReservedHold> relying = new HashSet<>();
+    private long writers;
+    private boolean isReached = true;
+
+    public NodeReservations(Locks locks, ReservationShelf shelf, Agenda decisions) {
+        this.shelf = shelf;
+        this.decisions = decisions;
+        this.time = locks.time();
+        this.lease = locks.guarantee().lease().orElse(Lease.DEFAULT);
+        this.name = locks.node().name();
+        this.reads = new Lane<>(Integer.MAX_VALUE, shelf::read);
+        this.looks = new Lane<>(Integer.MAX_VALUE, any -> shelf.unmarkedNodes());
+        this.writes = new Lane<>(1, one -> {
+            one.get(0).run();
+            return true;
+        });
+        this.conditions = locks.listen(condition -> decisions.execute(() -> become(condition)));
+    }
+
+    /** Returns the claimant to give to the lock service in place of {@code claimant}. */
+    public Claimant around(Key key, ReservingClaimant claimant) {
+        return shelf.covers(key) ? new Wrapper(Reservation.idOf(key), claimant) : claimant;
+    }
+
+    private void become(Condition condition) {
+        if (condition.isReached() && !isReached) {
+            relying.forEach(ReservedHold::reconnected);
+        }
+        isReached = condition.isReached();
+    }
+
+    void follow(ReservedHold hold, boolean relies) {
+        boolean wasUrgent = !relying.isEmpty();
+        if (relies) {
+            relying.add(hold);
+        } else {
+            relying.remove(hold);
+        }
+        if (wasUrgent == relying.isEmpty()) {
+            shelf.reconnectUrgently(!wasUrgent);
+        }
+    }
+
+    String newWriter() {
+        return process + "-" + ++writers;
+    }
+
+    void read(String id, Consumer<String> then, Consumer<String> failed) {
+        reads.add(new Call<>(id, texts -> then.accept(texts.getOrDefault(id, "")), failed));
+    }
+
+    void look(Consumer<List<String>> then, Consumer<String> failed) {
+        looks.add(new Call<>("", then, failed));
+    }
+
+    void write(Runnable write, Consumer<String> failed) {
+        writes.add(new Call<>(write, done -> {}, failed));
+    }
+
+    @Override
+    public void close() {
+        conditions.close();
+    }
+
+    private record Call<Q, A>(Q question, Consumer<A> then, Consumer<String> failed) {}
+
+    /** Asks up to {@code most} waiting questions in one request. None joins a request that is under way, whose answer may be too old. */
+    private final class Lane<Q, A> implements Runnable {
+        private final int most;
+        private final Function<List<Q>, A> request;
+
+        // Guarded by this.
+        private final List<Call<Q, A>> waiting = new ArrayList<>();
+        private boolean isWorking;
+
+        Lane(int most, Function<List<Q>, A> request) {
+            this.most = most;
+            this.request = request;
+        }
+
+        synchronized void add(Call<Q, A> call) {
+            if (!isWorking) {
+                try {
+                    time.fork("highlander-reservations", this);
+                } catch (RuntimeException | Error e) { // no thread is available
+                    call.failed.accept(StoredRequests.describe(e));
+                    return;
+                }
+            }
+            isWorking = true;
+            waiting.add(call);
+        }
+
+        private synchronized List<Call<Q, A>> take() {
+            List<Call<Q, A>> first = waiting.subList(0, Math.min(most, waiting.size()));
+            List<Call<Q, A>> taken = List.copyOf(first);
+            first.clear();
+            isWorking = !taken.isEmpty();
+            return taken;
+        }
+
+        @Override
+        public void run() {
+            for (List<Call<Q, A>> calls = take(); !calls.isEmpty(); calls = take()) {
+                A answer;
+                try {
+                    answer = request.apply(
+                            calls.stream().map(Call::question).distinct().toList());
+                } catch (RuntimeException | Error e) {
+                    calls.forEach(call -> call.failed.accept(StoredRequests.describe(e)));
+                    continue;
+                }
+                calls.forEach(call -> call.then.accept(answer));
+            }
+        }
+    }
+
+    /** Puts a {@link ReservedHold} around each hold of one claim. The lock service grants them one at a time. */
+    private final class Wrapper implements Claimant {
+        private final String id;
+        private final ReservingClaimant claimant;
+        private volatile @Nullable ReservedHold present;
+
+        Wrapper(String id, ReservingClaimant claimant) {
+            this.id = id;
+            this.claimant = claimant;
+        }
+
+        @Override
+        public void granted(Hold lock) {
+            ReservedHold hold = new ReservedHold(lock, id, claimant, NodeReservations.this);
+            present = hold;
+            claimant.granted(hold);
+        }
+
+        @Override
+        public void startable(Hold lock) {
+            Objects.requireNonNull(present).lockIsStartable();
+        }
+
+        @Override
+        public void lost(Hold lock, Loss why) {
+            Objects.requireNonNull(present).lockIsLost(why);
+        }
+
+        @Override
+        public boolean diesWithProcess() {
+            return claimant.diesWithProcess();
+        }
+    }
+}

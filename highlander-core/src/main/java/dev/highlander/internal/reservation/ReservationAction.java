@@ -1,0 +1,41 @@
+package dev.highlander.internal.reservation;
+
+import dev.highlander.lock.Loss;
+
+/** An order of a {@link ReservationWait} or a {@link ReservationMachine} to its runner. */
+sealed interface ReservationAction {
+    /** Read the record, and answer with {@code found} or {@code failed}. */
+    record Read() implements ReservationAction {}
+
+    /** Compare and set the record. Answer with {@code written}, with {@code failed}, or with {@code found} if it has another text. */
+    record Write(String expected, Reservation next) implements ReservationAction {}
+
+    /** List the nodes that would ignore a reservation, and answer with {@code looked} or {@code lookFailed}. */
+    record Look() implements ReservationAction {}
+
+    /** The wait is over, and the record has the text {@code stored}. */
+    record Start(String stored) implements ReservationAction {}
+
+    /** Stop the child as for a lost key. */
+    record Lose(Loss why) implements ReservationAction {}
+
+    /** Stop the child in order, because it has no lock and no run left. */
+    record EndTerm() implements ReservationAction {}
+
+    /** The store has lost the reservation, so a later term may have begun. The records of the jobs would show that. */
+    record DoubtStore() implements ReservationAction {}
+
+    /** The node has connected {@code ago} nanoseconds before now, after an outage that only the reservation could outlast. */
+    record Outlasted(long ago) implements ReservationAction {}
+
+    /** The answers to {@link Read} and {@link Write}. A machine has at most one of these under way. */
+    interface Answers {
+        /** {@code text} is empty if there is no record. */
+        void found(String text);
+
+        void written();
+
+        /** A write that has failed may still be carried out, at any later time. */
+        void failed(String why);
+    }
+}

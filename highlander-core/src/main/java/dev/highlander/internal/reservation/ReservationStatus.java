@@ -1,0 +1,27 @@
+package dev.highlander.internal.reservation;
+
+/** What reservations mean for one hold at present. The kind says what {@code detail} contains. */
+public record ReservationStatus(Kind kind, String detail) {
+    public static final ReservationStatus NONE = new ReservationStatus(Kind.NONE, "");
+
+    public enum Kind {
+        NONE,
+        /** The start waits for the reservation of the node {@code detail}. That is empty if the record is damaged. */
+        WAITS,
+        /** The start waits, because the record can't be read or replaced, for the reason {@code detail}. */
+        UNKNOWN,
+        /** A run has reserved the key, and the node has its lock. */
+        RESERVED,
+        /** A run goes on under its reservation alone. */
+        WITHOUT_LOCK,
+        /** A run has no reservation, because the nodes {@code detail} would ignore it. */
+        PREVENTED,
+        /** A run has no reservation, because storing it has failed for the reason {@code detail}. */
+        FAILED
+    }
+
+    /** Whether a run wants a reservation, and has none. */
+    public boolean lacksReservation() {
+        return kind == Kind.PREVENTED || kind == Kind.FAILED;
+    }
+}

@@ -1,0 +1,153 @@
+package dev.highlander.internal.reservation;
+
+import dev.highlander.internal.reservation.ReservationStatus.Kind;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when a successor may start under a key that an earlier term may have reserved: rules 5 and 6.
+ *
+ * <p>Create it only once the hold is startable. Until then, the earlier holder may still make a reservation, and each of its checks
+ * extends that reservation without a write. Call {@link #advance} before each event, and {@link #step} after it and at {@link #wakeAt}.
+ * Times are those of the monotonic clock, so a suspend never shortens the wait.
+ *
+ * <p>This class is not final, so that tests can drop each rule.
+ */
+class ReservationWait implements ReservationAction.Answers {
+    private static final long LONGEST_POLL_NANOS = 1_000_000_000L;
+
+    private final Key key;
+    private final String writer;
+    private final long pollNanos;
+    private final Predicate<Reservation> hasEnded;
+
+    private long now;
+    private long pollAt;
+    private long writes;
+    private boolean isAsking;
+    private @Nullable Reservation writing;
+    private @Nullable String failure;
+
+    /** The text of the latest answer. */
+    private String stored = "";
+
+    /** The latest record that was seen. It differs from {@link #stored} if the store has lost writes. */
+    private @Nullable Reservation seen;
+
+    private boolean isReverted;
+    private long endsAt;
+
+    /** {@code writer} is unique to this wait. {@code hasEnded} says whether the term of a reservation is proven to be over. */
+    ReservationWait(Key key, String writer, Lease lease, Predicate<Reservation> hasEnded) {
+        this.key = key;
+        this.writer = writer;
+        this.pollNanos = Math.min(LONGEST_POLL_NANOS, lease.margin());
+        this.hasEnded = hasEnded;
+    }
+
+    void advance(long time) {
+        now = time;
+    }
+
+    @Override
+    public void found(String text) {
+        if (writing != null && text.equals(stored)) {
+            failed(ReservationMachine.REFUSED);
+            return;
+        }
+        answered(null);
+        Reservation record = Reservation.stored(key, text);
+        isReverted = seen != null && isOutdated(record, seen);
+        if (!isReverted && (seen == null || isRenewal(text))) {
+            endsAt = now + waitingNanos(record);
+        }
+        seen = isReverted ? seen : record;
+        stored = text;
+    }
+
+    /** Deleting a damaged record ends the wait for it, because both have the token 0. */
+    boolean isOutdated(Reservation record, Reservation before) {
+        return record.precedes(before);
+    }
+
+    boolean isRenewal(String text) {
+        return !text.equals(stored);
+    }
+
+    long waitingNanos(Reservation record) {
+        return record.waitingTime().toNanos();
+    }
+
+    @Override
+    public void written() {
+        found(Objects.requireNonNull(writing).text());
+    }
+
+    @Override
+    public void failed(String why) {
+        answered(why);
+    }
+
+    private void answered(@Nullable String problem) {
+        isAsking = false;
+        writing = null;
+        failure = problem;
+        pollAt = now - now % pollNanos + pollNanos; // all keys of a node poll together, in one request
+    }
+
+    List<ReservationAction> step() {
+        Reservation record = seen;
+        if (record != null && record.isFree()) {
+            return List.of(new ReservationAction.Start(stored));
+        }
+        if (isAsking || (failure != null && now < pollAt)) {
+            return List.of();
+        }
+        if (record != null && isReverted) {
+            // The holder may have renewed the record before it was lost, so the new text also begins a new wait.
+            return write(record.repeated(nextWrite()));
+        }
+        if (record != null && (now >= endsAt || hasEnded.test(record))) {
+            return free(record);
+        }
+        isAsking = now >= pollAt;
+        return isAsking ? List.of(new ReservationAction.Read()) : List.of();
+    }
+
+    /** Only a compare-and-set shows that no renewal has come since the last read, and makes every later one fail. */
+    List<ReservationAction> free(Reservation record) {
+        return write(record.freed(nextWrite()));
+    }
+
+    private String nextWrite() {
+        return writer + "." + ++writes;
+    }
+
+    private List<ReservationAction> write(Reservation next) {
+        isAsking = true;
+        writing = next;
+        return List.of(new ReservationAction.Write(stored, next));
+    }
+
+    long wakeAt() {
+        return isAsking ? Long.MAX_VALUE : pollAt;
+    }
+
+    /** The end of the wait, unless the holder renews or frees its reservation; zero before the first answer. */
+    long endsAt() {
+        return endsAt;
+    }
+
+    ReservationStatus status() {
+        if (failure != null) {
+            return new ReservationStatus(Kind.UNKNOWN, failure);
+        }
+        return seen == null || seen.isFree() || hasEnded.test(seen)
+                ? ReservationStatus.NONE
+                : new ReservationStatus(Kind.WAITS, seen.node());
+    }
+}

@@ -1,0 +1,367 @@
+package dev.highlander.internal.reservation;
+
+import dev.highlander.internal.reservation.ReservationAction.Answers;
+import dev.highlander.internal.reservation.ReservationMachine.Deadline;
+import dev.highlander.lock.Hold;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Listeners;
+import dev.highlander.lock.Loss;
+import dev.highlander.lock.Subscription;
+import dev.highlander.time.Agenda;
+import dev.highlander.time.Time;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A hold that obeys the reservation of an earlier term, and that a run can extend by one of its own. It runs a {@link ReservationWait},
+ * and a {@link ReservationMachine} from the first run that reserves. Both run on the decisions thread, like the singleton's machine, so
+ * they agree with it on whether a stop has begun.
+ */
+public final class ReservedHold implements Hold, Reserver {
+
+    private final Hold lock;
+    private final String id;
+    private final ReservingClaimant claimant;
+
+    /** The hold of the {@code same-machine} key that the runs need too. */
+    private final @Nullable ReservedHold shared;
+
+    private final NodeReservations node;
+    private final Agenda decisions;
+    private final Time time;
+    private final Listeners<Duration> guards = new Listeners<>();
+    private final Listeners<Duration> outageListeners = new Listeners<>();
+
+    private volatile Deadline deadline = Deadline.OF_LOCK;
+    private volatile ReservationStatus status = ReservationStatus.NONE;
+    private volatile long waitEnd = Long.MIN_VALUE;
+    private volatile boolean renewsWithoutLock;
+
+    // Used on the decisions thread.
+    private final Map<Object, Duration> runs = new HashMap<>();
+    private final List<Runnable> beginnings = new ArrayList<>();
+    private final List<Runnable> releases = new ArrayList<>();
+    private @Nullable ReservationWait wait;
+    private @Nullable ReservationMachine machine;
+    private Agenda.@Nullable Timer timer;
+
+    /** The text with which the wait has ended; null before that, and once this term may make no first reservation. */
+    private @Nullable String firstText;
+
+    private boolean isEnded;
+
+    /** {@code id} is that of the key's record. */
+    ReservedHold(Hold lock, String id, ReservingClaimant claimant, NodeReservations node) {
+        this.lock = lock;
+        this.id = id;
+        this.claimant = claimant;
+        this.shared = claimant.sharedKey() instanceof ReservedHold hold ? hold : null;
+        this.node = node;
+        this.decisions = node.decisions;
+        this.time = node.time;
+    }
+
+    // The hold.
+
+    @Override
+    public Key key() {
+        return lock.key();
+    }
+
+    @Override
+    public long token() {
+        return lock.token();
+    }
+
+    @Override
+    public OptionalLong previousToken() {
+        return lock.previousToken();
+    }
+
+    @Override
+    public long startNotBefore() {
+        return Math.max(lock.startNotBefore(), waitEnd);
+    }
+
+    @Override
+    public long deadBy() {
+        // Read the lock first, or a later check could be added to a reservation that was given up before that check.
+        long ofLock = lock.deadBy();
+        Deadline present = deadline;
+        long own = present.of(ofLock, time.leap());
+        return shared == null || present.extra() == 0 ? own : Math.min(own, shared.deadBy());
+    }
+
+    @Override
+    public boolean isInterrupted() {
+        return status.kind() == ReservationStatus.Kind.WITHOUT_LOCK ? !renewsWithoutLock : lock.isInterrupted();
+    }
+
+    @Override
+    public void release() {
+        release("stopped");
+    }
+
+    /** Even a lost lock is released only here, because a release tells other nodes that the child has stopped. */
+    @Override
+    public void release(String ending) {
+        lock.release(ending);
+        post(this::end);
+    }
+
+    public ReservationStatus status() {
+        return status;
+    }
+
+    // Calls from the singleton, on the decisions thread.
+
+    public void shutsDown() {
+        firstText = null;
+        tell(ReservationMachine::shutsDown);
+    }
+
+    /**
+     * Frees the key after the child has ended. Returns false if it is free already. Otherwise {@code then} runs after that write, or
+     * after a tenth of the lease if that comes first. Without this wait, a process that exits would leave its key reserved.
+     */
+    public boolean awaitsFreeing(Runnable then) {
+        if (machine == null || machine.isFreed()) {
+            return false;
+        }
+        decisions.at(time.nanos() + node.lease.margin(), () -> runAll(releases));
+        releases.add(then);
+        post(this::end);
+        return true;
+    }
+
+    private void end() {
+        isEnded = true;
+        firstText = null;
+        wait = null;
+        if (machine != null) {
+            machine.ended();
+        }
+    }
+
+    // Calls from the lock service.
+
+    void lockIsStartable() {
+        post(() -> {
+            if (!isEnded) {
+                wait = new ReservationWait(key().normal(), node.newWriter(), node.lease, this::hasEnded);
+            }
+        });
+    }
+
+    /**
+     * Rule 6. Only the end of the reserving term counts, because a term in between may only have waited. A successor that runs the same
+     * shared key has already waited for that one, and would otherwise wait twice as long.
+     */
+    private boolean hasEnded(Reservation earlier) {
+        return lock.hasSeenEndOf(earlier.token())
+                || (shared != null
+                        && earlier.within().startsWith(shared.id)
+                        && !earlier.within().equals(within()));
+    }
+
+    private String within() {
+        return shared == null ? "" : shared.id + "." + shared.token();
+    }
+
+    void lockIsLost(Loss why) {
+        post(() -> {
+            if (machine != null) {
+                machine.lockLost(why);
+            } else {
+                end();
+                claimant.lost(this, why);
+            }
+        });
+    }
+
+    void reconnected() {
+        tell(ReservationMachine::reconnected);
+    }
+
+    // Calls from runs.
+
+    @Override
+    public void reserve(Object job, Duration length, boolean isSet, Runnable then) {
+        Duration wanted = node.shelf.reserves(isSet) ? length : Duration.ZERO;
+        decisions.execute(() -> {
+            if (machine == null && firstText != null && !wanted.isZero()) {
+                machine = new ReservationMachine(
+                        new ReservationMachine.Reserving(
+                                key().normal(), token(), node.name, within(), node.newWriter(), node.lease),
+                        firstText);
+            }
+            runs.put(job, wanted);
+            on(this::runsChanged);
+        });
+        sharedKey().reserve(job, length, isSet, wanted.isZero() ? then : () -> post(() -> beginnings.add(then)));
+    }
+
+    @Override
+    public void free(Object job) {
+        post(() -> {
+            runs.remove(job);
+            runsChanged();
+        });
+        sharedKey().free(job);
+    }
+
+    private Reserver sharedKey() {
+        return shared == null ? NONE : shared;
+    }
+
+    private void runsChanged() {
+        if (machine != null) {
+            machine.runs(
+                    !runs.isEmpty(),
+                    runs.isEmpty() ? 0 : Collections.max(runs.values()).toNanos());
+        }
+    }
+
+    @Override
+    public void superseded() {
+        tell(ReservationMachine::distrust);
+    }
+
+    @Override
+    public Subscription beforeFreeing(Consumer<Duration> guard) {
+        Subscription own = guards.listen(guard);
+        Subscription ofShared = sharedKey().beforeFreeing(any -> guard.accept(remaining()));
+        return () -> {
+            own.close();
+            ofShared.close();
+        };
+    }
+
+    private Duration remaining() {
+        return Duration.ofNanos(Time.plus(deadBy(), -time.nanos()));
+    }
+
+    @Override
+    public Subscription afterOutage(Consumer<Duration> listener) {
+        return outageListeners.listen(listener);
+    }
+
+    // The runner.
+
+    private void tell(Consumer<ReservationMachine> event) {
+        post(() -> {
+            if (machine != null) {
+                event.accept(machine);
+            }
+        });
+    }
+
+    private void post(Runnable event) {
+        decisions.execute(() -> on(event));
+    }
+
+    private void on(Runnable event) {
+        // A suspend between these readings makes the lock's deadline earlier and the present later, never the reverse.
+        long leap = time.leap();
+        long ofLock = Time.plus(lock.deadBy(), leap);
+        long now = time.nanos();
+        if (wait != null) {
+            wait.advance(now);
+        } else if (machine != null) {
+            machine.advance(now + time.leap(), ofLock);
+        }
+        event.run();
+        if (timer != null) {
+            timer.cancel();
+        }
+        long wakeAt = wait != null ? step(wait) : machine != null ? step(machine, leap) : Long.MAX_VALUE;
+        timer = wakeAt == Long.MAX_VALUE ? null : decisions.at(wakeAt, () -> on(() -> {}));
+        if (machine == null || machine.mayBegin()) {
+            runAll(beginnings);
+        }
+    }
+
+    private long step(ReservationWait present) {
+        List<ReservationAction> actions = present.step();
+        waitEnd = present.endsAt();
+        show(present.status());
+        actions.forEach(action -> perform(action, present));
+        return wait == null ? Long.MAX_VALUE : present.wakeAt();
+    }
+
+    private long step(ReservationMachine present, long leap) {
+        List<ReservationAction> actions = present.step(time.instant().toEpochMilli());
+        Deadline before = deadline;
+        deadline = present.deadline();
+        if (deadline.extra() < before.extra()) {
+            claimant.deadlineFell();
+        }
+        renewsWithoutLock = present.renewsWithoutLock();
+        show(present.status());
+        actions.forEach(action -> perform(action, present));
+        node.follow(this, present.relies());
+        if (present.isFreed()) {
+            runAll(releases);
+        }
+        return present.wakeAt() == Long.MAX_VALUE ? Long.MAX_VALUE : present.wakeAt() - leap;
+    }
+
+    private void perform(ReservationAction action, Answers asker) {
+        if (action instanceof ReservationAction.Read) {
+            node.read(id, text -> post(() -> asker.found(text)), why -> post(() -> asker.failed(why)));
+        } else if (action instanceof ReservationAction.Write write) {
+            node.write(() -> replace(write, asker), why -> post(() -> asker.failed(why)));
+        } else if (action instanceof ReservationAction.Look) {
+            node.look(names -> tell(each -> each.looked(names)), why -> tell(each -> each.lookFailed(why)));
+        } else if (action instanceof ReservationAction.Start start) {
+            wait = null;
+            firstText = start.stored();
+            claimant.startable(this);
+        } else if (action instanceof ReservationAction.Lose lose) {
+            claimant.lost(this, lose.why());
+        } else if (action instanceof ReservationAction.EndTerm) {
+            claimant.outlived(this);
+        } else if (action instanceof ReservationAction.DoubtStore) {
+            claimant.doubtStore();
+        } else if (action instanceof ReservationAction.Outlasted outage) {
+            long connectedAt = time.nanos() - outage.ago();
+            decisions.execute(() -> time.fork(
+                    "highlander-after-outage",
+                    () -> outageListeners.tell(Duration.ofNanos(time.nanos() - connectedAt))));
+        }
+    }
+
+    /** Runs on the thread for writes. */
+    private void replace(ReservationAction.Write write, Answers asker) {
+        if (write.next().isFree()) {
+            guards.tell(remaining());
+        }
+        if (node.shelf.replace(id, write.expected(), write.next().text())) {
+            post(asker::written);
+        } else {
+            perform(new ReservationAction.Read(), asker);
+        }
+    }
+
+    private void show(ReservationStatus next) {
+        ReservationStatus before = status;
+        status = next;
+        // The first call of a record's equals() would delay a takeover by many milliseconds.
+        if (next.kind() != before.kind() || !next.detail().equals(before.detail())) {
+            claimant.statusChanged(this);
+        }
+    }
+
+    private static void runAll(List<Runnable> waiting) {
+        while (!waiting.isEmpty()) {
+            waiting.remove(0).run();
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package dev.highlander.internal.reservation;
+
+import dev.highlander.lock.Subscription;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/**
+ * The reservation of a term, as its runs see it. Methods may be called from any thread, and return at once. The defaults describe a
+ * key that can't be reserved.
+ */
+public interface Reserver {
+    Reserver NONE = new Reserver() {};
+
+    /** The term of a singleton or of a run. */
+    interface Source {
+        Reserver reserver();
+    }
+
+    static Reserver of(Object term) {
+        return term instanceof Source source ? source.reserver() : NONE;
+    }
+
+    /**
+     * Says that {@code job} has a run, and how long that should outlast the lease. A later call replaces the length.
+     *
+     * @param length zero for a run that reserves nothing
+     * @param isSet whether the length comes from the setting {@code outlast}
+     * @param then runs on any thread once the reservation is stored or refused, and must not block
+     */
+    default void reserve(Object job, Duration length, boolean isSet, Runnable then) {
+        then.run();
+    }
+
+    /** Says that {@code job} has neither a run nor background work, and that its outcome is stored. */
+    default void free(Object job) {}
+
+    /** Says that a later term has written the record of a job. */
+    default void superseded() {}
+
+    /**
+     * Gives {@code guard} the remaining time of the hold before the key is freed. Another process that enforces the deadline must get the
+     * shorter one first, because this process could freeze right after the write.
+     */
+    default Subscription beforeFreeing(Consumer<Duration> guard) {
+        return () -> {};
+    }
+
+    /**
+     * Calls {@code listener} when the node is back from an outage that would have stopped an unreserved run. It gets the time that has
+     * passed since the reconnect, on a thread that may block.
+     */
+    default Subscription afterOutage(Consumer<Duration> listener) {
+        return () -> {};
+    }
+}

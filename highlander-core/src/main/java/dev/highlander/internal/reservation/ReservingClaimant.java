@@ -1,0 +1,21 @@
+package dev.highlander.internal.reservation;
+
+import dev.highlander.lock.Claimant;
+
+/** A claimant whose holds are {@link ReservedHold}s. No method may block. */
+public interface ReservingClaimant extends Claimant {
+    /** The deadline of the hold has fallen, but still leaves the time for a stop. */
+    void deadlineFell();
+
+    /** The child should stop in order, because the term has no lock, and its last run has ended. */
+    void outlived(ReservedHold hold);
+
+    /** The store has lost the reservation of a run. */
+    void doubtStore();
+
+    /** The {@linkplain ReservedHold#status status} of the hold has changed. */
+    void statusChanged(ReservedHold hold);
+
+    /** The reservation of another key that the runs need too, which is the key of their {@code same-machine}. */
+    Reserver sharedKey();
+}

@@ -1,0 +1,14 @@
+/**
+ * Lets a run outlast an outage of the lock service. The run <em>reserves</em> its key in a record. That extends the deadline of its
+ * hold, because every successor reads the record and waits. The numbers of the rules are those of {@code proof/spec/reservation.md}.
+ *
+ * <p>Two pure machines decide: {@code ReservationWait} for a successor, and {@code ReservationMachine} for the holder.
+ * {@code ReservedHold} runs them, between the lock service and the singleton. So the protocols of the lock services know nothing of
+ * reservations, and the singleton only sees a hold that becomes startable later or lasts longer. {@code NodeReservations} does the I/O.
+ *
+ * <p>Only Highlander's own modules may use this package.
+ */
+@NullMarked
+package dev.highlander.internal.reservation;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,442 @@
+package dev.highlander;
+
+import static java.time.Duration.ZERO;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import dev.highlander.internal.job.CommandRun;
+import dev.highlander.internal.placement.Mobility;
+import dev.highlander.internal.reservation.Reservation;
+import dev.highlander.internal.reservation.ReservationStatus.Kind;
+import dev.highlander.internal.reservation.Reserver;
+import dev.highlander.internal.singleton.OfAgent;
+import dev.highlander.internal.singleton.OpenSingleton;
+import dev.highlander.internal.singleton.SameMachineGroup;
+import dev.highlander.job.JobSpec;
+import dev.highlander.job.Run;
+import dev.highlander.job.Schedule;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Loss;
+import dev.highlander.supervisor.Child;
+import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.supervisor.Exit;
+import dev.highlander.supervisor.StopReason;
+import dev.highlander.testkit.FakeLocks;
+import dev.highlander.testkit.ManualTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Reservations on one whole node, in virtual time. Background work stands for a long run, because it needs no thread. */
+class ReservedRunTest {
+    private static final Key KEY = Key.of("export");
+    private static final String ID = Reservation.idOf(KEY);
+    private static final Schedule HOURLY = Schedule.fixedRate(Duration.ofHours(1));
+
+    private final ManualTime time = ManualTime.create();
+    private final FakeLocks locks = FakeLocks.withLease(time, Lease.DEFAULT).automatic();
+    private final ReservingLocks shelf = new ReservingLocks();
+    private final Highlander node =
+            Highlander.with(shelf.around(locks)).withoutShutdownHook().whenStuck(WhenStuck.REPORT);
+    private final Work work = new Work();
+    private final List<Duration> reservedAtStart = new ArrayList<>();
+
+    private static final class Work implements Child {
+        final CompletableFuture<Exit> ended = new CompletableFuture<>();
+        final List<StopReason> stops = new ArrayList<>();
+
+        @Override
+        public CompletableFuture<Exit> ended() {
+            return ended;
+        }
+
+        @Override
+        public void stop(StopReason why, long killBy) {
+            stops.add(why);
+        }
+
+        @Override
+        public void kill(StopReason why) {
+            ended.complete(Exit.stopped());
+        }
+    }
+
+    @AfterEach
+    void stopAll() {
+        finish();
+        node.singletons().forEach(each -> ((OpenSingleton) each).beginToClose());
+        time.advance(ofMinutes(1));
+        assertThat(shelf.isUrgent).isFalse();
+    }
+
+    private void run(Run run) {
+        reservedAtStart.add(record().length());
+        if (reservedAtStart.size() == 1) {
+            ((CommandRun) run).leaveInBackground(work);
+        }
+    }
+
+    private OpenSingleton start(Highlander on, Schedule schedule) {
+        Singleton singleton = on.schedule("export", schedule, this::run);
+        time.advance(ofSeconds(2));
+        return (OpenSingleton) singleton;
+    }
+
+    private OpenSingleton startLoop() {
+        Singleton singleton = node.start(ChildSpec.of("export", Work::new));
+        time.advance(ofSeconds(2));
+        return (OpenSingleton) singleton;
+    }
+
+    private OpenSingleton singleton(String key) {
+        return (OpenSingleton) node.singletons().stream()
+                .filter(each -> each.key().equals(Key.of(key)))
+                .findAny()
+                .orElseThrow();
+    }
+
+    private void finish() {
+        work.ended.complete(Exit.completed());
+        time.runUntilIdle();
+    }
+
+    private Reservation record() {
+        return Reservation.stored(KEY, shelf.records.getOrDefault(ID, ""));
+    }
+
+    private void away(Duration length) {
+        shelf.isAway = true;
+        locks.cutOff();
+        time.advance(length);
+    }
+
+    private void outage(Duration length) {
+        away(length);
+        shelf.isAway = false;
+        locks.reconnect();
+        time.advance(ofSeconds(1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"29, 0", "30, 30", "60, 60", "3600, 180"})
+    void a_run_begins_with_a_reservation_of_its_period(int period, int reserved) {
+        start(node, Schedule.fixedDelay(ofSeconds(period)));
+
+        assertThat(reservedAtStart).containsExactly(ofSeconds(reserved));
+    }
+
+    @Test
+    void a_long_run_of_a_frequent_job_gets_three_minutes() {
+        start(node, Schedule.fixedDelay(ofSeconds(5)));
+
+        time.advance(ofSeconds(30));
+
+        assertThat(record().length()).isEqualTo(ofMinutes(3));
+    }
+
+    @Test
+    void the_end_of_a_run_frees_the_key_and_the_term_goes_on() {
+        OpenSingleton job = start(node, HOURLY);
+
+        finish();
+
+        assertThat(record().isFree()).isTrue();
+        assertThat(job.term().orElseThrow().remaining()).isLessThanOrEqualTo(ofSeconds(10));
+        away(ofSeconds(7));
+        assertThat(job.state()).isEqualTo(State.STANDBY);
+    }
+
+    @Test
+    void a_run_outlasts_an_outage_and_its_lost_hold_is_released_only_after_its_end() {
+        OpenSingleton job = start(node, HOURLY);
+        FakeLocks.FakeHold hold = locks.holds().get(0);
+
+        outage(ofMinutes(3));
+        time.advance(ofMinutes(20));
+
+        assertThat(work.stops).isEmpty();
+        assertThat(job.runner().reservation().kind()).isEqualTo(Kind.WITHOUT_LOCK);
+        assertThat(hold.isReleased()).isFalse();
+        assertThat(shelf.isUrgent).isTrue();
+
+        finish();
+
+        assertThat(hold.isReleased()).isTrue();
+        assertThat(record().isFree()).isTrue();
+        assertThat(job.term().orElseThrow().token()).isGreaterThan(hold.token());
+        assertThat(reservedAtStart).hasSize(1);
+    }
+
+    @Test
+    void other_ticks_of_the_key_run_while_it_has_no_lock() {
+        start(node, Schedule.fixedRate(ofMinutes(1)));
+        outage(ofSeconds(20));
+
+        time.advance(ofMinutes(2));
+
+        assertThat(reservedAtStart).hasSize(3);
+    }
+
+    @Test
+    void a_run_is_dead_by_the_end_of_its_reservation() {
+        start(node, HOURLY);
+
+        away(ofSeconds(189));
+
+        assertThat(work.stops).contains(StopReason.LOST);
+        assertThat(work.ended).isDone();
+    }
+
+    @Test
+    void a_suspend_counts_against_the_reservation() {
+        Term term = start(node, HOURLY).term().orElseThrow();
+        away(ofSeconds(20));
+
+        time.leap(ofSeconds(171));
+
+        assertThat(term.isHeld()).isFalse();
+    }
+
+    @Test
+    void a_run_that_ends_in_the_outage_keeps_its_term_until_its_outcome_is_stored() {
+        OpenSingleton job = start(node, HOURLY);
+        away(ofSeconds(20));
+
+        finish();
+        time.advance(ofSeconds(20));
+        assertThat(job.state()).isEqualTo(State.RUNNING);
+        outage(ZERO);
+
+        assertThat(record().isFree()).isTrue();
+    }
+
+    @Test
+    void with_an_outlast_of_zero_nothing_is_reserved() {
+        start(node.outlast(ZERO), HOURLY);
+        time.advance(ofMinutes(1));
+
+        away(ofSeconds(7));
+
+        assertThat(work.stops).contains(StopReason.LOST);
+        assertThat(shelf.records).isEmpty();
+    }
+
+    @Test
+    void without_stored_records_nothing_is_reserved() {
+        locks.storeJobRecords(false);
+        start(node, HOURLY);
+
+        time.advance(ofMinutes(1));
+
+        assertThat(reservedAtStart).containsExactly(ZERO);
+        assertThat(shelf.records).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1", "9", "86401"})
+    void an_outlast_is_between_the_lease_and_a_day(int seconds) {
+        assertThatIllegalArgumentException().isThrownBy(() -> node.outlast(ofSeconds(seconds)));
+    }
+
+    @Test
+    void beside_an_older_node_a_run_begins_unreserved_and_reserves_once_that_node_has_left() {
+        shelf.unmarked = List.of("old");
+        OpenSingleton job = start(node, HOURLY);
+        assertThat(reservedAtStart).containsExactly(ZERO);
+        assertThat(job.runner().reservation().detail()).isEqualTo("old");
+
+        shelf.unmarked = List.of();
+        time.advance(ofSeconds(2));
+
+        assertThat(record().isFree()).isFalse();
+    }
+
+    @Test
+    void an_older_node_ends_the_reservation_and_the_guard_hears_of_it_first() {
+        Term term = start(node, HOURLY).term().orElseThrow();
+        List<Boolean> wasReserved = new ArrayList<>();
+        Reserver.of(term).beforeFreeing(left -> wasReserved.add(!record().isFree() && left.toSeconds() <= 10));
+
+        shelf.unmarked = List.of("old");
+        time.advance(ofSeconds(2));
+
+        assertThat(wasReserved).containsExactly(true);
+        assertThat(record().isFree()).isTrue();
+        assertThat(work.stops).isEmpty();
+    }
+
+    @Test
+    void without_the_lock_an_older_node_stops_the_run_with_the_usual_time() {
+        start(node, HOURLY);
+        away(ofSeconds(20));
+        shelf.unmarked = List.of("old");
+
+        outage(ZERO);
+
+        assertThat(work.stops).contains(StopReason.LOST);
+        assertThat(work.ended).isNotDone();
+        assertThat(record().isFree()).isFalse();
+        time.advance(ofSeconds(2));
+        assertThat(record().isFree()).isTrue();
+    }
+
+    @Test
+    void a_run_without_its_lock_stops_if_somebody_frees_the_key() {
+        start(node, HOURLY);
+        locks.lose(KEY, Loss.REVOKED);
+        time.advance(ofSeconds(5));
+        assertThat(work.stops).isEmpty();
+
+        shelf.records.put(ID, record().freed("operator").text());
+        time.advance(ofSeconds(2));
+
+        assertThat(work.stops).contains(StopReason.LOST);
+    }
+
+    @Test
+    void a_lost_record_is_restored_within_a_lease() {
+        start(node, HOURLY);
+        time.advance(ofMinutes(1));
+
+        shelf.records.clear();
+        time.advance(ofSeconds(10));
+
+        assertThat(record().length()).isEqualTo(ofMinutes(3));
+    }
+
+    @Test
+    void a_shutdown_frees_the_key_at_the_beginning_of_its_grace() {
+        start(node, HOURLY).beginToClose();
+        time.runUntilIdle();
+
+        assertThat(work.ended).isNotDone();
+        assertThat(record().isFree()).isTrue();
+    }
+
+    @Test
+    void a_shutdown_without_the_lock_frees_the_key_between_the_end_of_the_run_and_the_close() {
+        OpenSingleton job = start(node, HOURLY);
+        outage(ofSeconds(20));
+        job.beginToClose();
+        time.advance(ofSeconds(5));
+        assertThat(record().isFree()).isFalse();
+        CompletableFuture<Boolean> freeAtClose = job.runner().ended().thenApply(exit -> record().isFree());
+
+        finish();
+
+        assertThat(freeAtClose).isCompletedWithValue(true);
+    }
+
+    @Test
+    void only_an_outage_that_outlasts_the_lease_is_reported_to_the_run() {
+        List<Duration> outages = new ArrayList<>();
+        Reserver.of(start(node, HOURLY).term().orElseThrow()).afterOutage(outages::add);
+
+        for (int round = 0; round < 2; round++) {
+            outage(ofSeconds(1));
+            time.advance(ofSeconds(20));
+            assertThat(outages).hasSize(round);
+            outage(ofSeconds(20));
+            time.advance(ofSeconds(20));
+            assertThat(outages).hasSize(round + 1);
+        }
+    }
+
+    private void startOnSameMachine() {
+        SameMachineGroup group = new SameMachineGroup(Key.of("crontab"));
+        ChildSpec jobs = node.jobs("export", JobSpec.of("export", HOURLY, this::run));
+        node.start(OfAgent.wrap(jobs, "file", Mobility.NONE, Optional.of(group)));
+        node.start(OfAgent.sharedKey(group, "file", Mobility.NONE));
+        time.advance(ofSeconds(2));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"crontab, 1", "another, 0"})
+    void the_wait_for_a_shared_key_counts_for_the_runs_within_that_key(String sharedKey, int runs) {
+        String within = Reservation.idOf(Key.of(sharedKey)) + ".77";
+        shelf.records.put(Reservation.idOf(Key.of("crontab")), "reservation crontab 77 dead 180000 - true 0 1 w");
+        shelf.records.put(ID, "reservation export 78 dead 180000 " + within + " true 0 1 w");
+        startOnSameMachine();
+
+        time.advance(ofMinutes(4));
+
+        assertThat(reservedAtStart).hasSize(runs);
+    }
+
+    @Test
+    void the_deadline_of_a_shared_key_limits_the_runs_within_it() {
+        startOnSameMachine();
+        Term term = singleton("export").term().orElseThrow();
+
+        singleton("crontab").beginToClose();
+        time.runUntilIdle();
+
+        assertThat(record().isFree()).isFalse();
+        assertThat(term.remaining()).isBetween(ofSeconds(1), ofSeconds(10));
+    }
+
+    @Test
+    void a_run_reserves_the_key_of_its_machine_too() {
+        startOnSameMachine();
+
+        outage(ofMinutes(1));
+        assertThat(work.stops).isEmpty();
+        finish();
+        time.advance(ofSeconds(2));
+
+        assertThat(shelf.records.values())
+                .hasSize(2)
+                .allMatch(text -> Reservation.stored(KEY, text).isFree());
+        assertThat(node.singletons()).allMatch(Singleton::isRunning);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"reservation export 7 dead 180000 - true 0 1 w", "damaged"})
+    void a_loop_waits_for_a_silent_reservation(String text) {
+        shelf.records.put(ID, text);
+        OpenSingleton loop = startLoop();
+
+        time.advance(ofSeconds(222));
+        assertThat(loop.runner().reservation().kind()).isEqualTo(Kind.WAITS);
+        assertThat(loop.settling().orElseThrow()).isBetween(ofSeconds(1), ofSeconds(3));
+        time.advance(ofSeconds(3));
+
+        assertThat(loop.isRunning()).isTrue();
+        assertThat(record().isFree()).isTrue();
+    }
+
+    @Test
+    void a_record_that_can_not_be_read_delays_a_start_but_stops_nothing() {
+        shelf.isAway = true;
+        OpenSingleton loop = startLoop();
+        assertThat(loop.runner().reservation().kind()).isEqualTo(Kind.UNKNOWN);
+
+        shelf.isAway = false;
+        time.advance(ofSeconds(1));
+        shelf.isAway = true;
+        time.advance(ofMinutes(5));
+
+        assertThat(loop.isRunning()).isTrue();
+        assertThat(shelf.records).isEmpty();
+    }
+
+    @Test
+    void many_keys_are_read_together() {
+        for (int i = 0; i < 100; i++) {
+            node.start(ChildSpec.of("tenant-" + i, Work::new));
+        }
+        time.advance(ofSeconds(2));
+
+        assertThat(node.singletons()).allMatch(Singleton::isRunning);
+        assertThat(shelf.reads).hasValue(1);
+    }
+}

@@ -1,0 +1,70 @@
+package dev.highlander;
+
+import dev.highlander.internal.shared.ReservationShelf;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.testkit.FakeLocks;
+import java.lang.reflect.Proxy;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Gives {@link FakeLocks} a place for reservations, which a test can read, change and cut off. */
+final class ReservingLocks implements ReservationShelf {
+    final Map<String, String> records = new ConcurrentHashMap<>();
+    final AtomicInteger reads = new AtomicInteger();
+    volatile List<String> unmarked = List.of();
+    volatile boolean isAway;
+    volatile boolean isUrgent;
+
+    Locks around(FakeLocks fake) {
+        return (Locks) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Locks.class, Source.class},
+                (proxy, method, arguments) ->
+                        method.getDeclaringClass() == Source.class ? this : method.invoke(fake, arguments));
+    }
+
+    private void reach() {
+        if (isAway) {
+            throw new LocksUnavailableException("The server is away.", null);
+        }
+    }
+
+    @Override
+    public boolean covers(Key key) {
+        return true;
+    }
+
+    @Override
+    public boolean reserves(boolean isSet) {
+        return true;
+    }
+
+    @Override
+    public Map<String, String> read(Collection<String> ids) {
+        reach();
+        reads.incrementAndGet();
+        return Map.copyOf(records);
+    }
+
+    @Override
+    public boolean replace(String id, String expected, String text) {
+        reach();
+        return expected.isEmpty() ? records.putIfAbsent(id, text) == null : records.replace(id, expected, text);
+    }
+
+    @Override
+    public List<String> unmarkedNodes() {
+        reach();
+        return unmarked;
+    }
+
+    @Override
+    public void reconnectUrgently(boolean urgent) {
+        isUrgent = urgent;
+    }
+}
