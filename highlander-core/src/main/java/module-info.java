@@ -38,7 +38,9 @@ module dev.highlander.core {
             dev.highlander.jdbc;
     exports dev.highlander.internal.shared to
             dev.highlander.jdbc,
+            dev.highlander.kubernetes,
             dev.highlander.postgres,
+            dev.highlander.redis,
             dev.highlander.spring,
             dev.highlander.store;
     exports dev.highlander.internal.singleton to

@@ -1,5 +1,6 @@
 package dev.highlander.kubernetes.internal;
 
+import dev.highlander.internal.shared.ReservingStore;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.store.spi.Content;
 import dev.highlander.store.spi.Item;
@@ -15,7 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Keeps each record in a Lease. */
-final class LeaseStore implements Store {
+final class LeaseStore implements Store, ReservingStore {
     /** One silent watch is normal after a restore, and the next list cures it. */
     private static final int MOST_SILENT_WATCHES = 2;
 
@@ -213,6 +214,11 @@ final class LeaseStore implements Store {
     @Override
     public boolean mayPass(Problem refusal) {
         return refusal.code().equals(Problems.REJECTED);
+    }
+
+    @Override
+    public boolean keepsRecords() {
+        return true;
     }
 
     @Override

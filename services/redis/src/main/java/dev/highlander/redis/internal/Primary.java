@@ -284,6 +284,10 @@ final class Primary implements AutoCloseable {
         return warnings.present();
     }
 
+    boolean keepsRecords() {
+        return warnings.keepsRecords();
+    }
+
     @Override
     public void close() {
         isClosed = true;

@@ -1,5 +1,6 @@
 package dev.highlander.redis.internal;
 
+import dev.highlander.internal.shared.ReservingStore;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Namespace;
 import dev.highlander.spi.OutputStore;
@@ -17,7 +18,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import redis.clients.jedis.exceptions.JedisException;
 
 /** Records in hashes of Redis. A view reads only what has changed, when a write has published a {@linkplain Hints hint}. */
-final class RedisStore implements Store {
+final class RedisStore implements Store, ReservingStore {
     private final Primary primary;
     private final Time time;
     private final Set<String> ownLives = ConcurrentHashMap.newKeySet();
@@ -131,6 +132,11 @@ final class RedisStore implements Store {
     @Override
     public boolean mayPass(Problem refusal) {
         return RedisProblems.PASSING.contains(refusal.code());
+    }
+
+    @Override
+    public boolean keepsRecords() {
+        return primary.keepsRecords();
     }
 
     @Override

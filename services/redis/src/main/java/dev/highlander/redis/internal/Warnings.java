@@ -26,6 +26,7 @@ final class Warnings {
 
     private long shelfLossUntil = Long.MIN_VALUE;
     private Optional<Problem> eviction = Optional.empty();
+    private boolean keepsRecords;
 
     Warnings(RedisUrl url, Time time) {
         this.url = url;
@@ -59,6 +60,10 @@ final class Warnings {
         inspectAt.put(shelf, time.nanos() + INSPECT_AGAIN_NANOS);
         long left = LOSS_SECONDS - Long.parseLong(reply.text(3));
         shelfLossUntil = Math.max(shelfLossUntil, time.nanos() + TimeUnit.SECONDS.toNanos(left));
+        boolean neverEvicts = reply.text(1).matches("noeviction|volatile-.*")
+                || (!reply.text(1).isEmpty() && reply.text(2).equals("0"));
+        boolean hasAppendOnlyFile = reply.text(4).equals("1");
+        keepsRecords = neverEvicts && (hasAppendOnlyFile || url.servers > 1);
         eviction = Optional.of(reply.text(1))
                 .filter(policy ->
                         policy.startsWith("allkeys-") && !reply.text(2).equals("0"))
@@ -67,6 +72,11 @@ final class Warnings {
                         url + " has maxmemory-policy " + policy
                                 + ", so it may evict Highlander's records. That loses pauses and records of jobs.",
                         "Set the policy to noeviction or a volatile one, or use another server."));
+    }
+
+    /** False until the first inspection, and for a server that hides its settings. */
+    synchronized boolean keepsRecords() {
+        return keepsRecords;
     }
 
     private Problem writesLost() {

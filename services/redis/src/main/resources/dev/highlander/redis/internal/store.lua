@@ -124,7 +124,8 @@ end
 
 if request == 'inspect' then
   local memory, lost = info('memory'), mark()
-  return {'inspected', field(memory, 'maxmemory_policy') or '', field(memory, 'maxmemory') or '0', tostring(redis.call('TIME')[1] - lost)}
+  return {'inspected', field(memory, 'maxmemory_policy') or '', field(memory, 'maxmemory') or '0', tostring(redis.call('TIME')[1] - lost),
+    field(info('persistence'), 'aof_enabled') or '0'}
 elseif request == 'read' then
   return {'read', {(read(ARGV[6]))}}
 elseif request == 'restored' then

@@ -2,6 +2,7 @@ package dev.highlander.store.spi;
 
 import dev.highlander.internal.access.KeptConnection;
 import dev.highlander.internal.shared.ApplicationName;
+import dev.highlander.internal.shared.ReservingStore;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
@@ -105,7 +106,8 @@ public abstract class StoreService implements LockService {
         Guarantee guarantee = guarantee(lease);
         String application = application().map(ApplicationName::check).orElse(null);
         Store store = isVisitor ? storeOfVisit(VISITOR_LIMIT) : store(Duration.ofNanos(lease.replyLimit()));
-        Identity identity = new Identity(node.name(), namespace, isVisitor);
+        Identity identity =
+                new Identity(node.name(), namespace, isVisitor, !isVisitor && store instanceof ReservingStore);
         Site site = new Site(toString(), server, isVisitor ? Listen.OFF : listen);
         StoreRules rules = new StoreRules(guarantee.lease().orElseThrow(), stopsOnOutage());
         return new StoreLocks(store, node, identity, guarantee, rules, this::sharedName, time(), site, application);

@@ -20,6 +20,7 @@ public final class SampleRecords {
     public static Map<String, Item> all() {
         WriteFactory node = new WriteFactory(RULES, new Identity("web-1", Namespace.DEFAULT, false));
         WriteFactory visitor = new WriteFactory(RULES, new Identity("anna", Namespace.DEFAULT, true));
+        WriteFactory marked = new WriteFactory(RULES, new Identity("web-1", Namespace.DEFAULT, false, true));
         Life life = new Life("00112233445566778899aabbccddeeff", NOW);
         Contest contest = new Contest(RecordNames.ofKey(KEY, Namespace.DEFAULT), KEY.toString(), false);
         Mail mail = new Mail();
@@ -31,14 +32,24 @@ public final class SampleRecords {
         Reading held =
                 RULES.read(stored(node.take(RULES.read(newKey, 0), contest, life, 7, 6, "an announcement", NOW)), 0);
         return Map.of(
-                "new life", newLife,
-                "heartbeat", stored(node.heartbeat(life, newLife, mail.post(0, 0), NOW)),
-                "ended life", stored(node.over(newLife, NOW)),
-                "stand-in", stored(node.standIn(held, NOW)),
-                "visitor", stored(visitor.newLife(life, NOW)),
-                "new key", newKey,
-                "held key", held.item(),
-                "released key", stored(node.release(held, 7, NOW)));
+                "new life",
+                newLife,
+                "heartbeat",
+                stored(node.heartbeat(life, newLife, mail.post(0, 0), NOW)),
+                "ended life",
+                stored(node.over(newLife, NOW)),
+                "stand-in",
+                stored(node.standIn(held, NOW)),
+                "visitor",
+                stored(visitor.newLife(life, NOW)),
+                "marked life",
+                stored(marked.newLife(life, NOW)),
+                "new key",
+                newKey,
+                "held key",
+                held.item(),
+                "released key",
+                stored(node.release(held, 7, NOW)));
     }
 
     private static Item stored(Action.Create write) {

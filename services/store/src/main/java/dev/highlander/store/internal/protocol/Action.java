@@ -33,8 +33,12 @@ public sealed interface Action {
         }
     }
 
-    /** The child may start. The hold lasts for a lease after {@code from}. */
-    record Grant(long claim, long hold, long token, OptionalLong previous, Moment from) implements Action {}
+    /**
+     * The child may start. The hold lasts for a lease after {@code from}.
+     *
+     * @param ended the token of a term whose child has certainly stopped, even if it had reserved the key; zero if none is known
+     */
+    record Grant(long claim, long hold, long token, OptionalLong previous, long ended, Moment from) implements Action {}
 
     /** The hold lasts for a lease after {@code from}. */
     record Extend(long hold, Moment from) implements Action {}

@@ -29,6 +29,8 @@ final class Contest {
     long lastGranted;
     /** The token of the last hold that was released before it had started a child. */
     long notStarted;
+    /** The token of the last term whose end a release or a certificate has proved. */
+    long ended;
 
     long leftUntil;
     boolean wasUnsealed;

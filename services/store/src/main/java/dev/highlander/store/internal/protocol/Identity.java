@@ -6,5 +6,10 @@ import dev.highlander.lock.Namespace;
  * The node that a protocol speaks for.
  *
  * @param isVisitor whether it never claims a key
+ * @param isMarked whether it obeys reservations
  */
-public record Identity(String node, Namespace namespace, boolean isVisitor) {}
+public record Identity(String node, Namespace namespace, boolean isVisitor, boolean isMarked) {
+    Identity(String node, Namespace namespace, boolean isVisitor) {
+        this(node, namespace, isVisitor, false);
+    }
+}

@@ -86,6 +86,7 @@ class Keys {
         if (held != null) {
             Contest contest = held.contest;
             contest.held = null;
+            contest.ended = held.token;
             contest.notStarted = neverRan ? held.token : 0;
             contest.leftUntil = now + rules.turn();
             if (contest.claims.remove(held.claim)) {
@@ -136,7 +137,7 @@ class Keys {
         contest.wasUnsealed = false;
         holds.add(held, life);
         OptionalLong previous = key.previous() == 0 ? OptionalLong.empty() : OptionalLong.of(key.previous());
-        actions.add(new Action.Grant(held.claim, held.id, held.token, previous, from));
+        actions.add(new Action.Grant(held.claim, held.id, held.token, previous, contest.ended, from));
     }
 
     private boolean isGrantable(Contest contest, Reading key) {
@@ -194,8 +195,14 @@ class Keys {
         long token = rules.nextToken(key.token(), Math.max(contest.lastGranted, contest.firstTaken), now);
         long previous = !key.isSealed() ? 0 : key.life().isEmpty() ? key.previous() : key.token();
         contest.firstTaken = contest.firstTaken == 0 ? token : contest.firstTaken;
+        contest.ended = provesEnd(key) ? key.token() : contest.ended;
         String announcement = deaths.announcement(contest.claims.element());
         actions.write(writes.take(key, contest, life, token, previous, announcement, now), key);
+    }
+
+    /** Only its holder frees a key. A life that is over proves less, because a run that has reserved its key outlasts the life. */
+    boolean provesEnd(Reading key) {
+        return deaths.hasEnded(key) || (key.isSealed() && key.life().isEmpty());
     }
 
     /** Frees the keys that the view shows as this life's, and that it does not use. That covers takes whose reply was lost. */

@@ -32,6 +32,8 @@ public record Reading(Item item, boolean isSealed, long seenAt) {
     static final String SEAL = "seal";
     /** Of a life: its latest texts. */
     static final String SAID = "said";
+    /** Of a life: its node obeys reservations. It is not sealed, because nodes of 0.4.0 must compute the same seal. */
+    static final String MARK = "obeys";
 
     static final String VISITOR = "visitor";
     static final String NODE = "node";
@@ -70,6 +72,10 @@ public record Reading(Item item, boolean isSealed, long seenAt) {
 
     public boolean isVisitor() {
         return !content().fact(VISITOR).isEmpty();
+    }
+
+    boolean isMarked() {
+        return !content().fact(MARK).isEmpty();
     }
 
     public String node() {

@@ -430,6 +430,21 @@ public class StoreProtocol {
         return isReady;
     }
 
+    /** The names of the namespace's living nodes that ignore reservations. Empty unless the view shows a recent heartbeat of this node. */
+    public Optional<List<String>> unmarkedNodes(Moment now) {
+        if (life == null || life.confirmed == null || now.at() >= rules.stopsAt(life.confirmed, now)) {
+            return Optional.empty();
+        }
+        return Optional.of(view.lives().stream()
+                .filter(other -> other.namespace().equals(identity.namespace().name()))
+                .filter(other -> !other.isMarked() && !other.isVisitor())
+                .filter(other -> !other.isOver() && now.at() < view.leases.stillAt(other))
+                .map(Reading::node)
+                .distinct()
+                .sorted()
+                .toList());
+    }
+
     public boolean isClosing() {
         return isClosing;
     }

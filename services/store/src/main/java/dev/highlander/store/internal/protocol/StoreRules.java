@@ -34,7 +34,7 @@ public class StoreRules {
     }
 
     /** Whether a hold is lost as soon as one of its records is missing. */
-    final boolean stopsOnOutage() {
+    public final boolean stopsOnOutage() {
         return stopsOnOutage;
     }
 

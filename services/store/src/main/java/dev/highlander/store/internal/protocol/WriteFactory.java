@@ -111,6 +111,9 @@ final class WriteFactory {
         facts.put(Reading.NODE, identity.node());
         facts.put(Reading.NAMESPACE, identity.namespace().name());
         facts.put(Reading.LEASE, leaseMillis());
+        if (identity.isMarked()) {
+            facts.put(Reading.MARK, "true");
+        }
         if (identity.isVisitor()) {
             facts.put(Reading.VISITOR, "true");
         }

@@ -1,6 +1,7 @@
 package dev.highlander.store.internal.session;
 
 import dev.highlander.internal.shared.KeyShelf;
+import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Namespace;
@@ -19,9 +20,9 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /** The notes of a namespace, or the records of its jobs: one text in each record. No view follows them. */
-public final class Shelf implements JobRecords, KeyShelf, OutputStore.Source {
+public sealed class Shelf implements JobRecords, KeyShelf, OutputStore.Source {
     private static final String TEXT = "text";
-    private static final String KEYS = "term";
+    private static final String JOBS = "job";
     /** Beyond this number, one list is cheaper than single reads. */
     private static final int MOST_SINGLE_READS = 3;
 
@@ -44,7 +45,26 @@ public final class Shelf implements JobRecords, KeyShelf, OutputStore.Source {
     }
 
     public static Shelf jobs(Supplier<Store> store, Namespace namespace, Time time) {
-        return new Shelf(store, "job", namespace, time);
+        return new Shelf(store, JOBS, namespace, time);
+    }
+
+    static Shelf keys(Supplier<Store> store, Namespace namespace, Time time) {
+        return new Shelf(store, "term", namespace, time);
+    }
+
+    /** The records of jobs, for a node whose store has reservations. */
+    static final class WithReservations extends Shelf implements ReservationShelf.Source {
+        private final ReservationShelf reservations;
+
+        WithReservations(Supplier<Store> store, Namespace namespace, Time time, ReservationShelf reservations) {
+            super(store, JOBS, namespace, time);
+            this.reservations = reservations;
+        }
+
+        @Override
+        public ReservationShelf reservations() {
+            return reservations;
+        }
     }
 
     @Override
@@ -94,12 +114,12 @@ public final class Shelf implements JobRecords, KeyShelf, OutputStore.Source {
 
     @Override
     public Map<String, String> readKeyRecords() {
-        return new Shelf(store, KEYS, namespace, time).readAll();
+        return keys(store, namespace, time).readAll();
     }
 
     @Override
     public boolean replaceKeyRecord(String id, String expected, String text) {
-        return new Shelf(store, KEYS, namespace, time).replace(id, expected, text);
+        return keys(store, namespace, time).replace(id, expected, text);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.highlander.store.internal.session;
 
+import dev.highlander.internal.shared.ReservingStore;
 import dev.highlander.internal.shared.SharedKeys;
 import dev.highlander.lock.Check;
 import dev.highlander.lock.Claim;
@@ -12,6 +13,7 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Messages;
+import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
 import dev.highlander.lock.Notes;
 import dev.highlander.lock.Subscription;
@@ -44,6 +46,7 @@ public final class StoreLocks implements Locks {
     private final Time time;
     private final String where;
     private final StoreSession session;
+    private final JobRecords jobRecords;
     private final SharedKeys sharedKeys;
     private volatile boolean closed;
 
@@ -65,7 +68,15 @@ public final class StoreLocks implements Locks {
         this.time = time;
         this.where = site.name();
         this.session = new StoreSession(store, rules, node, identity, time, site);
-        this.sharedKeys = new SharedKeys(identity.namespace(), session.conditions, Troubles.LOG);
+        Namespace namespace = identity.namespace();
+        this.jobRecords = store instanceof ReservingStore reserving
+                ? new Shelf.WithReservations(
+                        session::store,
+                        namespace,
+                        time,
+                        new StoreReservations(reserving, session, rules, sharedNames, namespace, time))
+                : Shelf.jobs(session::store, namespace, time);
+        this.sharedKeys = new SharedKeys(namespace, session.conditions, Troubles.LOG);
         sharedKeys.watch(this, application);
     }
 
@@ -143,7 +154,7 @@ public final class StoreLocks implements Locks {
 
     @Override
     public JobRecords jobRecords() {
-        return Shelf.jobs(session::store, identity.namespace(), time);
+        return jobRecords;
     }
 
     @Override

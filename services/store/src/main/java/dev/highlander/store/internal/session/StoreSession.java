@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -148,6 +149,14 @@ final class StoreSession {
         return store;
     }
 
+    /** Completes with an empty result if the view is not current. */
+    CompletableFuture<Optional<List<String>>> unmarkedNodes() {
+        return CompletableFuture.supplyAsync(
+                        () -> protocol.unmarkedNodes(Moment.now(time)).filter(any -> !troubles.isFailing(Kind.VIEW)),
+                        work::execute)
+                .completeOnTimeout(Optional.empty(), rules.lease().replyLimit(), TimeUnit.NANOSECONDS);
+    }
+
     private void on(Runnable event) {
         work.execute(() -> handle(event));
     }
@@ -201,6 +210,7 @@ final class StoreSession {
         } else if (action instanceof Action.Grant grant) {
             Trust trust = new Trust(grant.from(), rules.lease(), time);
             claimants.granted(grant.claim(), grant.hold(), grant.token(), grant.previous(), trust, time.nanos());
+            claimants.sawEnd(grant.hold(), grant.ended());
         } else if (action instanceof Action.Extend extend) {
             Optional.ofNullable(claimants.trust(extend.hold())).ifPresent(trust -> trust.extend(extend.from()));
             claimants.confirmed(extend.hold());

@@ -62,6 +62,10 @@ final class Troubles {
         failures.put(kind, next);
     }
 
+    boolean isFailing(Kind kind) {
+        return failures.containsKey(kind);
+    }
+
     /** Forgets an outage that a write to a key has met, since that write may never be repeated. */
     void confirmed() {
         failures.computeIfPresent(Kind.OTHER, (kind, failure) -> failure.isRefusal() ? failure : null);

@@ -223,6 +223,7 @@ final class ExploreNode {
                 case "StoreProtocol.followedAt" -> write(Math.min(now - (Long) value, 3 * TICK));
                 case "ExploreNode.view" -> write(Long.signum((Long) value));
                 case "StoreProtocol.viewNumber", "StepActions.wakeAt" -> {}
+                case "Contest.ended", "Grant.ended" -> {} // they only matter for reservations
                 default -> any(value);
             }
         }

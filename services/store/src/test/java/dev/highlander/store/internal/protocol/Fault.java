@@ -53,7 +53,9 @@ enum Fault {
     /** Most nodes listen, and get certificates of death. Each key has claims of tasks, and of trees that outlive their process. */
     CERTIFICATES,
     /** The tasks of nodes that listen are commands. A guard is killed alone, and replaced. */
-    KILL_GUARD;
+    KILL_GUARD,
+    /** A hold is released many leases late, as that of a run which has reserved its key. */
+    OUTLAST;
 
     /** Returns about half of the faults. Worlds with all of them get nowhere. Leaves out what the stated conditions exclude. */
     static Set<Fault> some(Random random) {

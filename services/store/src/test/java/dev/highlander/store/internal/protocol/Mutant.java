@@ -16,6 +16,7 @@ import static dev.highlander.store.internal.protocol.Fault.KILL_GUARD;
 import static dev.highlander.store.internal.protocol.Fault.LATE_WRITES;
 import static dev.highlander.store.internal.protocol.Fault.NUMERIC_KEYS;
 import static dev.highlander.store.internal.protocol.Fault.OLD_VIEWS;
+import static dev.highlander.store.internal.protocol.Fault.OUTLAST;
 import static dev.highlander.store.internal.protocol.Fault.REPLICA_RETURNS;
 import static dev.highlander.store.internal.protocol.Fault.RESTORE;
 import static dev.highlander.store.internal.protocol.Fault.ROVING_CUT;
@@ -82,6 +83,10 @@ enum Mutant {
     CERTIFICATE_ENDS_RUN(10, CERTIFICATES, KILL),
     CERTIFICATE_FREES_UNSEALED_KEY(1, CERTIFICATES, KILL, EDIT_KEY),
     CERTIFICATE_FREES_NEW_KEY(96, CERTIFICATES, KILL, DELETE_KEY, OLD_VIEWS),
+    // Mistakes with the proof that ends a reservation.
+    EXPIRY_PROVES_END(1, OUTLAST, CUT),
+    UNSEALED_KEY_PROVES_END(1, OUTLAST, EDIT_KEY),
+
     // Mistakes with replicas: see SimRedis.
     NO_FORGETTING(1, FAILOVER),
     NO_FORGETTING_WHEN_A_REPLICA_ATTACHES(1, FAILOVER, REPLICA_RETURNS),
@@ -209,6 +214,12 @@ enum Mutant {
                                 || (mistakes.contains(ABSENCE_FREES) && key.isSealed() && view.get(key.life()) == null)
                                 || (mistakes.contains(CERTIFICATE_ENDS_RUN) && hasLostATerm(key.life()))
                                 || super.mayTake(contest, key, now);
+                    }
+
+                    @Override
+                    boolean provesEnd(Reading key) {
+                        return super.provesEnd(key)
+                                || mistakes.contains(key.isSealed() ? EXPIRY_PROVES_END : UNSEALED_KEY_PROVES_END);
                     }
 
                     private boolean hasLostATerm(String life) {

@@ -33,6 +33,9 @@ final class SimNode {
     private final Map<Long, String> claims = new HashMap<>();
     private final Map<Long, Child> children = new TreeMap<>();
     private final Set<Long> trees = new HashSet<>();
+    private final Set<Long> lost = new HashSet<>();
+    /** The children that have started, and whose holds are not released. */
+    private final Set<Child> unreleased = new HashSet<>();
     /** Null unless the node listens. */
     private final String process;
     /** Null unless the node runs commands. */
@@ -77,6 +80,10 @@ final class SimNode {
         void trust(Moment moment) {
             from = moment.at();
             sleptBefore = sleptAtLeap.get(moment.leap());
+        }
+
+        String term() {
+            return key + " " + grant.token();
         }
 
         long deadBy() {
@@ -212,6 +219,9 @@ final class SimNode {
                 world.judge.stops(child, child.key, world.now());
             }
         }
+        unreleased.stream()
+                .filter(child -> !trees.contains(child.grant.claim()))
+                .forEach(child -> world.unended.remove(child.term()));
         children.clear();
         isGone = true;
         if (process != null) {
@@ -342,6 +352,11 @@ final class SimNode {
 
     private void carryOut(Action action) {
         world.trace(() -> "    " + name + ": " + SimWorld.brief(action));
+        if (action instanceof Action.Lose lose) {
+            lost.add(lose.hold());
+        } else if (action instanceof Action.Extend extend && lost.contains(extend.hold())) {
+            world.judge.violated(name + " extends a lost hold");
+        }
         if (action instanceof Action.Follow follow) {
             follow(follow);
         } else if (action instanceof Action.Write write) {
@@ -349,6 +364,9 @@ final class SimNode {
         } else if (action instanceof Action.Grant grant) {
             Child child = new Child(grant);
             grant.previous().ifPresent(previous -> world.judge.follows(child.key, grant.token(), previous));
+            if (world.unended.contains(child.key + " " + grant.ended())) {
+                world.judge.violated("two copies, if the term " + grant.ended() + " has reserved " + child.key);
+            }
             children.put(grant.hold(), child);
             world.at(world.startTime(), () -> awake(() -> begin(child)));
         } else if (action instanceof Action.Extend extend && children.containsKey(extend.hold())) {
@@ -437,6 +455,8 @@ final class SimNode {
             return;
         }
         child.runs = true;
+        unreleased.add(child);
+        world.unended.add(child.term());
         world.trace(() -> name + " starts " + child.key + " with the token " + child.grant.token());
         world.judge.begins(child.key, child.grant.token());
         runs(child);
@@ -468,9 +488,17 @@ final class SimNode {
         if (children.remove(child.grant.hold()) != null) {
             world.trace(() -> name + " has stopped " + child.key);
             world.judge.stops(child, child.key, world.now());
+            long releasesAt = world.happens(Fault.OUTLAST, 1)
+                    ? world.troubleFor(world.upTo(8 * L))
+                    : world.trip(Fault.DELETE_AROUND_A_CUT, 1);
             world.at(
-                    world.trip(Fault.DELETE_AROUND_A_CUT, 1),
-                    () -> on(() -> protocol.release(child.grant.hold(), !child.runs, now().at())));
+                    releasesAt,
+                    () -> on(() -> {
+                        if (unreleased.remove(child)) {
+                            world.unended.remove(child.term());
+                        }
+                        protocol.release(child.grant.hold(), !child.runs, now().at());
+                    }));
         }
     }
 }

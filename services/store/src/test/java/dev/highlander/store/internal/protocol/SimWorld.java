@@ -33,6 +33,8 @@ final class SimWorld {
     final List<String> keys;
     final SimStore store;
     final Set<String> deadProcesses = new HashSet<>();
+    /** The terms, as key and token, whose children might still run if they had reserved their keys. */
+    final Set<String> unended = new HashSet<>();
 
     private final SimClock clock = new SimClock(START);
     private final Random random;
@@ -160,6 +162,7 @@ final class SimWorld {
                     STOP_ON_OUTAGE,
                     NUMERIC_KEYS,
                     NEIGHBOUR,
+                    OUTLAST,
                     DELETE_BEFORE_CREATION -> {} // they last
         }
     }

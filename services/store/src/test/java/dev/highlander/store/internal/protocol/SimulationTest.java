@@ -46,6 +46,12 @@ final class SimulationTest {
                 Set.of(Fault.NEIGHBOUR, Fault.DIFFERENT_LEASES, Fault.OUTAGE, Fault.DELETE_ALL, Fault.CUT));
     }
 
+    @Test
+    void a_hold_that_outlasts_its_lease_leaves_no_proof_of_its_end() {
+        int count = LONG ? 500 : THOROUGH ? 8 : 2;
+        run(1, count, Set.of(Fault.OUTLAST, Fault.CUT, Fault.CLOSE, Fault.CERTIFICATES, Fault.KILL, Fault.DELETE_ALL));
+    }
+
     /** Nodes once believed the lease in an edited run, and ended a living holder after a millisecond. */
     @Test
     void an_edit_of_a_run_shortens_no_wait() {

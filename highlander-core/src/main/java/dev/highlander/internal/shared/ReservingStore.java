@@ -1,0 +1,7 @@
+package dev.highlander.internal.shared;
+
+/** A store whose nodes have a {@link ReservationShelf}. Stores of third parties have none, because they may lose any record at any time. */
+public interface ReservingStore {
+    /** Whether the server is known to keep its records through a restart, and when its memory is full. Returns at once. */
+    boolean keepsRecords();
+}
