@@ -8,6 +8,9 @@ import dev.highlander.Singleton;
 import dev.highlander.State;
 import dev.highlander.Transition;
 import dev.highlander.embedded.PostgresServer;
+import dev.highlander.internal.reservation.Reservation;
+import dev.highlander.internal.shared.ReservationShelf;
+import dev.highlander.job.Schedule;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
@@ -72,6 +75,16 @@ class CertificateTest {
         public static void main(String[] args) throws Exception {
             PostgresLocks locks = builder(args[0], args[1], "other").connect();
             CountDownLatch never = new CountDownLatch(1);
+            if (args[2].equals("run")) {
+                Highlander.with(locks)
+                        .outlast(Duration.ofHours(1))
+                        .schedule("job", Schedule.oncePerTerm(), run -> {
+                            System.out.println("RUNNING");
+                            never.await();
+                        })
+                        .await();
+                return;
+            }
             ChildSpec child = args[2].equals("command")
                     ? ChildSpec.command("job", "sleep", "1000")
                     : ChildSpec.task("job", never::await);
@@ -106,6 +119,26 @@ class CertificateTest {
             other.destroyForcibly();
             children.forEach(ProcessHandle::destroyForcibly); // a command outlives it, and keeps this JVM's output open
             said.close();
+        }
+    }
+
+    @Test
+    void a_certificate_spares_the_wait_for_a_reserved_run() throws Exception {
+        start("run");
+        try (PostgresLocks locks = builder(server.url(), namespace, "standby").connect();
+                Singleton standby = Highlander.with(locks).start(KEY, ChildSpec.task("job", never::await))) {
+            awaitLifeline(locks);
+            assertThat(ReservationShelf.of(locks)
+                            .orElseThrow()
+                            .read(List.of(Reservation.idOf(KEY)))
+                            .values())
+                    .singleElement()
+                    .matches(text -> !Reservation.stored(KEY, text).isFree());
+
+            other.destroyForcibly();
+
+            standby.awaitRunning(Duration.ofMinutes(2));
+            assertThat(standby.term()).isPresent();
         }
     }
 

@@ -19,6 +19,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -54,7 +55,7 @@ final class RoundTripsTest {
 
     @ParameterizedTest
     @EnumSource
-    void a_new_holder_waits_for_two_or_three_statements_and_an_old_one_for_one(Variant variant) throws Exception {
+    void a_new_holder_waits_for_three_or_four_statements_and_an_old_one_for_one(Variant variant) throws Exception {
         LockId lock = LockId.of(KEY, nodes.namespace);
         String number = "(" + lock.classId() + "::bigint << 32) | (" + lock.objId() + "::bigint & 4294967295)";
         String notify = "pg_notify('" + Channels.channel(nodes.namespace) + "', '";
@@ -76,6 +77,10 @@ final class RoundTripsTest {
                                         .count()
                                 >= 2);
             }
+            await("the warm-up")
+                    .atMost(Nodes.PATIENCE)
+                    .until(() -> Collections.frequency(executed, "reservation")
+                            >= LockRequests.WARM_UPS + 2); // after the mark and its review
             statement.execute("select " + notify + "clean " + lock.wire() + " 1')");
             statement.execute("select pg_advisory_unlock(" + number + "), " + notify + "free " + lock.wire() + "')");
         }
@@ -87,8 +92,8 @@ final class RoundTripsTest {
         assertThat(executed.subList(executed.lastIndexOf("try"), executed.size()))
                 .containsExactlyElementsOf(
                         variant == Variant.LEDGER
-                                ? List.of("try", "begin", "run", "clean")
-                                : List.of("try", "run", "clean"));
+                                ? List.of("try", "begin", "run", "reservation", "clean")
+                                : List.of("try", "run", "reservation", "clean"));
     }
 
     private PostgresLocks.Builder builder(Variant variant) {
@@ -153,6 +158,9 @@ final class RoundTripsTest {
             return "run";
         } else if (sql.contains("'clean '")) {
             return "clean";
+        }
+        if (sql.contains("'highlander_jobs'")) {
+            return "reservation";
         }
         if (sql.startsWith("select ((")) {
             return "token";
