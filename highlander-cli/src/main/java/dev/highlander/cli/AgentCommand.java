@@ -16,8 +16,10 @@ import dev.highlander.cli.page.PageOptions;
 import dev.highlander.cli.place.NodeOptions;
 import dev.highlander.cli.place.Place;
 import dev.highlander.cli.run.HttpOptions;
+import dev.highlander.lock.Lease;
 import dev.highlander.spi.Listen;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -97,6 +99,9 @@ final class AgentCommand extends PlaceCommand {
     private final NodeOptions how = new NodeOptions();
 
     @Mixin
+    private final OutlastOption outlast = new OutlastOption();
+
+    @Mixin
     private final AgentGuards guards = new AgentGuards();
 
     @Mixin
@@ -136,9 +141,11 @@ final class AgentCommand extends PlaceCommand {
         if (!checks) {
             return run(given, jobs, account);
         }
+        Lease lease = how.lease().orElse(Lease.DEFAULT);
+        var unused = outlast.checked(lease);
         jobs.warnings().forEach(warning -> tell("WARN", warning));
         out.print(NextTicks.describe(jobs, Instant.now()));
-        return isTextOnly ? ExitStatus.OK : checkMachine(jobs, account);
+        return isTextOnly ? ExitStatus.OK : checkMachine(jobs, new Host(account, lease, environment));
     }
 
     private int imported(Path crontab) {
@@ -152,8 +159,7 @@ final class AgentCommand extends PlaceCommand {
         return ExitStatus.OK;
     }
 
-    private int checkMachine(JobFile jobs, Account account) {
-        Host host = new Host(account, environment);
+    private int checkMachine(JobFile jobs, Host host) {
         List<String> hindrances = jobs.jobs().stream()
                 .flatMap(job -> host.hindrance(job).stream()
                         .map(why -> jobs.lineAbout(job, job.key() + " can't run on this machine. " + why)))
@@ -165,6 +171,7 @@ final class AgentCommand extends PlaceCommand {
     private int run(Path path, JobFile jobs, Account account) throws InterruptedException {
         where.refuseLedger(how);
         Place place = where.place(environment, how, Listen.OFF, guards::ignore);
+        Optional<Duration> outage = outlast.checked(place.lease(how));
         Narrator narrator = new Narrator(
                 err, false, logging.format(), Map.of("node", how.node().name()), quiet);
         if (!http.isGiven()) {
@@ -183,6 +190,6 @@ final class AgentCommand extends PlaceCommand {
                 new OutputLog(out, logging.format()),
                 outputs.directory(environment),
                 environment);
-        return process.run(jobs, how, port);
+        return process.run(jobs, how, outage, port);
     }
 }

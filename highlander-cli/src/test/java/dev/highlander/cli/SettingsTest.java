@@ -69,6 +69,7 @@ class SettingsTest {
             Map.entry("pod-label", List.of("null", "a=b", "c=d")),
             Map.entry("once-per", List.of("null", "12h", "1h")),
             Map.entry("time-limit", List.of("PT0S", "4h", "1h")),
+            Map.entry("outlast", List.of("null", "5m", "0")),
             Map.entry("quiet", List.of("false", "true", "false")),
             Map.entry("insecure", List.of("false", "true", "false")),
             Map.entry("namespace", List.of("Namespace[name=default]", "a", "b")),

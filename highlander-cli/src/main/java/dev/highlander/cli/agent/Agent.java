@@ -164,7 +164,7 @@ public final class Agent {
 
     /** Asks the name service, so don't call it under the lock. */
     private Changes changesFor(JobFile file) {
-        return Changes.of(versions(), file, new Host(account, parts.environment));
+        return Changes.of(versions(), file, new Host(account, parts.lease, parts.environment));
     }
 
     private synchronized Map<Key, JobDefinition> versions() {

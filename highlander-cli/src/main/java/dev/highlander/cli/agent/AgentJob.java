@@ -128,6 +128,7 @@ final class AgentJob implements ScheduledCommand.Listener {
                 .listener(
                         new JobNarrator(narrator, launch.program(), job.timing().isEmpty()));
         highlander = job.address().map(highlander::address).orElse(highlander);
+        highlander = job.outlast().map(highlander::outlast).orElse(highlander);
         ChildSpec spec =
                 job.timing().isPresent() ? scheduled(highlander, job.timing().get()) : daemon(highlander);
         Mobility mobility = job.timing().isPresent() ? Mobility.BUSY : hasJustStarted ? Mobility.OPENS : Mobility.STAYS;

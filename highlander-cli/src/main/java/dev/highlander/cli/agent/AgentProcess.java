@@ -29,6 +29,7 @@ import dev.highlander.page.internal.Page;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -89,9 +90,10 @@ public final class AgentProcess {
     }
 
     /** Runs the jobs until a signal comes or the first connection fails, and returns the exit status. */
-    public int run(JobFile first, NodeOptions how, Optional<Port> port) {
+    public int run(JobFile first, NodeOptions how, Optional<Duration> outlast, Optional<Port> port) {
         Locks locks = parts.locks();
-        Highlander highlander = Run.highlander(locks, how.storedRequestsOnly());
+        Highlander plain = Run.highlander(locks, how.storedRequestsOnly());
+        Highlander highlander = outlast.map(plain::outlast).orElse(plain);
         MetricsPage metrics = port.isEmpty() ? null : new MetricsPage(locks);
         Agent agent = new Agent(
                 parts, metrics == null ? highlander : highlander.listener(metrics.listener()), account, first);

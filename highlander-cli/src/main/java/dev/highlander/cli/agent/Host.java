@@ -6,6 +6,8 @@ import dev.highlander.cli.jobfile.EnvironmentFile;
 import dev.highlander.cli.jobfile.JobDefinition;
 import dev.highlander.cli.jobfile.RootOnly;
 import dev.highlander.cli.run.Program;
+import dev.highlander.internal.reservation.Reservation;
+import dev.highlander.lock.Lease;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
@@ -26,6 +28,7 @@ public final class Host {
     private static final long READ_SECONDS = 10;
 
     private final Account own;
+    private final Lease lease;
     private final Map<String, String> environment;
     private final Map<String, Optional<Account>> accounts = new HashMap<>();
 
@@ -71,7 +74,8 @@ public final class Host {
         }
     }
 
-    public Host(Account own, Map<String, String> environment) {
+    public Host(Account own, Lease lease, Map<String, String> environment) {
+        this.lease = lease;
         this.own = own;
         this.environment = environment;
     }
@@ -87,6 +91,11 @@ public final class Host {
     }
 
     Setup setUp(JobDefinition job) throws UnfitException {
+        try {
+            job.outlast().ifPresent(time -> Reservation.checkSetting(time, Optional.of(lease)));
+        } catch (IllegalArgumentException e) {
+            throw new UnfitException("its outlast is below the lease", String.valueOf(e.getMessage()));
+        }
         Account user = job.user().isEmpty() ? own : account(job.user().get());
         Path directory = job.workingDirectory().orElse(Files.isDirectory(user.home()) ? user.home() : Path.of("/"));
         if (!Files.isDirectory(directory)) {

@@ -1,6 +1,7 @@
 package dev.highlander.cli.input;
 
 import dev.highlander.Location;
+import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
@@ -60,6 +61,19 @@ public final class Converters {
             } catch (IllegalArgumentException e) {
                 throw new TypeConversionException(LibraryMessage.of(e));
             }
+        }
+    }
+
+    /** The setting {@code outlast}. It is compared with the lease later, when that is known. */
+    public static final class OfOutlast extends Reader<Duration> {
+        @Override
+        protected Duration read(String text) {
+            Duration outlast = Durations.parseLimit(text);
+            if (!outlast.isZero() && (outlast.compareTo(Lease.MIN) < 0 || outlast.compareTo(Reservation.LONGEST) > 0)) {
+                throw Durations.refusal(
+                        text, "is out of range. Write at least the lease and at most 1d, or 0 to reserve nothing.");
+            }
+            return outlast;
         }
     }
 

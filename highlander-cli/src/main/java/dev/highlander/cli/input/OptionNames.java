@@ -58,6 +58,7 @@ public final class OptionNames {
             "on-loss",
             "once-per",
             "only-address",
+            "outlast",
             "output-directory",
             "peers",
             "pod-label",

@@ -25,6 +25,7 @@ import java.util.Optional;
  * @param keepsBackground whether the processes that a run leaves behind go on
  * @param isUndeclaredDaemon whether it has neither a schedule nor a {@code restart} of its own, and so may have lost a line
  * @param sameMachine the key that an agent must hold before it claims the job's own
+ * @param outlast replaces the agent's {@code --outlast}
  * @param timing empty for a daemon
  */
 public record JobDefinition(
@@ -46,6 +47,7 @@ public record JobDefinition(
         boolean isEnabled,
         boolean isUndeclaredDaemon,
         Optional<Key> sameMachine,
+        Optional<Duration> outlast,
         Optional<Timing> timing) {
     /** The name of the command in messages. The text of a script may hold secrets, and the name of its shell says nothing. */
     public String program() {

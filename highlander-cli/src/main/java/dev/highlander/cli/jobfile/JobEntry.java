@@ -75,9 +75,11 @@ final class JobEntry {
                 .map(expression -> Schedule.cron(expression, zone))
                 .or(() -> own.get(Setting.EVERY))
                 .map(schedule -> timing(schedule, zone));
-        // Only a name that is present is hashed, so that a job without one keeps the hash that 0.3.0 gives it.
+        // These are hashed only if present, so that a job without them keeps the hash that earlier versions give it.
         var sameMachine = get(Setting.SAME_MACHINE).map(this::hashed);
         boolean keepsBackground = get(Setting.BACKGROUND).orElse(false) && hashed(true);
+        var outlast = get(Setting.OUTLAST);
+        outlast.ifPresent(time -> hashed(List.of(Setting.OUTLAST.name, time)));
         return new JobDefinition(
                 key,
                 name.line(),
@@ -97,6 +99,7 @@ final class JobEntry {
                 get(Setting.ENABLED).orElse(true),
                 !isScheduled && own.get(Setting.RESTART).isEmpty() && !own.isWrong(Setting.RESTART),
                 sameMachine,
+                outlast,
                 timing);
     }
 

@@ -58,6 +58,7 @@ final class Setting<T> {
     static final Setting<Integer> RETRIES = text("retries", Scope.SCHEDULED, Values::retries);
     static final Setting<Duration> RETRY_PAUSE = text("retry-pause", Scope.SCHEDULED, Durations::parse);
     static final Setting<Duration> CATCH_UP = text("catch-up", Scope.SCHEDULED, new Converters.OfLimit()::convert);
+    static final Setting<Duration> OUTLAST = text("outlast", Scope.SCHEDULED, new Converters.OfOutlast()::convert);
     static final Setting<JobSpec.Overlap> OVERLAP = text("overlap", Scope.SCHEDULED, Values::overlap);
     static final Setting<Boolean> BACKGROUND = text("background", Scope.SCHEDULED, Values::keepsBackground);
     static final Setting<Boolean> STARTED_BY_ANYBODY = text("started-by-anybody", Scope.SCHEDULED, Values::flag);

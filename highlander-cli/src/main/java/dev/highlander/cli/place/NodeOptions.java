@@ -96,7 +96,7 @@ public final class NodeOptions {
         return node == null ? Node.here() : node;
     }
 
-    Optional<Lease> lease() {
+    public Optional<Lease> lease() {
         return Optional.ofNullable(lease);
     }
 

@@ -180,6 +180,8 @@ class JobFileTest {
                 "time-limit: 1h",
                 "catch-up: 1h",
                 "catch-up: 0",
+                "outlast: 0",
+                "outlast: 5m",
                 "retries: 1",
                 "retries: 1, retry-pause: 1s",
                 "overlap: wait",

@@ -75,13 +75,13 @@ public @interface ClusterSingleton {
 
     /**
      * Whether the latest missed tick runs however late it is, for example after all instances were down. Without this, a cron tick may
-     * be ten minutes late. Only for {@code @Scheduled} methods, like the next five attributes.
+     * be ten minutes late. Only for {@code @Scheduled} methods, like the next six attributes.
      */
     boolean catchUp() default false;
 
     /**
      * How long a run may take, such as {@code 2h}. After that, it is stopped and recorded as timed out. There is no limit by
-     * default. May have {@code ${placeholders}} and {@code #{expressions}}, like the next four attributes.
+     * default. May have {@code ${placeholders}} and {@code #{expressions}}, like the next five attributes.
      */
     String timeLimit() default "";
 
@@ -93,6 +93,12 @@ public @interface ClusterSingleton {
 
     /** The wait before each retry, such as {@code 1m}. The default is ten seconds. */
     String retryPause() default "";
+
+    /**
+     * How long a run goes on in an outage of the lock service, such as {@code 5m} or {@code 0}. After a crash during a run, the key
+     * waits 1.25 times as long. The default is {@code highlander.outlast}, or else that of {@link dev.highlander.Highlander#outlast}.
+     */
+    String outlast() default "";
 
     /**
      * With {@code true}, fixed rates and delays begin anew whenever an instance gets the key. With {@code false}, they go on from the

@@ -149,6 +149,12 @@ public class HighlanderAutoConfiguration {
         if (properties.whenStuck() != null) {
             highlander = highlander.whenStuck(properties.whenStuck());
         }
+        String outlast = environment.getProperty("highlander.outlast", "").strip();
+        if (!outlast.isEmpty()) {
+            Highlander before = highlander;
+            highlander =
+                    LockProblems.checked("highlander.outlast", () -> before.outlast(DurationBinding.parse(outlast)));
+        }
         String address = environment.getProperty("highlander.address", "").strip();
         if (!address.isEmpty()) {
             highlander = highlander.address(

@@ -186,6 +186,9 @@ class JobsOfMethodsTest extends ScheduledFixture {
                 refused(Attributes.class, "retries=many", "retries is \"many\""),
                 refused(Attributes.class, "retries=101", "101 retries"),
                 refused(Attributes.class, "limit=0s", "time limit"),
+                refused(Attributes.class, "outlast=2d", "outlast"),
+                refused(Attributes.class, "highlander.outlast=2d", "highlander.outlast"),
+                refused(Attributes.class, "highlander.outlast=long", "highlander.outlast"),
                 refused(Attributes.class, "anybody=yes", "startedByAnybody is \"yes\""),
                 refused(LimitedLoop.class, "loop", "are for @Scheduled methods"));
     }
@@ -286,6 +289,7 @@ class JobsOfMethodsTest extends ScheduledFixture {
                 value = "jobs",
                 retries = "${retries:}",
                 timeLimit = "${limit:}",
+                outlast = "${outlast:0}",
                 startedByAnybody = "${anybody:}")
         void run() {}
     }

@@ -105,11 +105,12 @@ final class ChildFactory {
         if (!(annotation.timeLimit()
                         + annotation.retries()
                         + annotation.retryPause()
+                        + annotation.outlast()
                         + annotation.anewEachTerm()
                         + annotation.startedByAnybody())
                 .isBlank()) {
             throw new IllegalArgumentException(
-                    "timeLimit, retries, retryPause, anewEachTerm and startedByAnybody are for"
+                    "timeLimit, retries, retryPause, outlast, anewEachTerm and startedByAnybody are for"
                             + " @Scheduled methods, and it has no @Scheduled.");
         }
     }
@@ -307,6 +308,7 @@ final class ChildFactory {
         String[] avoided = values.names(annotation.avoidedNodes()).toArray(String[]::new);
         Highlander here = preferred.length == 0 ? highlander : highlander.preferredNodes(preferred);
         here = avoided.length == 0 ? here : here.avoidedNodes(avoided);
+        here = values.duration(annotation.outlast()).map(here::outlast).orElse(here);
         return values.text(annotation.podLabel()).map(here::podLabel).orElse(here);
     }
 
