@@ -1,0 +1,143 @@
+package dev.highlander.internal.reservation;
+
+import dev.highlander.internal.reservation.ReservationMachine.Reserving;
+import dev.highlander.internal.reservation.ReservationSimulation.Hazard;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Loss;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * The rules of reservations, each with one mistake. The names are those of {@code proof/spec/ReservationModel.java}. Mistakes of the
+ * machines are made here, and those of their runner or of the server by the {@link ReservationSimulation}.
+ */
+enum ReservationMutant {
+    NONE,
+    UNCONFIRMED,
+    LATE_ANSWER,
+    FROM_ANSWER,
+    LEASE_ON_RENEWAL,
+    RELEASES_EARLY,
+    SAME_TEXT,
+    NO_RENEWAL,
+    TRUSTS_WHILE_FREEING,
+    FREES_ANY_TEXT,
+    FREES_BEFORE_END,
+    READS_AT_GRANT,
+    COUNTS_AS_STANDBY,
+    NO_MARGIN,
+    NO_SECOND_LOOK,
+    MISSING_IS_FREE,
+    ONLY_THAT_JOB_WAITS,
+    ANY_PROOF,
+    NO_LOOK,
+    KEEPS_BESIDE_OLD,
+    YIELDS_ONLY_WITH_LOCK;
+
+    Hazard hazard() {
+        return switch (this) {
+            case NO_LOOK, KEEPS_BESIDE_OLD, YIELDS_ONLY_WITH_LOCK -> Hazard.OLDER_NODE;
+            case MISSING_IS_FREE -> Hazard.LOST_RECORD;
+            default -> Hazard.NONE;
+        };
+    }
+
+    private boolean is(ReservationMutant mutant) {
+        return this == mutant;
+    }
+
+    ReservationMachine holder(Reserving term, String stored) {
+        return is(NONE) ? new ReservationMachine(term, stored) : new Holder(term, stored);
+    }
+
+    ReservationWait successor(Reserving term, Predicate<Reservation> hasEnded) {
+        return is(NONE)
+                ? new ReservationWait(term.key(), term.writer(), term.lease(), hasEnded)
+                : new Successor(term, hasEnded);
+    }
+
+    private final class Holder extends ReservationMachine {
+        private long time;
+        private long longest;
+
+        Holder(Reserving term, String stored) {
+            super(term, stored);
+        }
+
+        @Override
+        void advance(long now, long deadlineOfLock) {
+            time = now;
+            super.advance(now, deadlineOfLock);
+        }
+
+        @Override
+        long nextLength() {
+            long nanos = super.nextLength();
+            if (is(UNCONFIRMED)) {
+                rely(nanos, time);
+            }
+            return is(FREES_BEFORE_END) && !hasLock() ? 0 : nanos;
+        }
+
+        @Override
+        void rely(long nanos, long sentAt) {
+            longest = nanos;
+            if (hasLock() || !is(NO_RENEWAL)) {
+                super.rely(
+                        nanos, is(FROM_ANSWER) ? time : is(LEASE_ON_RENEWAL) ? sentAt + Lease.DEFAULT.nanos() : sentAt);
+            }
+        }
+
+        @Override
+        void stop(Loss why) {
+            if (isFreed() || !(is(LATE_ANSWER) || (is(TRUSTS_WHILE_FREEING) && !relies()))) {
+                super.stop(why);
+            }
+        }
+
+        @Override
+        Deadline deadline() {
+            boolean isFreeing = super.deadline().extra() == 0 && !isFreed();
+            return is(TRUSTS_WHILE_FREEING) && isFreeing ? new Deadline(longest, Long.MAX_VALUE) : super.deadline();
+        }
+
+        @Override
+        void looked(List<String> unmarkedNodes) {
+            super.looked(is(NO_LOOK) ? List.of() : unmarkedNodes);
+        }
+
+        @Override
+        void yieldToUnmarked() {
+            if (!is(KEEPS_BESIDE_OLD) && (hasLock() || !is(YIELDS_ONLY_WITH_LOCK))) {
+                super.yieldToUnmarked();
+            }
+        }
+    }
+
+    private final class Successor extends ReservationWait {
+        Successor(Reserving term, Predicate<Reservation> hasEnded) {
+            super(term.key(), term.writer(), term.lease(), hasEnded);
+        }
+
+        @Override
+        boolean isOutdated(Reservation record, Reservation before) {
+            return !is(MISSING_IS_FREE) && super.isOutdated(record, before);
+        }
+
+        @Override
+        boolean isRenewal(String text) {
+            return !is(SAME_TEXT) && super.isRenewal(text);
+        }
+
+        @Override
+        long waitingNanos(Reservation record) {
+            long counted = is(COUNTS_AS_STANDBY) && record.hasLock() ? Lease.DEFAULT.settle() : 0;
+            return is(NO_MARGIN) ? record.length().toNanos() : super.waitingNanos(record) - counted;
+        }
+
+        @Override
+        List<ReservationAction> free(Reservation record) {
+            return is(NO_SECOND_LOOK) ? List.of(new ReservationAction.Start(record.text())) : super.free(record);
+        }
+    }
+}

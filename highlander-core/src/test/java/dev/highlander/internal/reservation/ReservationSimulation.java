@@ -1,0 +1,380 @@
+package dev.highlander.internal.reservation;
+
+import dev.highlander.internal.reservation.ReservationAction.Answers;
+import dev.highlander.internal.reservation.ReservationMachine.Reserving;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Loss;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Supplier;
+
+/**
+ * Runs both machines on three nodes, whose clocks are 10 % slow or fast. Nodes are cut off and crash. Requests and answers are delayed or
+ * lost, and a write may be executed long after it has failed. A child that has to stop runs until its very deadline.
+ *
+ * <p>The lock is taken as correct: a hold is startable after a settle, or on proof that the hold before it has ended.
+ */
+final class ReservationSimulation {
+    /** A further fault, which is safe only under a condition of the manual. */
+    enum Hazard {
+        NONE,
+        OLDER_NODE,
+        LOST_RECORD,
+        OPERATOR
+    }
+
+    enum Seen {
+        TWO_COPIES,
+        NO_TIME_TO_STOP,
+        BLOCKED_FOR_GOOD,
+        LONG_RUN_WITHOUT_LOCK,
+        SUCCESSOR_FREED,
+        HAZARD_MET_RESERVATION
+    }
+
+    private static final Key KEY = Key.of("key");
+    private static final Lease LEASE = Lease.DEFAULT;
+    private static final long SECOND = 1_000_000_000L;
+    private static final long STEP = SECOND / 4;
+    private static final long STOP = LEASE.stopBudget() + LEASE.margin();
+    private static final long LONGEST = 40 * SECOND;
+    private static final long FAULTS_END = 600 * SECOND;
+
+    private record Due(long at, Runnable event) {}
+
+    private final SplittableRandom random;
+    private final Hazard hazard;
+    private final boolean meetsCondition;
+    private final ReservationMutant mutant;
+    private final List<Node> nodes = new ArrayList<>();
+    private final List<Term> terms = new ArrayList<>();
+    private final PriorityQueue<Due> network = new PriorityQueue<>(Comparator.comparingLong(Due::at));
+    private final List<String> texts = new ArrayList<>(List.of(""));
+    private final Set<Seen> seen = EnumSet.noneOf(Seen.class);
+
+    private long now;
+    private long calmUntil;
+    private long tokens;
+    private Term lock;
+    private Term lastStartable;
+    private boolean hasOlderNode;
+
+    /** The record that the server has lost, until it has that one or a later one again. */
+    private Reservation lost;
+
+    private boolean hasLeftCondition;
+
+    ReservationSimulation(long seed, Hazard hazard, boolean meetsCondition, ReservationMutant mutant) {
+        this.random = new SplittableRandom(seed);
+        this.hazard = hazard;
+        this.meetsCondition = meetsCondition;
+        this.mutant = mutant;
+        for (int i = 0; i < 3; i++) {
+            nodes.add(new Node(i == 0 && hazard == Hazard.OLDER_NODE));
+        }
+    }
+
+    Set<Seen> run() {
+        for (; now < FAULTS_END + 6 * LONGEST && !hasLeftCondition; now += STEP) {
+            if (terms.stream().filter(Term::runs).count() > 1) {
+                seen.add(Seen.TWO_COPIES);
+            }
+            if (!isCalm()) {
+                strike();
+            }
+            nodes.forEach(Node::step);
+            terms.removeIf(Term::step);
+            while (!network.isEmpty() && network.peek().at <= now) {
+                network.remove().event.run();
+            }
+        }
+        if (!hasLeftCondition && (lock == null || !lock.runs())) {
+            seen.add(Seen.BLOCKED_FOR_GOOD);
+        }
+        return seen;
+    }
+
+    private boolean isCalm() {
+        return now < calmUntil || now >= FAULTS_END;
+    }
+
+    private boolean onceIn(int seconds) {
+        return random.nextLong(seconds * SECOND / STEP) == 0;
+    }
+
+    private String stored() {
+        return texts.get(texts.size() - 1);
+    }
+
+    private void strike() {
+        Node node = nodes.get(random.nextInt(nodes.size()));
+        if (onceIn(30)) {
+            node.awayUntil = now + random.nextLong(2 * LONGEST);
+            lock = lock == node.term ? null : lock;
+        } else if (onceIn(150) && node.term != null) {
+            node.term.isDead = true;
+            node.term.end(random.nextBoolean()); // with or without a certificate of death
+        } else if (onceIn(40) && hazard != Hazard.NONE) {
+            Reservation record = Reservation.stored(KEY, stored());
+            if (causeHazard(record) && !record.isFree()) {
+                seen.add(Seen.HAZARD_MET_RESERVATION);
+            }
+        }
+    }
+
+    private boolean causeHazard(Reservation record) {
+        if (hazard == Hazard.LOST_RECORD && lost == null) {
+            lost = record.isFree() ? null : record;
+            texts.add(random.nextBoolean() ? "" : texts.get(random.nextInt(texts.size())));
+            return true;
+        }
+        if (hazard == Hazard.OPERATOR
+                && !(meetsCondition && terms.stream().anyMatch(term -> term.token == record.token()))) {
+            texts.add(record.freed("operator" + now).text());
+            return true;
+        }
+        if (hazard == Hazard.OLDER_NODE && nodes.get(0).term == null && network.isEmpty()) {
+            hasOlderNode = !hasOlderNode;
+            if (hasOlderNode && meetsCondition) { // the holder can look, and the older node has to settle
+                calmUntil = now + LEASE.settle();
+            }
+            return hasOlderNode;
+        }
+        return false;
+    }
+
+    private final class Node {
+        final boolean isOlder;
+        final double rate = random.nextBoolean() ? 0.9 : 1.1;
+        long awayUntil;
+        boolean isAway;
+        Term term;
+
+        Node(boolean isOlder) {
+            this.isOlder = isOlder;
+        }
+
+        long clock() {
+            return (long) (now * rate);
+        }
+
+        void step() {
+            boolean wasAway = isAway;
+            isAway = now < awayUntil && !isCalm();
+            if (wasAway && !isAway && term != null && term.machine != null) {
+                term.on(term.machine::reconnected);
+            }
+            if (term == null && lock == null && !isAway && (hasOlderNode || !isOlder) && random.nextBoolean()) {
+                term = new Term(this);
+                lock = term;
+                terms.add(term);
+            }
+        }
+    }
+
+    /** One hold and its runner. It outlives its child until it has freed the key. */
+    private final class Term {
+        final Node node;
+        final long token = ++tokens;
+        final Reserving reserving = new Reserving(KEY, token, "node", "", "w" + token, LEASE);
+        final boolean wasFreeAtGrant = Reservation.stored(KEY, stored()).isFree();
+        final long provenToken;
+        final long settlesAt;
+        long lockEnd;
+        ReservationWait wait;
+        ReservationMachine machine;
+        Reservation read;
+        boolean hasRun;
+        boolean mustStop;
+        boolean isEnded;
+        boolean isEndProven;
+        boolean isDead;
+
+        Term(Node node) {
+            this.node = node;
+            boolean hasProof = lastStartable != null && lastStartable.isEndProven && !(node.isOlder && isCalm());
+            this.provenToken = hasProof ? lastStartable.token : -1;
+            this.settlesAt = node.clock() + (hasProof ? 0 : LEASE.settle());
+        }
+
+        long deadBy() {
+            return machine == null ? lockEnd : machine.deadline().of(lockEnd, 0);
+        }
+
+        boolean runs() {
+            return machine != null && !isEnded && node.clock() < deadBy();
+        }
+
+        /** Returns whether nothing is left of this term. */
+        boolean step() {
+            if (!isEnded) {
+                followLock();
+            }
+            if (!isEnded && machine != null) {
+                runChild();
+            }
+            if (node.clock() >= (wait != null ? wait.wakeAt() : machine != null ? machine.wakeAt() : Long.MAX_VALUE)) {
+                on(() -> {});
+            }
+            return isDead || (isEnded && (machine == null || machine.isFreed()));
+        }
+
+        private void followLock() {
+            if (lock == null && machine != null && !node.isAway && node.clock() < lockEnd - STOP) {
+                lock = this; // takes the key back
+            }
+            if (lock == this) {
+                lockEnd = node.clock() + LEASE.nanos();
+            } else if (machine == null) {
+                end(false);
+                return;
+            }
+            if (machine == null && wait == null && node.clock() >= settlesAt) {
+                startable();
+            } else if (machine == null && !isCalm() && onceIn(60)) {
+                end(true); // hands over without having started
+            } else if (lock != this && onceIn(10)) {
+                on(() -> machine.lockLost(random.nextBoolean() ? Loss.DISCONNECTED : Loss.REVOKED));
+                isEndProven = mutant == ReservationMutant.RELEASES_EARLY && machine.relies();
+            }
+        }
+
+        private void startable() {
+            lastStartable = this;
+            if (node.isOlder
+                    || (mutant == ReservationMutant.READS_AT_GRANT && wasFreeAtGrant)
+                    || (mutant == ReservationMutant.ONLY_THAT_JOB_WAITS && node == nodes.get(1))) {
+                machine = mutant.holder(reserving, stored());
+            } else {
+                wait = mutant.successor(
+                        reserving,
+                        record -> mutant == ReservationMutant.ANY_PROOF
+                                ? provenToken > 0
+                                : provenToken == record.token());
+            }
+        }
+
+        private void runChild() {
+            boolean awaitsAnswer = mutant == ReservationMutant.LATE_ANSWER && !machine.isFreed() && !mustStop;
+            if ((!runs() && !awaitsAnswer) || (!hasRun && !isCalm() && onceIn(40))) {
+                end(!node.isAway);
+            } else if (hasRun && (now >= FAULTS_END || onceIn(40))) {
+                hasRun = false;
+                on(() -> machine.runs(false, 0));
+            } else if (!node.isOlder && now < FAULTS_END && onceIn(hasRun ? 40 : 8)) {
+                hasRun = true;
+                on(() -> machine.runs(true, random.nextInt(5) * LONGEST / 4));
+            } else if (onceIn(1000)) {
+                on(machine::shutsDown);
+            }
+            if (runs() && node.clock() > lockEnd + LONGEST) {
+                seen.add(Seen.LONG_RUN_WITHOUT_LOCK);
+            }
+        }
+
+        void end(boolean isProven) {
+            isEnded = true;
+            isEndProven = isProven;
+            wait = null;
+            node.term = null;
+            lock = lock == this ? null : lock;
+            if (machine != null) {
+                on(machine::ended);
+            }
+        }
+
+        void on(Runnable event) {
+            if (wait != null) {
+                ReservationWait present = wait;
+                present.advance(node.clock());
+                event.run();
+                present.step().forEach(action -> perform(action, present));
+            } else if (machine != null && !isDead) {
+                long before = deadBy();
+                machine.advance(node.clock(), lockEnd);
+                event.run();
+                machine.step(0).forEach(action -> perform(action, machine));
+                if (!isEnded && deadBy() < Math.min(before, node.clock() + STOP)) {
+                    seen.add(Seen.NO_TIME_TO_STOP);
+                }
+            }
+        }
+
+        private void perform(ReservationAction action, Answers asker) {
+            if (action instanceof ReservationAction.Read) {
+                send(() -> execute(null, asker), () -> asker.failed("timed out"));
+            } else if (action instanceof ReservationAction.Write write) {
+                send(() -> execute(write, asker), () -> asker.failed("timed out"));
+            } else if (action instanceof ReservationAction.Look) {
+                send(this::look, () -> machine.lookFailed("timed out"));
+            } else if (action instanceof ReservationAction.Start start) {
+                wait = null;
+                machine = mutant.holder(reserving, start.stored());
+            } else if (action instanceof ReservationAction.Lose) {
+                mustStop = true;
+            } else if (action instanceof ReservationAction.EndTerm) {
+                network.add(new Due(now + delay(), () -> {
+                    if (!isEnded) {
+                        end(!node.isAway);
+                    }
+                }));
+            }
+        }
+
+        private Runnable look() {
+            List<String> unmarked = hasOlderNode ? List.of("older") : List.of();
+            return () -> machine.looked(unmarked);
+        }
+
+        /** Executes a write or a read on the server, and returns its answer. */
+        private Runnable execute(ReservationAction.Write write, Answers asker) {
+            String text = stored();
+            hasLeftCondition |= meetsCondition && asker != machine && lost != null && !lost.equals(read);
+            boolean isBlind = write != null
+                    && mutant == ReservationMutant.FREES_ANY_TEXT
+                    && asker == machine
+                    && write.next().isFree();
+            if (write == null || !(isBlind || text.equals(write.expected()))) {
+                return () -> {
+                    read = lost == null ? Reservation.stored(KEY, text) : read;
+                    asker.found(text);
+                };
+            }
+            texts.add(write.next().text());
+            lost = lost != null && write.next().precedes(lost) ? lost : null;
+            if (asker == wait && write.next().isFree()) {
+                seen.add(Seen.SUCCESSOR_FREED);
+            }
+            return asker::written;
+        }
+
+        private void send(Supplier<Runnable> request, Runnable failure) {
+            boolean fails = node.isAway || (!isCalm() && random.nextInt(20) == 0);
+            if (fails) {
+                network.add(new Due(now + delay(), () -> on(failure)));
+            }
+            if (!node.isAway) {
+                network.add(new Due(now + (fails ? random.nextLong(LONGEST) : delay()), () -> {
+                    Runnable answer = request.get();
+                    if (!fails) {
+                        long delay = delay();
+                        network.add(new Due(now + delay, () -> on(answer)));
+                        if (delay > SECOND && lock != this && random.nextBoolean()) {
+                            node.awayUntil = now + 2 * LONGEST; // a slow answer is often the last one
+                        }
+                    }
+                }));
+            }
+        }
+
+        private long delay() {
+            return isCalm() || random.nextInt(25) > 0 ? random.nextInt(2) * STEP : random.nextLong(LONGEST);
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package dev.highlander.internal.reservation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.EnumSource.Mode.EXCLUDE;
+
+import dev.highlander.internal.reservation.ReservationSimulation.Hazard;
+import dev.highlander.internal.reservation.ReservationSimulation.Seen;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class ReservationSimulationTest {
+    private static final int SEEDS =
+            Integer.getInteger("sim.seeds", Boolean.getBoolean("highlander.thorough") ? 2000 : 100);
+
+    private static OptionalLong find(
+            Seen what, int seeds, Hazard hazard, boolean meetsCondition, ReservationMutant mutant) {
+        return LongStream.range(0, seeds)
+                .filter(seed -> new ReservationSimulation(seed, hazard, meetsCondition, mutant)
+                        .run()
+                        .contains(what))
+                .findFirst();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void under_the_conditions_no_two_copies_run_and_no_key_stays_blocked(Hazard hazard) {
+        Set<Seen> all = EnumSet.noneOf(Seen.class);
+        for (long seed = 0; seed < SEEDS; seed++) {
+            all.addAll(new ReservationSimulation(seed, hazard, true, ReservationMutant.NONE).run());
+            assertThat(all)
+                    .as("seed " + seed)
+                    .doesNotContain(Seen.TWO_COPIES, Seen.NO_TIME_TO_STOP, Seen.BLOCKED_FOR_GOOD);
+        }
+        assertThat(all).contains(Seen.LONG_RUN_WITHOUT_LOCK, Seen.SUCCESSOR_FREED);
+        assertThat(all.contains(Seen.HAZARD_MET_RESERVATION)).isEqualTo(hazard != Hazard.NONE);
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EXCLUDE, names = "NONE")
+    void each_condition_is_needed(Hazard hazard) {
+        assertThat(find(Seen.TWO_COPIES, 2000, hazard, false, ReservationMutant.NONE))
+                .isPresent();
+    }
+
+    /** Searches only the seeds on which the true rules are checked in CI. */
+    @Tag("thorough")
+    @ParameterizedTest
+    @EnumSource(
+            mode = EXCLUDE,
+            names = {"NONE", "NO_RENEWAL"})
+    void each_mutant_runs_two_copies(ReservationMutant mutant) {
+        assertThat(find(Seen.TWO_COPIES, 2000, mutant.hazard(), true, mutant)).isPresent();
+    }
+
+    @Test
+    void without_renewals_no_long_run_survives() {
+        assertThat(find(Seen.LONG_RUN_WITHOUT_LOCK, 200, Hazard.NONE, true, ReservationMutant.NO_RENEWAL))
+                .isEmpty();
+    }
+
+    @EnabledIfSystemProperty(named = "highlander.drills", matches = "long")
+    @Test
+    void each_check_of_the_model_has_its_expected_result() throws IOException, InterruptedException {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        Process model = new ProcessBuilder(java, "../proof/spec/ReservationModel.java")
+                .redirectErrorStream(true)
+                .start();
+        try {
+            String output = new String(model.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(model.waitFor()).as(output).isZero();
+        } finally {
+            model.destroyForcibly();
+        }
+    }
+}
