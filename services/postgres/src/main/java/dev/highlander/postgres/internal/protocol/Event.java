@@ -38,6 +38,9 @@ public sealed interface Event {
     /** A session has ended or was refused, and its socket is closed. Holds outlast only {@link Loss#DISCONNECTED}. */
     record Disconnected(Loss why) implements Event {}
 
+    /** An admission has found a node with this other lease, and so is refused. */
+    record OtherLease(long millis) implements Event {}
+
     /** The stop of an interrupted hold is due. The runner reports this before any reply that arrives later. */
     record Overdue(long hold) implements Event {}
 

@@ -10,6 +10,7 @@ import dev.highlander.postgres.internal.protocol.Presence.Standing;
 import dev.highlander.postgres.internal.protocol.Tenures.Tenure;
 import dev.highlander.spi.Sent;
 import dev.highlander.spi.UnusedTerms;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -126,6 +127,11 @@ public class PostgresProtocol {
     /** The greatest token that other nodes have announced to this session for keys that this node wants. */
     private long latestToken;
 
+    /** The longest lease above its own for which this node was refused, until one session has outlasted that lease. */
+    private @Nullable Lease longerLease;
+    /** The earliest time at which this session may begin a term. */
+    private long beginsAt = Long.MIN_VALUE;
+
     private int backend;
     private boolean connected;
     private boolean closing;
@@ -193,6 +199,8 @@ public class PostgresProtocol {
             }
             disconnected(end.why());
             watchRunners();
+        } else if (event instanceof Event.OtherLease other) {
+            sawLease(other.millis());
         } else if (event instanceof Event.Overdue overdue) {
             Tenure held = tenures.get(overdue.hold());
             if (held != null && tenures.isInterrupted(held)) {
@@ -363,13 +371,22 @@ public class PostgresProtocol {
         markDue = 0;
         latestToken = 0;
         keepsLedger = ceiling != null;
-        openAt = ceiling == null ? NEVER : rules.opensAt(ceiling, now);
+        beginsAt = longerLease == null ? Long.MIN_VALUE : rules.beginsAt(longerLease, now);
+        openAt = ceiling == null ? NEVER : Math.max(beginsAt, rules.opensAt(ceiling, now));
         asks = announcement != null || ownBeats.isEnabled();
         repeats = false;
         ownBeats.connected();
         beatAt = now;
         hindered = false;
         tries.allAt(now);
+    }
+
+    /** A number beyond the longest lease comes from another program. */
+    private void sawLease(long millis) {
+        Lease known = longerLease == null ? lease : longerLease;
+        if (millis > known.length().toMillis() && millis <= Lease.MAX.toMillis()) {
+            longerLease = Lease.of(Duration.ofMillis(millis));
+        }
     }
 
     /** The session has ended. Its socket is closed, or is about to be. */
@@ -419,6 +436,7 @@ public class PostgresProtocol {
             }
         } else if (message instanceof Message.Run run) {
             if (!rules.toleratesLease(run.leaseMillis(), lease, keepsLedger)) {
+                sawLease(run.leaseMillis());
                 distrust(ProtocolProblems.leaseDiffers(lease, run.leaseMillis()));
             } else {
                 HeardBeats.Series beats = run.beats() ? heardBeats.run(sender, now) : null;
@@ -497,7 +515,7 @@ public class PostgresProtocol {
         }
         for (Tenure held : tenures.in(Phase.SETTLING)) {
             if (rules.endsSettle(run, held.after, lastProcess(held.lock))) {
-                held.startNotBefore = Math.min(held.startNotBefore, now);
+                held.startNotBefore = Math.min(held.startNotBefore, Math.max(beginsAt, now));
             }
         }
     }
@@ -558,7 +576,8 @@ public class PostgresProtocol {
     private void settle(Tenure held, Optional<Lease> left, long now) {
         tenures.become(held, Phase.SETTLING);
         boolean proven = left.isEmpty() || isCertified(held);
-        held.startNotBefore = rules.startNotBefore(proven, left.orElse(lease), held.settlesFrom, now);
+        held.startNotBefore =
+                Math.max(beginsAt, rules.startNotBefore(proven, left.orElse(lease), held.settlesFrom, now));
         if (!held.isGivenUp()) {
             held.told = true;
             actions.add(new Action.Grant(held.claim, held.id, held.lock, held.startNotBefore, held.sent));
@@ -803,6 +822,7 @@ public class PostgresProtocol {
             }
             actions.add(new Action.Trust(rules.trustedFrom(sent, now)));
             beatAt = sent.at() + (tenures.isEmpty() ? Intervals.idleHeartbeat(lease) : lease.heartbeat());
+            longerLease = sent.at() >= beginsAt ? null : longerLease;
             othersFirst = now >= beatAt;
             hindered = false;
             if (ownBeats.confirmed(beat.says(), checked.hasRoom() && tenures.size() <= MOST_ANNOUNCED_KEYS)) {

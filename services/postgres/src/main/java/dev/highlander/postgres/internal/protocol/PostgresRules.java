@@ -146,6 +146,14 @@ public class PostgresRules {
     }
 
     /**
+     * Rule 9: a node that has seen a longer lease begins no term until its session has lasted for that lease's settle. The other
+     * node's child outlasts its session, but that node can't return while this one is connected.
+     */
+    long beginsAt(Lease longestSeen, long connectedAt) {
+        return connectedAt + longestSeen.settle();
+    }
+
+    /**
      * Rule 10: if the last term before the mark still announced its checks, the settle counts from the receipt of the last
      * announcement. No confirmed check of that term was sent later.
      */

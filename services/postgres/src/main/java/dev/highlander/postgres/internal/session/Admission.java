@@ -11,6 +11,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
@@ -49,7 +50,8 @@ public final class Admission {
     record Admitted(
             int backend, Timeline timeline, @Nullable LedgerAccess ledger) {}
 
-    Admitted admit(ReservationMark mark) throws Exception {
+    /** {@code otherLease} gets the milliseconds of a lease for which this session is refused. */
+    Admitted admit(ReservationMark mark, LongConsumer otherLease) throws Exception {
         // Warnings of the log-in do not matter here. A collation of another version causes one each time.
         connection.clearWarnings();
         connection.setAutoCommit(true);
@@ -58,7 +60,7 @@ public final class Admission {
         int backend = identify();
         applySettings();
         mark.take(connection); // first, because a holder that sees a node without the mark may stop its run
-        takeLeaseLock();
+        takeLeaseLock(otherLease);
         Timeline timeline = timeline();
         LedgerAccess access = ledger(timeline);
         listen(connection, settings.channel());
@@ -199,7 +201,7 @@ public final class Admission {
      * it keeps a ledger, even while this node is frozen. It also proves that the server has advisory locks. The lock is taken
      * before the other nodes' locks are read, so if two nodes connect at once, at least one sees the other.
      */
-    private void takeLeaseLock() throws SQLException, RefusedException {
+    private void takeLeaseLock(LongConsumer otherLease) throws SQLException, RefusedException {
         int nodes = settings.leaseLock().classId();
         int lease = settings.leaseLock().objId();
         Query.one(connection, Sql.TAKE_SHARED_LOCK, nodes, lease);
@@ -208,20 +210,22 @@ public final class Admission {
         }
         String other = Query.one(connection, Sql.OTHER_LEASE, nodes, lease, lease);
         if (other != null) {
-            refuseOther(Integer.parseInt(other));
+            refuseOther(Integer.parseInt(other), otherLease);
         }
     }
 
     /** {@code theirs} is another node's lease. It is negative if that node keeps the ledger. */
-    private void refuseOther(int theirs) throws RefusedException {
+    private void refuseOther(int theirs, LongConsumer otherLease) throws RefusedException {
+        if (settings.keepsLedger() && theirs <= 0) {
+            return;
+        }
+        otherLease.accept(Math.abs((long) theirs));
         if (!settings.keepsLedger()) {
             throw new RefusedException(
                     theirs < 0
                             ? LedgerProblems.othersKeepOne(-theirs)
                             : ProtocolProblems.leaseDiffers(settings.lease(), theirs));
         }
-        if (theirs > 0) {
-            throw new RefusedException(LedgerProblems.othersKeepNone(theirs));
-        }
+        throw new RefusedException(LedgerProblems.othersKeepNone(theirs));
     }
 }

@@ -256,6 +256,10 @@ public final class Conversation {
         on(new Event.Connected(backend, ledger == null ? null : ledger.ceiling()));
     }
 
+    void sawOtherLease(long millis) {
+        on(new Event.OtherLease(millis));
+    }
+
     /** Interrupts or ends all holds. Call this after the socket is closed. */
     public void disconnected(Loss why) {
         on(new Event.Disconnected(why));

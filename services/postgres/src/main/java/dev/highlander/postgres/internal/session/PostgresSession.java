@@ -493,7 +493,8 @@ public final class PostgresSession implements Runnable {
         try {
             link.connection().setNetworkTimeout(Runnable::run, (int) (lease.replyLimit() / 1_000_000));
             PoolerCheck poolerCheck = new PoolerCheck(link.connection(), connector, timeoutMillis);
-            Admission.Admitted admitted = new Admission(link.connection(), settings, poolerCheck).admit(mark);
+            Admission.Admitted admitted =
+                    new Admission(link.connection(), settings, poolerCheck).admit(mark, conversation::sawOtherLease);
             SessionConnection made =
                     new SessionConnection(link, settings, admitted.timeline(), admitted.ledger(), conversation);
             if (listens) {

@@ -201,7 +201,13 @@ public final class Sql {
             "select l.objid::bigint::bit(32)::int from pg_locks l where l.locktype = 'advisory' and l.granted"
                     + " and l.database = (select oid from pg_database where datname = current_database())"
                     + " and l.mode = 'ShareLock' and l.classid = ?::int::oid and l.objid <> ?::int::oid and l.objsubid = 2"
-                    + " order by (l.objid::bigint::bit(32)::int < 0) = (? < 0) limit 1";
+                    + " order by (l.objid::bigint::bit(32)::int < 0) = (? < 0), abs(l.objid::bigint::bit(32)::int::bigint) desc limit 1";
+
+    /** The leases of all connected nodes, in milliseconds. */
+    static final String LEASES = "select distinct abs(l.objid::bigint::bit(32)::int::bigint) from pg_locks l"
+            + " where l.locktype = 'advisory' and l.granted"
+            + " and l.database = (select oid from pg_database where datname = current_database())"
+            + " and l.mode = 'ShareLock' and l.classid = ?::int::oid and l.objsubid = 2";
 
     /**
      * The schemas with a relation of that name, in the order of the search path, and whether it is a plain table that survives

@@ -111,7 +111,7 @@ final class ExploreImage extends Image {
         rule(DUE, "PostgresProtocol.beatAt", "TrySchedule.pollAt");
         rule(when(ExploreImage::isNew, PLAIN), "Tenure.settlesFrom", "Tenure.sent");
         rule(when(held -> phaseOf(held).equals("SETTLING"), DUE), "Tenure.startNotBefore");
-        rule(DUE, "PostgresProtocol.openAt");
+        rule(DUE, "PostgresProtocol.openAt", "PostgresProtocol.beginsAt");
         rule(HOLD, "Tenure.id", "Granted.number");
         rule(VALUES, "Tenures.tenures", "Conversation.grantsByHold", "Claimants.holds");
         rule(when(post -> get(post, "hold") == null, PLAIN), "Post.number");

@@ -783,4 +783,26 @@ class PostgresProtocolTest {
         assertThat(offline.next()).isNull();
         assertThat(offline.protocol.wakeAt()).isEqualTo(Long.MAX_VALUE);
     }
+
+    @Test
+    void a_longer_lease_counts_anew_in_each_session_until_one_has_outlasted_it() {
+        HandTurned refused = new HandTurned();
+        refused.on(new Event.OtherLease(4 * LEASE.length().toMillis()));
+        refused.on(new Event.OtherLease(2 * LEASE.length().toMillis()));
+        refused.connect();
+        refused.pass(3 * LEASE.settle());
+        refused.disconnected(Loss.DISCONNECTED);
+
+        refused.connect();
+        Action.Grant grant = refused.granted(1, KEY);
+        assertThat(grant.startNotBefore()).isEqualTo(refused.now + 4 * LEASE.settle());
+        refused.withdraw(1);
+        refused.release(grant.hold());
+        refused.unlocked();
+        refused.pass(5 * LEASE.settle());
+        refused.disconnected(Loss.DISCONNECTED);
+
+        refused.connect();
+        assertThat(refused.granted(2, KEY).startNotBefore()).isEqualTo(refused.now + LEASE.settle());
+    }
 }

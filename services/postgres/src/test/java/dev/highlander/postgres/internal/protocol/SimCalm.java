@@ -2,9 +2,11 @@ package dev.highlander.postgres.internal.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.lock.Lease;
 import dev.highlander.postgres.internal.protocol.SimFault.Moment;
 import dev.highlander.postgres.internal.protocol.SimPacket.Mishap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -16,6 +18,7 @@ final class SimCalm {
     final SimServer server;
     final SimJudge judge;
     final SimNode holder;
+    private final SimWeather weather;
     private boolean started;
     private Runnable atCheck;
 
@@ -23,7 +26,7 @@ final class SimCalm {
         world = new SimWorld(seed, false);
         SimOptions options =
                 all.only(Set.of("node-1", "node-2", "node-3", all.kept() == SimKeeping.Kept.ALWAYS ? "ledger" : ""));
-        SimWeather weather = new SimWeather(world.chances("weather", 0), Simulation.LEASE, options);
+        weather = new SimWeather(world.chances("weather", 0), Simulation.LEASE, options);
         weather.clearUp();
         server = new SimServer(world, weather, Simulation.LEASE, options);
         server.watchedBy(new Checks());
@@ -41,6 +44,14 @@ final class SimCalm {
         untilNext();
         pass(world.chances("fault", 0).upTo(2 * Simulation.LEASE.nanos()));
         holder = nodes.stream().filter(SimNode::hasChild).findFirst().orElseThrow();
+    }
+
+    /** Starts another node, which keeps no ledger. */
+    SimNode join(String name, Lease lease) {
+        SimKeeping keeping = new SimKeeping(Long.MAX_VALUE, Map.of(), lease, lease);
+        SimNode node = new SimNode(world, weather, server, judge, holder.options(), keeping, name, holder.keys());
+        node.start();
+        return node;
     }
 
     void pass(long nanos) {

@@ -3,8 +3,10 @@ package dev.highlander.postgres.internal.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.internal.lifeline.Announcement;
+import dev.highlander.lock.Lease;
 import dev.highlander.postgres.PostgresBounds;
 import dev.highlander.postgres.internal.protocol.SimKeeping.Kept;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -108,6 +110,32 @@ final class TakeBackSimulationTest {
         assertThat(outcomes(REAL, keepsDeadline)).containsOnly(true);
         assertThat(outcomes(REAL.protocol(SimTakeBackMutants.NeverOverdue::new), keepsDeadline))
                 .contains(false);
+    }
+
+    @Test
+    void a_node_that_was_refused_for_its_lease_waits_for_the_longer_one() {
+        PostgresRules forgets = new PostgresRules() {
+            @Override
+            long beginsAt(Lease longestSeen, long connectedAt) {
+                return connectedAt;
+            }
+        };
+
+        assertThat(LongStream.range(0, 25)).noneMatch(seed -> overlapsAfterARefusal(seed, REAL));
+        assertThat(LongStream.range(0, 25)).anyMatch(seed -> overlapsAfterARefusal(seed, REAL.rules(forgets)));
+    }
+
+    private static boolean overlapsAfterARefusal(long seed, SimOptions options) {
+        SimCalm run = new SimCalm(seed, options, 1);
+        run.holder.die(false, "killed");
+        SimNode longer = run.join("node-2", Lease.of(Duration.ofNanos(5 * LEASE)));
+        run.until(longer::hasChild);
+        SimNode shorter = run.join("node-3", Simulation.LEASE);
+        run.pass(LEASE);
+        longer.cut(true, true);
+        longer.talk().backend().end("terminated");
+        run.until(shorter::hasChild);
+        return longer.hasChild();
     }
 
     @Test
