@@ -6,6 +6,8 @@ import dev.highlander.Location;
 import dev.highlander.Receipt;
 import dev.highlander.Request;
 import dev.highlander.Standstill;
+import dev.highlander.internal.access.LastTerm;
+import dev.highlander.internal.access.LeasedDirectory;
 import dev.highlander.internal.location.LocationMessage;
 import dev.highlander.internal.request.RollCall.Answers;
 import dev.highlander.internal.request.StandstillMessage.Begin;
@@ -20,6 +22,7 @@ import dev.highlander.internal.shared.StoredRequests;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
+import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Messages;
@@ -50,9 +53,15 @@ import java.util.stream.Stream;
  * @param asker names the caller in the logs of the nodes
  * @param self the caller's own name as a node. It need not answer, because it may have no singleton
  * @param patience how long a node's answer may take
+ * @param lease the caller's own lease, which stands in for that of a disconnected holder if the lock service shows none
  */
-public record Requester(Messages nodes, Optional<Notes> notes, String asker, String self, Duration patience) {
+public record Requester(
+        Messages nodes, Optional<Notes> notes, String asker, String self, Duration patience, Lease lease) {
     private static final Duration LONGEST = Duration.ofMinutes(1);
+
+    public Requester(Messages nodes, Optional<Notes> notes, String asker, String self, Duration patience) {
+        this(nodes, notes, asker, self, patience, Lease.DEFAULT);
+    }
 
     public interface Work<T> {
         T with(Requester requester) throws InterruptedException;
@@ -60,8 +69,9 @@ public record Requester(Messages nodes, Optional<Notes> notes, String asker, Str
 
     /** Gives {@code work} a requester that is valid until it returns. */
     public static <T> T with(Access access, String asker, Work<T> work) throws InterruptedException {
-        return access.withMessages(
-                (nodes, notes, patience) -> work.with(new Requester(nodes, notes, asker, self(access), patience)));
+        Lease lease = access.node().flatMap(node -> node.guarantee().lease()).orElse(Lease.DEFAULT);
+        return access.withMessages((nodes, notes, patience) ->
+                work.with(new Requester(nodes, notes, asker, self(access), patience, lease)));
     }
 
     /** Returns the name of the node that {@code access} belongs to, or else that of this process. */
@@ -170,7 +180,49 @@ public record Requester(Messages nodes, Optional<Notes> notes, String asker, Str
             verdict = new StandstillVerdict(
                     before, second, DirectorySnapshot.attempt(snapshot.directory()), kept.isPresent());
         }
+        // A forced request for an unknown name says that it is not deployed yet, so it has no holder.
+        boolean claimsStop =
+                before.begins() && before.isKnown() && verdict.receipt().succeeded();
+        Optional<Lease> unseen = claimsStop ? leaseOfUnseenHolder(before, second) : Optional.empty();
+        if (unseen.isPresent()) {
+            Answers last = outwait(unseen.get(), before, messages);
+            verdict = new StandstillVerdict(
+                    before, last, DirectorySnapshot.attempt(snapshot.directory()), kept.isPresent(), true);
+        }
         return verdict.receipt();
+    }
+
+    /** Empty if no {@link UnseenHolder} may run. */
+    private Optional<Lease> leaseOfUnseenHolder(RequestFindings before, Answers answers) throws InterruptedException {
+        if (!(before.snapshot().directory() instanceof LeasedDirectory directory)) {
+            return Optional.empty();
+        }
+        List<LastTerm> terms;
+        try {
+            terms = directory.lastTerms().orElse(List.of());
+        } catch (LocksUnavailableException e) {
+            terms = List.of(); // a role may send requests without the right to read the ledger
+        }
+        UnseenHolder holder = new UnseenHolder(before, answers, terms);
+        try {
+            return holder.mayRun() ? Optional.of(holder.lease(directory.leases(), lease)) : Optional.empty();
+        } catch (LocksUnavailableException e) {
+            return Optional.of(holder.lease(List.of(lease.length()), lease));
+        }
+    }
+
+    /**
+     * Repeats the request for a settle, after which a disconnected holder has stopped or returned. If it returns and vanishes again,
+     * it has a new lease.
+     */
+    private Answers outwait(Lease unseen, RequestFindings before, List<String> request) throws InterruptedException {
+        Answers answers;
+        do {
+            RollCall call = rollCall(Optional.of(before.subject()), request, before.snapshot(), List.of(), true)
+                    .lastingUntil(Time.plus(Time.system().nanos(), unseen.settle()));
+            answers = run(nodes, call, List::of, texts -> texts);
+        } while (!answers.vanished().isEmpty() && !answers.cutOff());
+        return answers;
     }
 
     private Change change(RequestFindings findings, boolean lasting) {

@@ -75,12 +75,13 @@ public final class RollCall implements RequestMachine<String, RollCall.Answers> 
     private final long patience;
     private final long round;
     private final boolean waitsForStops;
-    private final long endAt;
 
     private final Map<String, Here> answers = new LinkedHashMap<>();
     private final Map<String, Long> heardAt = new HashMap<>();
     private final Set<Standstill> standstills = new LinkedHashSet<>();
     private final Set<Contends> contenders = new LinkedHashSet<>();
+    private long notBefore = Long.MIN_VALUE;
+    private long endAt;
     private long askAt;
     private long firstEcho = NEVER;
     private long lastEcho;
@@ -116,6 +117,13 @@ public final class RollCall implements RequestMachine<String, RollCall.Answers> 
         this.lastEcho = now;
     }
 
+    /** Makes the call go on until {@code time} whatever the answers are, so that a node that reconnects by then hears it. */
+    RollCall lastingUntil(long time) {
+        notBefore = time;
+        endAt = Math.max(endAt, time);
+        return this;
+    }
+
     @Override
     public List<String> on(List<String> heard, long now) {
         heard.forEach(text -> hear(text, now));
@@ -127,6 +135,7 @@ public final class RollCall implements RequestMachine<String, RollCall.Answers> 
         List<String> names = answers.values().stream().map(Here::node).toList();
         long longer = names.containsAll(awaited) ? 0 : LONGER_NANOS;
         long enoughAt = Math.min(longer == 0 ? completeAt : NEVER, Time.plus(Time.plus(firstEcho, patience), longer));
+        enoughAt = Math.max(enoughAt, notBefore);
         boolean stopping = waitsForStops
                 && answers.values().stream().anyMatch(each -> each.stand() == Stand.BUSY && !hasVanished(each));
         // Silence proves nothing unless the asker has heard itself lately.

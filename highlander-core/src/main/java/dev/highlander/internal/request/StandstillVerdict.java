@@ -20,8 +20,14 @@ import java.util.stream.Stream;
  * @param answers the answers to the request
  * @param now a snapshot from after the request. The earlier one will do if no node is {@link #silent()} by it
  * @param lasting whether the request is stored
+ * @param hasWaited whether the asker has waited for the lease of an {@link UnseenHolder}
  */
-record StandstillVerdict(RequestFindings before, Answers answers, DirectorySnapshot now, boolean lasting) {
+record StandstillVerdict(
+        RequestFindings before, Answers answers, DirectorySnapshot now, boolean lasting, boolean hasWaited) {
+    StandstillVerdict(RequestFindings before, Answers answers, DirectorySnapshot now, boolean lasting) {
+        this(before, answers, now, lasting, false);
+    }
+
     Receipt receipt() {
         if (answers.cutOff()) {
             return receipt(Outcome.LATE, Sentences.CUT_OFF + stored());
@@ -59,7 +65,10 @@ record StandstillVerdict(RequestFindings before, Answers answers, DirectorySnaps
         }
         String begun = before.isNode() ? " is drained." : " is paused.";
         String ended = before.isNode() ? " claims its keys again." : " may run again.";
-        return receipt(Outcome.DONE, name() + (before.begins() ? begun : ended));
+        String waited = hasWaited
+                ? " The request has waited for a lease to end, because a disconnected holder might have been running."
+                : "";
+        return receipt(Outcome.DONE, name() + (before.begins() ? begun : ended) + waited);
     }
 
     private Receipt receipt(Outcome outcome, String message) {
@@ -167,7 +176,7 @@ record StandstillVerdict(RequestFindings before, Answers answers, DirectorySnaps
         if (obeying().isEmpty()) {
             remarks.add(nobody() + ". The request holds for nodes that start later." + before.similar());
         }
-        if (obeying().isEmpty() || !gone().isEmpty()) {
+        if (!hasWaited && (obeying().isEmpty() || !gone().isEmpty())) {
             remarks.add((gone().isEmpty() ? "" : Sentences.list(gone()) + " has gone without confirming its stop. ")
                     + "A node that has just lost its connection may still run its child, so check the status.");
         }

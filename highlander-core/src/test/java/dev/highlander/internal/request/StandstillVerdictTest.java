@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.Receipt;
 import dev.highlander.Receipt.Outcome;
 import dev.highlander.Request;
+import dev.highlander.internal.access.LastTerm;
 import dev.highlander.internal.request.MoveMessage.Contends;
 import dev.highlander.internal.request.MoveMessage.Share;
 import dev.highlander.internal.request.RollCall.Answers;
@@ -13,8 +14,11 @@ import dev.highlander.internal.request.StandstillMessage.Stand;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.KeyDirectory.Entry;
 import dev.highlander.lock.KeyDirectory.Roster;
+import dev.highlander.lock.Lease;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -191,5 +195,44 @@ class StandstillVerdictTest {
         assertThat(receipt.message()).contains("Check its connection").doesNotContain(WEB);
         assertThat(receipt.silent()).isEmpty();
         assertThat(receipt.nodes()).isEmpty();
+    }
+
+    private static List<LastTerm> lastTerm(String node, LastTerm.End end) {
+        return List.of(
+                new LastTerm(RELAY, 7, end, Optional.of(node), Optional.empty(), Optional.of(Duration.ofMinutes(1))));
+    }
+
+    @Test
+    void without_stored_terms_only_a_running_holder_proves_that_no_other_runs() {
+        Entry held = BOTH.keys().get(0);
+        Entry running = new Entry(RELAY, KeyDirectory.State.RUNNING, held.holder(), held.waiting());
+        DirectorySnapshot runs = new DirectorySnapshot(List::of, List.of(running), BOTH.roster(), Optional.empty());
+        Answers free = answers(here(WEB, Stand.FREE));
+        Answers still = answers(here(WEB, Stand.STILL));
+
+        for (DirectorySnapshot before : List.of(runs, BOTH, snapshot(false, WEB))) {
+            RequestFindings pause = new RequestFindings(Request.pause(RELAY), "ops", before, stored, free);
+            assertThat(new UnseenHolder(pause, still, List.of()).mayRun()).isEqualTo(!before.equals(runs));
+            assertThat(new UnseenHolder(pause, answers(), List.of()).mayRun()).isTrue();
+        }
+        assertThat(new UnseenHolder(drain(), still, List.of()).mayRun()).isFalse();
+        assertThat(new UnseenHolder(drain(), answers(), List.of()).mayRun()).isTrue();
+    }
+
+    @Test
+    void a_term_without_an_end_may_run_for_its_own_lease_unless_its_node_confirms() {
+        Answers still = answers(here(WEB, Stand.STILL));
+        for (RequestFindings before : List.of(drain(), findings(Request.pause(RELAY), here(WEB, Stand.FREE)))) {
+            UnseenHolder away = new UnseenHolder(before, still, lastTerm("web-1:9", LastTerm.End.OPEN));
+            assertThat(away.mayRun()).isTrue();
+            assertThat(away.lease(List.of(Duration.ofSeconds(5)), Lease.DEFAULT).length())
+                    .hasMinutes(1);
+            assertThat(new UnseenHolder(before, still, lastTerm("web-1:9", LastTerm.End.STOPPED)).mayRun())
+                    .isFalse();
+            assertThat(new UnseenHolder(before, still, lastTerm(WEB, LastTerm.End.OPEN)).mayRun())
+                    .isFalse();
+        }
+        assertThat(new UnseenHolder(drain(), still, lastTerm("db-7", LastTerm.End.OPEN)).mayRun())
+                .isFalse();
     }
 }

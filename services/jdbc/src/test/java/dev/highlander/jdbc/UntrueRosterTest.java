@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.internal.access.LeasedDirectory;
 import dev.highlander.jdbc.internal.sql.KeyId;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
@@ -44,6 +45,7 @@ final class UntrueRosterTest {
         leaveTheRowsOfAKilledHolder();
         KeyDirectory directory = service(url).keyDirectory();
         assertThat(directory.roster().connected()).contains(List.of("killed"));
+        assertThat(((LeasedDirectory) directory).leases()).containsExactly(Duration.ofMillis(500));
 
         await().atMost(Duration.ofMinutes(2)).until(directory::glance, List::isEmpty);
 

@@ -1,6 +1,7 @@
 package dev.highlander.postgres;
 
 import dev.highlander.internal.access.LastTerm;
+import dev.highlander.internal.access.LeasedDirectory;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
@@ -73,7 +74,7 @@ final class KeyReader {
     }
 
     private record Directory(Visits server, Namespace namespace)
-            implements VisitorDirectory, TermHistory, LastTerm.Source {
+            implements VisitorDirectory, TermHistory, LeasedDirectory {
         @Override
         public Subscription keepConnection() {
             return server.keep();
@@ -119,6 +120,11 @@ final class KeyReader {
             return server.ask(
                             link -> PostgresLedger.read(link.connection(), namespace, LedgerSql::lastOfAll, List.of()))
                     .map(terms -> terms.stream().map(Directory::last).toList());
+        }
+
+        @Override
+        public List<Duration> leases() {
+            return server.ask(link -> RosterReader.leases(link.connection(), namespace));
         }
 
         private static LastTerm last(LedgerTerm term) {

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.highlander.Highlander;
+import dev.highlander.Receipt;
+import dev.highlander.Request;
 import dev.highlander.embedded.PgBouncer;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.embedded.Shutdown;
@@ -37,6 +40,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.PGConnection;
 import org.postgresql.PGNotification;
 
@@ -251,6 +258,53 @@ final class OutageTest {
         isShutOut = false;
 
         assertThat(holder.awaitLoss()).isSameAs(hold);
+    }
+
+    @Test
+    @Tag("thorough")
+    void a_node_that_was_refused_for_its_lease_settles_for_the_longer_one() throws Exception {
+        hold(logsInAfter(() -> assertThat(isShutOut).isFalse()), KEY);
+        PostgresLocks shorter = nodes.open(nodes.builder("shorter").lease(Lease.DEFAULT));
+        assertThat(Nodes.awaitRefusal(shorter).code()).isEqualTo("LEASE_DIFFERS");
+
+        isShutOut = true;
+        nodes.terminate(name);
+
+        assertThat(claim(shorter, KEY).awaitGrant().startNotBefore()).isGreaterThan(hold.deadBy());
+    }
+
+    /** Without a ledger, nothing knows the name of a disconnected node, so its drain is refused. */
+    @ParameterizedTest(name = "ledger: {0}, drain: {1}")
+    @CsvSource({"false, false", "true, true"})
+    @Tag("thorough")
+    @Execution(ExecutionMode.CONCURRENT)
+    void a_request_is_confirmed_only_after_a_disconnected_holder_has_stopped(boolean ledger, boolean drains)
+            throws Exception {
+        Lease lease = Lease.of(Duration.ofSeconds(8));
+        PostgresLocks.Builder first =
+                logsInAfter(() -> assertThat(isShutOut).isFalse()).lease(lease);
+        PostgresLocks.Builder second = nodes.builder("standby").lease(lease);
+        hold(ledger ? first.ledger() : first, KEY);
+        PostgresLocks standby = nodes.open(ledger ? second.ledger() : second);
+        Nodes.awaitReady(standby);
+        nodes.start(standby, KEY);
+        isShutOut = true;
+        nodes.terminate(name);
+        await().atMost(Nodes.PATIENCE).until(hold::isInterrupted);
+
+        Receipt receipt = Highlander.with(standby).request(drains ? Request.drain(name) : Request.pause(KEY));
+
+        assertThat(receipt.succeeded()).as("%s", receipt).isTrue();
+        assertThat(standby.time().nanos()).isGreaterThan(hold.deadBy());
+    }
+
+    @Test
+    void a_holder_that_confirms_its_stop_spares_a_pause_the_wait() throws Exception {
+        PostgresLocks locks = nodes.open(builder());
+        nodes.startFirst(locks, KEY);
+        nodes.awaitStart();
+
+        assertThat(Highlander.with(locks).request(Request.pause(KEY)).nodes()).containsExactly(name);
     }
 
     @Test

@@ -4,6 +4,8 @@ import static dev.highlander.redis.internal.Fixture.next;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.Highlander;
+import dev.highlander.Receipt;
+import dev.highlander.Request;
 import dev.highlander.Singleton;
 import dev.highlander.WhenStuck;
 import dev.highlander.embedded.RedisServer;
@@ -166,6 +168,23 @@ class LostWritesTest {
         server.command("FLUSHALL");
 
         assertTakeover(b, "RECORDS_MAY_BE_OLD");
+    }
+
+    @Test
+    void a_pause_waits_for_a_holder_whose_entries_are_lost() throws Exception {
+        RedisServer server = fixture.server();
+        RedisWire wire = fixture.closing(new RedisWire(server.port()));
+        run("a", open("a", server.url(wire.port())));
+        assertThat(next(events)).isEqualTo("a began");
+        wire.silence();
+        server.command("FLUSHALL");
+        Locks b = open("b", server.url());
+        Fixture.await(() -> b.condition().isReached());
+
+        Receipt paused = run("b", b).request(Request.pause("relay"));
+
+        assertThat(paused.succeeded()).as("%s", paused).isTrue();
+        assertThat(events).contains("a ended");
     }
 
     @Test

@@ -4,6 +4,7 @@ import dev.highlander.internal.access.ConnectingDirectory;
 import dev.highlander.internal.access.KeptConnection;
 import dev.highlander.internal.access.LastTerm;
 import dev.highlander.internal.access.LastTerm.End;
+import dev.highlander.internal.access.LeasedDirectory;
 import dev.highlander.jdbc.internal.connection.Connector;
 import dev.highlander.jdbc.internal.connection.DataSourceConnector;
 import dev.highlander.jdbc.internal.connection.LogIns;
@@ -60,7 +61,7 @@ public final class TableDirectory {
     /** The last heartbeat of each life, kept from one reading to the next. */
     private final Map<String, Beat> beats = new HashMap<>();
 
-    private interface Directory extends ConnectingDirectory, LastTerm.Source {}
+    private interface Directory extends ConnectingDirectory, LeasedDirectory {}
 
     private interface Question<T> {
         T ask(Connection connection) throws SQLException, RefusedException;
@@ -161,6 +162,14 @@ public final class TableDirectory {
             @Override
             public Roster roster() throws InterruptedException {
                 return names(namespace);
+            }
+
+            @Override
+            public List<Duration> leases() throws InterruptedException {
+                return ask(connection -> first(on(connection), TableSql.NODES, Member::read)).stream()
+                        .filter(node -> LifeId.mayBeOf(node.life, namespace) && !node.name.equals(VISITOR))
+                        .map(node -> node.lease.length())
+                        .toList();
             }
 
             @Override

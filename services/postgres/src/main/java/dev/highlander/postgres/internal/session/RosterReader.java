@@ -5,6 +5,7 @@ import dev.highlander.lock.KeyDirectory.Roster;
 import dev.highlander.lock.Namespace;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -31,6 +32,11 @@ public final class RosterReader {
             }
         }
         return new Roster(names(Query.texts(connection, Sql.NODES, Channels.nodes(namespace)), nodes), nodes, keys);
+    }
+
+    public static List<Duration> leases(Connection connection, Namespace namespace) throws SQLException {
+        return Query.all(
+                connection, Sql.LEASES, List.of(Channels.nodes(namespace)), row -> Duration.ofMillis(row.getLong(1)));
     }
 
     /** Each pair of a key and a node that has held it. */

@@ -1,6 +1,7 @@
 package dev.highlander.store.internal.session;
 
 import dev.highlander.internal.access.LastTerm;
+import dev.highlander.internal.access.LeasedDirectory;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Lists the keys of a namespace from their records. A holder counts as alive if its last heartbeat is recent by the wall clock, or if
  * another one arrives. No lock depends on this.
  */
-public final class StoreDirectory implements KeyDirectory, LastTerm.Source {
+public final class StoreDirectory implements KeyDirectory, LeasedDirectory {
     private static final StoreRules RULES = new StoreRules(Lease.DEFAULT);
     private static final long POLL_MILLIS = 200;
 
@@ -118,6 +119,15 @@ public final class StoreDirectory implements KeyDirectory, LastTerm.Source {
 
     private boolean standsStill(Reading record) {
         return time.nanos() - record.seenAt() >= RULES.stillAfter(record.lease());
+    }
+
+    @Override
+    public List<Duration> leases() {
+        return list().values().stream()
+                .filter(record ->
+                        RecordNames.isLife(record.name()) && isOurs(record) && !record.isVisitor() && !record.isOver())
+                .map(life -> Duration.ofNanos(life.lease()))
+                .toList();
     }
 
     @Override

@@ -1,0 +1,10 @@
+package dev.highlander.internal.access;
+
+import java.time.Duration;
+import java.util.List;
+
+/** The directory of a lock service whose holders go on for their lease after their session or their entry is gone. */
+public interface LeasedDirectory extends LastTerm.Source {
+    /** Reads the leases of the nodes that the lock service knows now. Blocks. */
+    List<Duration> leases() throws InterruptedException;
+}
