@@ -14,8 +14,13 @@ public sealed interface Action {
     /** Closes the connection, because no reply came within {@code limit} nanoseconds. */
     record Disconnect(long limit) implements Action {}
 
-    /** The child may start while the trust of {@code life} lasts. {@code previous} is the token of the term before, if certain. */
-    record Grant(long claim, long hold, String life, long token, OptionalLong previous) implements Action {}
+    /**
+     * The child may start while the trust of {@code life} lasts.
+     *
+     * @param previous the token of the term before, if certain
+     * @param ended the token of a term whose child has certainly stopped, even if it had reserved the key; zero if none is known
+     */
+    record Grant(long claim, long hold, String life, long token, OptionalLong previous, long ended) implements Action {}
 
     /** All holds of {@code life} that are not lost are trusted for a lease that begins at {@code from}. */
     record Trust(String life, Moment from) implements Action {}

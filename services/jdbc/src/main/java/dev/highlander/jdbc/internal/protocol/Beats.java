@@ -54,6 +54,12 @@ public final class Beats {
         return each != null && now < deadAt(each);
     }
 
+    /** Whether a row that was just read has had its beat for too long. */
+    boolean isDead(NodeRow row, long now) {
+        Seen each = seen.get(row.life());
+        return each != null && each.row.beat() == row.beat() && now >= deadAt(each);
+    }
+
     /** Lets {@link #dead} find other lives first, since this life's row could not be deleted. */
     void putLast(String life) {
         Seen each = seen.remove(life);

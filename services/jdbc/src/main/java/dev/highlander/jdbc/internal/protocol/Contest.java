@@ -18,6 +18,8 @@ final class Contest {
     /** The life that the present life of this node has last seen holding the key. */
     @Nullable
     String lastHolder;
+    /** The token of the last term whose end a release or a certificate has proved. */
+    long ended;
 
     /** A key of this node, from the reply to its take to its release. */
     record Tenure(long id, long claim, Contest contest, Life life, long token, OptionalLong previous) {}

@@ -38,6 +38,12 @@ public sealed interface Event {
     /** A watched process may have released a key. */
     record Nudged() implements Event {}
 
+    /** This node has gained or lost the rights to read and write reservations. It is assumed to have them at first. */
+    record Rights(boolean mayObey) implements Event {}
+
+    /** Says whether a run relies on a reservation, so that this node has to reconnect without backing off. */
+    record Urgency(boolean isUrgent) implements Event {}
+
     record Replied(long request, Reply reply) implements Event {}
 
     /** All claims are withdrawn. The node leaves once its last hold is released. */

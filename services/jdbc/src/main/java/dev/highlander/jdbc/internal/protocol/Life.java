@@ -54,8 +54,8 @@ final class Life {
         this.server = server;
     }
 
-    Request.Beat nextBeat(Server on) {
-        return new Request.Beat(id, on.incarnation(), move == null ? lowestBeat : 0, ++lastBeat, freed);
+    Request.Beat nextBeat(Server on, Mark mark) {
+        return new Request.Beat(id, on.incarnation(), move == null ? lowestBeat : 0, ++lastBeat, mark.sign(freed));
     }
 
     void arriveAt(Server target) {

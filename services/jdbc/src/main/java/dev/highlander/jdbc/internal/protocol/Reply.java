@@ -1,9 +1,11 @@
 package dev.highlander.jdbc.internal.protocol;
 
+import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Holder;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The reply to a {@link Request}. */
 public sealed interface Reply {
@@ -22,10 +24,11 @@ public sealed interface Reply {
      * Keys with their tokens. Depending on the request, the keys are free, were just taken, or belong to the life.
      *
      * @param holders the lives that hold the other keys of a {@link Request.Find}
+     * @param released the free keys of a {@link Request.Find} whose rows name no holder, not even a dead one
      */
-    record Keys(Map<String, Long> tokens, Map<String, String> holders) implements Reply {
+    record Keys(Map<String, Long> tokens, Map<String, String> holders, Set<String> released) implements Reply {
         public Keys(Map<String, Long> tokens) {
-            this(tokens, Map.of());
+            this(tokens, Map.of(), Set.of());
         }
     }
 
@@ -45,6 +48,15 @@ public sealed interface Reply {
 
     /** The database has no table of notes. */
     record NoNotes() implements Reply {}
+
+    /** Records about keys, by their ids. */
+    record Reservations(Map<String, String> texts) implements Reply {}
+
+    /** The names of nodes, by the rows of their lives. */
+    record Unmarked(Map<NodeRow, String> names) implements Reply {}
+
+    /** The table of reservations can't be used now. Only the caller has a problem, so no other request is delayed. */
+    record Unusable(Problem problem) implements Reply {}
 
     record Held(Optional<Holder> holder) implements Reply {}
 

@@ -28,6 +28,7 @@ public sealed interface Request {
      *
      * @param lowestBeat a row with a lower beat comes from an older copy of the table (rule 10)
      * @param number the new beat, which is above all that the life has sent before
+     * @param freed is negative while the node lacks its {@link Mark}
      */
     record Beat(String life, String incarnation, long lowestBeat, long number, long freed) implements Request {}
 
@@ -104,4 +105,15 @@ public sealed interface Request {
 
     /** Reads who holds a key. */
     record Ask(long number, String key) implements Question {}
+
+    /** A question for {@link dev.highlander.internal.shared.ReservationShelf}. A heartbeat that a child needs goes first. */
+    sealed interface AboutReservations extends Question {}
+
+    record ReadReservations(long number, List<String> ids) implements AboutReservations {}
+
+    /** Writes a record about a key, if it is {@code expected}. An empty text stands for no record. */
+    record ReplaceReservation(long number, String id, String expected, String text) implements AboutReservations {}
+
+    /** Reads the lives of the namespace's nodes that ignore reservations. */
+    record ReadUnmarked(long number) implements AboutReservations {}
 }

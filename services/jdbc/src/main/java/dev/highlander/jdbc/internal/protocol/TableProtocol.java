@@ -41,6 +41,7 @@ public final class TableProtocol {
     private final UnusedTerms unused = new UnusedTerms();
     private final Watchlist watchlist;
     private final Announcer announcer;
+    private final Mark mark = new Mark();
 
     private final Map<String, Contest> contests = new HashMap<>();
     private final Map<Long, Contest> claims = new HashMap<>();
@@ -73,6 +74,8 @@ public final class TableProtocol {
     private int failures;
     private long pausedUntil;
     private boolean closing;
+    /** Whether a run relies on a reservation. */
+    private boolean hurries;
 
     private long beatAt;
     private long pollAt;
@@ -138,7 +141,11 @@ public final class TableProtocol {
         } else if (event instanceof Event.Release release) {
             release(release.hold(), release.isUnused());
         } else if (event instanceof Event.Ask ask) {
-            questions.put(ask.question().number(), ask.question());
+            ask(ask.question());
+        } else if (event instanceof Event.Rights rights) {
+            mark.rights(rights.mayObey());
+        } else if (event instanceof Event.Urgency urgency) {
+            hurries = urgency.isUrgent();
         } else if (event instanceof Event.Recall) {
             recalls = true;
             awaitsNotes = true;
@@ -162,6 +169,9 @@ public final class TableProtocol {
         if (flight != null && now.at() >= flight.limit) {
             actions.add(new Action.Disconnect(flight.limit - flight.sent.at()));
             replied(flight, new Reply.None());
+        }
+        if (holds.isEmpty()) {
+            mark.regain();
         }
         sendNext();
         watchlist.newlyWatched().ifPresent(processes -> actions.add(new Action.Watch(processes)));
@@ -226,6 +236,14 @@ public final class TableProtocol {
         return closing && holds.isEmpty() && life == null && over.isEmpty();
     }
 
+    private void ask(Request.Question question) {
+        if (question instanceof Request.ReadReservations && mark.ignoresReservations(now.at())) {
+            answer(question.number(), new Reply.Reservations(Map.of()));
+        } else {
+            questions.put(question.number(), question);
+        }
+    }
+
     // Claims and releases.
 
     private void claim(Event.Claim claim) {
@@ -261,6 +279,7 @@ public final class TableProtocol {
         held.life().holds--;
         Contest contest = held.contest();
         contest.held = null;
+        contest.ended = held.token();
         if (contest.claims.remove(held.claim())) {
             contest.claims.add(held.claim()); // other claims of this process come first
         }
@@ -307,7 +326,7 @@ public final class TableProtocol {
         }
     }
 
-    /** Ends a life. Its row stays until its children have stopped, and a new life begins meanwhile. */
+    /** Ends a life. Its row stays until its children have stopped or it counts as dead, and a new life begins meanwhile. */
     private void end(Life ended, Loss why) {
         life = null;
         over.add(ended);
@@ -317,6 +336,13 @@ public final class TableProtocol {
 
     private List<Tenure> holdsOf(Life holder) {
         return holds.values().stream().filter(held -> held.life() == holder).toList();
+    }
+
+    /** Includes the holds that were lost in a move, because a row with their token and this life may come back (rule 14). */
+    private int unreleasedOf(Life ended) {
+        return (int) holds.values().stream()
+                .filter(held -> held.life().id.equals(ended.id))
+                .count();
     }
 
     private void forgetRows() {
@@ -366,7 +392,7 @@ public final class TableProtocol {
     private Request nextWhileInterrupted(Life present) {
         Move move = present.move;
         if (move == null) {
-            return present.nextBeat(present.server);
+            return present.nextBeat(present.server, mark);
         }
         Server target = move.target();
         if (target == null) {
@@ -376,7 +402,7 @@ public final class TableProtocol {
             return new Request.ReadOwn(present.id, target.incarnation());
         }
         SortedMap<String, Long> released = setbacks.batch(Request.Release.class, givenUp, now.at());
-        return released.isEmpty() ? present.nextBeat(target) : new Request.Release(present.id, released);
+        return released.isEmpty() ? present.nextBeat(target, mark) : new Request.Release(present.id, released);
     }
 
     /** Keeps the holds that the new server shows. Each other hold passes to a life that never has a heartbeat. */
@@ -408,7 +434,7 @@ public final class TableProtocol {
         Request request = next();
         if (request != null) {
             boolean onlyAsks = request instanceof Request.Question && contests.isEmpty();
-            boolean isUrgent = closing || (life != null && life.trust != null && !onlyAsks);
+            boolean isUrgent = closing || hurries || (life != null && life.trust != null && !onlyAsks);
             flight = new Flight(++lastRequest, request, now, now.at() + rules.replyLimit(isUrgent));
             actions.add(new Action.Send(flight.number, request));
         }
@@ -428,7 +454,7 @@ public final class TableProtocol {
             end(life, Loss.DISCONNECTED);
         }
         for (Life each : over) {
-            if (rules.mayLeave(each.holds) && (closing || allows(Request.Leave.class))) {
+            if (rules.mayLeave(unreleasedOf(each)) && (closing || allows(Request.Leave.class))) {
                 return new Request.Leave(each.id);
             }
         }
@@ -452,6 +478,9 @@ public final class TableProtocol {
     private @Nullable Request nextQuestion(Life present) {
         boolean beatsFirst = isBeatFirst(present);
         for (Request question : questions.values()) {
+            if (beatsFirst && question instanceof Request.AboutReservations) {
+                continue;
+            }
             if (!(question instanceof Request.Load)) {
                 return question;
             }
@@ -474,10 +503,10 @@ public final class TableProtocol {
     }
 
     private @Nullable Request nextOf(Life present) {
-        boolean due = now.at() >= beatAt || present.freed != present.freedTold;
+        boolean due = now.at() >= beatAt || mark.sign(present.freed) != present.freedTold;
         Request other = due && !(othersFirst && present.holds == 0) ? null : nextOther(present);
         othersFirst = false;
-        return other == null && due ? present.nextBeat(present.server) : other;
+        return other == null && due ? present.nextBeat(present.server, mark) : other;
     }
 
     private @Nullable Request nextOther(Life present) {
@@ -591,7 +620,8 @@ public final class TableProtocol {
         if (reply instanceof Reply.None || reply instanceof Reply.Refused) {
             boolean isRefused = reply instanceof Reply.Refused;
             failures++;
-            pausedUntil = now.at() + (isRefused && !isTrusted ? rules.backoff(failures) : rules.pause(failures));
+            pausedUntil =
+                    now.at() + (isRefused && !isTrusted && !hurries ? rules.backoff(failures) : rules.pause(failures));
             if (done.request instanceof Request.Leave || (isTrusted && isDelayedAlone(done.request))) {
                 setbacks.failed(done.request, isRefused, now.at());
             }
@@ -640,7 +670,7 @@ public final class TableProtocol {
             readFreeAt = now.at();
             actions.add(new Action.Nudge());
         } else if (done.request instanceof Request.Find find && reply instanceof Reply.Keys keys) {
-            found(find, keys.tokens());
+            found(find, keys);
             keys.holders().forEach(this::isHeld);
         } else if (done.request instanceof Request.Take take && reply instanceof Reply.Keys keys) {
             took(take, keys.tokens());
@@ -668,7 +698,7 @@ public final class TableProtocol {
             if (reply instanceof Reply.Notes notes) {
                 recalled(notes.texts());
             }
-            answer(question, reply);
+            answer(question, reply instanceof Reply.Unmarked all ? living(all) : reply);
         } else if (done.request instanceof Request.Recall) {
             recalled(reply instanceof Reply.Notes notes ? notes.texts() : Map.of());
         } else if (done.request instanceof Request.Say && reply instanceof Reply.Rows) {
@@ -717,6 +747,12 @@ public final class TableProtocol {
         if ((life == null || life.isInterrupted) && isUnknown) {
             List.copyOf(questions.keySet()).forEach(question -> answer(question, new Reply.None()));
         }
+    }
+
+    private Reply living(Reply.Unmarked all) {
+        Map<NodeRow, String> names = new HashMap<>(all.names());
+        names.keySet().removeIf(row -> beats.isDead(row, now.at()));
+        return new Reply.Unmarked(names);
     }
 
     private void recalled(Map<String, String> notes) {
@@ -775,6 +811,7 @@ public final class TableProtocol {
         present.lowestBeat = beat.number();
         present.trust = rules.trustedFrom(sent, now);
         present.freedTold = beat.freed();
+        mark.confirmed(beat, now.at(), now.at() + rules.firstWait(present.server));
         beatAt = sent.at() + rules.lease().heartbeat();
         othersFirst = now.at() >= beatAt;
         actions.add(new Action.Trust(present.id, present.trust));
@@ -797,7 +834,8 @@ public final class TableProtocol {
     private void polled(List<NodeRow> rows, Moment sent) {
         pollAt = sent.at() + rules.poll();
         Set<String> ours = new HashSet<>();
-        over.forEach(each -> ours.add(each.id));
+        // One reserved run may go on for hours. So its life is waited out like any other, which frees its other keys.
+        over.stream().filter(each -> unreleasedOf(each) == 0).forEach(each -> ours.add(each.id));
         if (life != null) {
             ours.add(life.id);
             Set<String> proven = life.polled(rows);
@@ -827,10 +865,15 @@ public final class TableProtocol {
         }
     }
 
-    private void found(Request.Find find, Map<String, Long> tokens) {
+    private void found(Request.Find find, Reply.Keys keys) {
         unknown.keySet().removeAll(find.keys().keySet());
         free.keySet().removeAll(find.keys().keySet());
-        tokens.forEach(this::isFree);
+        keys.tokens().forEach((key, token) -> {
+            isFree(key, token);
+            if (open.contains(key) && rules.provesEnd(keys.released().contains(key))) {
+                contest(key).ended = token;
+            }
+        });
     }
 
     private void isFree(String key, long token) {
@@ -845,6 +888,7 @@ public final class TableProtocol {
         isFree(key, token);
         if (open.contains(key)) {
             contest(key).leftUntil = now.at(); // another node has had its turn
+            contest(key).ended = token;
         }
     }
 
@@ -889,7 +933,8 @@ public final class TableProtocol {
             life.holds++;
             holds.put(held.id(), held);
             reopen(contest);
-            Action.Grant grant = new Action.Grant(held.claim(), held.id(), life.id, held.token(), previous);
+            Action.Grant grant =
+                    new Action.Grant(held.claim(), held.id(), life.id, held.token(), previous, contest.ended);
             if (!announcer.delays(contest.key, grant)) {
                 actions.add(grant);
             }
@@ -924,6 +969,10 @@ public final class TableProtocol {
     /** Compares the holds with the table. A take whose reply was lost may have given this life keys that it does not know of. */
     private void compare(Life present, Map<String, Long> tokens) {
         countDiffers = false;
+        if (showsLostHold(present, tokens)) {
+            endForLostRows(present);
+            return;
+        }
         if (present.move != null) {
             if (rules.isReadFromTarget(tokens.size())) {
                 present.move = new Move(present.move.target(), true);
@@ -948,5 +997,12 @@ public final class TableProtocol {
                 }
             }
         });
+    }
+
+    /** Rule 14: a second failover may bring back the row of a lost hold. This life must not release it while its child may run. */
+    private boolean showsLostHold(Life present, Map<String, Long> tokens) {
+        return holds.values().stream()
+                .anyMatch(held ->
+                        held.life() != present && Long.valueOf(held.token()).equals(tokens.get(held.contest().key)));
     }
 }

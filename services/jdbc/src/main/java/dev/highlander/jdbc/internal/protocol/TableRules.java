@@ -33,6 +33,10 @@ public class TableRules {
         return lease;
     }
 
+    public final boolean stopsOnOutage() {
+        return stopsOnOutage;
+    }
+
     /** Rule 1: a life whose insert was not confirmed is given up, since that insert may still be executed. */
     boolean mayInsertAgain() {
         return false;
@@ -145,6 +149,14 @@ public class TableRules {
     /** Rule 13: a late release of a term that the server has lost must not match a new term of the same life. */
     long lastTokenAfterMove(long seen, long sent) {
         return Math.max(seen, sent);
+    }
+
+    /**
+     * Rule 14: only a row without a holder proves that the child of its term has stopped. A row that names a deleted life does not,
+     * because a run that has reserved its key outlasts the life.
+     */
+    boolean provesEnd(boolean namesNoHolder) {
+        return namesNoHolder;
     }
 
     // Times that safety does not rest on.

@@ -12,6 +12,7 @@ import dev.highlander.jdbc.internal.sql.Identity;
 import dev.highlander.jdbc.internal.sql.LifeId;
 import dev.highlander.jdbc.internal.sql.MemoryDatabases;
 import dev.highlander.jdbc.internal.sql.Problems;
+import dev.highlander.jdbc.internal.sql.ReservationTable.Rights;
 import dev.highlander.jdbc.internal.sql.TableDirectory;
 import dev.highlander.jdbc.internal.sql.TablePlace;
 import dev.highlander.lock.Check;
@@ -114,6 +115,7 @@ public final class JdbcSession {
     private @Nullable Problem lastFailure;
 
     private boolean hasReplied;
+    private boolean mayObey = true;
 
     private Agenda.@Nullable Timer timer;
     private long lastQuestion;
@@ -129,7 +131,12 @@ public final class JdbcSession {
         this.identity = identity;
         this.logIns = new LogIns(time, connector, identity.name());
         this.jobRecords = new NodeJobRecords(
-                connector, identity.namespace(), identity.name(), this::awaitPlace, this::hasNoJobRecords);
+                connector,
+                identity.namespace(),
+                identity.name(),
+                this::awaitPlace,
+                this::hasNoJobRecords,
+                new TableReservations(this, rules, connector));
         this.work = time.agenda("highlander-jdbc " + identity.name());
         this.telling = time.agenda("highlander-jdbc-claimants " + identity.name());
         this.lifelines = openLifelines(listen);
@@ -232,7 +239,7 @@ public final class JdbcSession {
         }
     }
 
-    private <T> CompletableFuture<T> ask(LongFunction<Request.Question> question, Function<Reply, T> read) {
+    <T> CompletableFuture<T> ask(LongFunction<Request.Question> question, Function<Reply, T> read) {
         CompletableFuture<Reply> reply = new CompletableFuture<>();
         Object ticket = new Object();
         unanswered.put(ticket, reply);
@@ -269,7 +276,7 @@ public final class JdbcSession {
         return longestLease;
     }
 
-    private void on(Event event) {
+    void on(Event event) {
         work.execute(() -> handle(event));
     }
 
@@ -318,7 +325,7 @@ public final class JdbcSession {
     private void carryOut(Action action) {
         if (action instanceof Action.Send send) {
             if (link == null || link.isOver()) {
-                link = new TableLink(time, logIns, connector, identity, lifelines::connected);
+                link = new TableLink(time, logIns, connector, identity, place == null, lifelines::connected);
             }
             link.send(
                     send.request(),
@@ -336,6 +343,7 @@ public final class JdbcSession {
                 Trust trust = new Trust(confirmed.from(), rules.lease(), time);
                 trusts.put(grant.hold(), trust);
                 claimants.granted(grant.claim(), grant.hold(), grant.token(), grant.previous(), trust, time.nanos());
+                claimants.sawEnd(grant.hold(), grant.ended());
             }
         } else if (action instanceof Action.Lose lose) {
             trusts.remove(lose.hold());
@@ -400,12 +408,27 @@ public final class JdbcSession {
             LOG.log(Level.WARNING, "{0}", done.warning());
         }
         warning = done.warning();
+        if (done.rights() != null) {
+            follow(done.rights());
+        }
         if (done.reply() instanceof Reply.Looked looked) {
             longestLease = looked.server().longestLease();
             place = done.place();
             placed.countDown();
         }
         return done.reply();
+    }
+
+    private void follow(Rights rights) {
+        if (mayObey != rights.denial().isEmpty()) {
+            mayObey = !mayObey;
+            rights.denial()
+                    .ifPresent(why -> LOG.log(
+                            Level.INFO,
+                            "This node cannot obey reservations, so no run in its namespace outlasts an outage. {0}",
+                            why));
+            handle(new Event.Rights(mayObey));
+        }
     }
 
     private void trust(Action.Trust trusted) {

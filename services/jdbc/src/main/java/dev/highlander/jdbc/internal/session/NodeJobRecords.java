@@ -1,5 +1,6 @@
 package dev.highlander.jdbc.internal.session;
 
+import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.jdbc.internal.connection.Connector;
 import dev.highlander.jdbc.internal.session.JobLink.Failure;
 import dev.highlander.jdbc.internal.session.JobLink.Work;
@@ -17,7 +18,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /** A node's records of jobs. Callers take turns on one {@link JobLink}. */
-final class NodeJobRecords extends TableJobRecords implements AutoCloseable {
+final class NodeJobRecords extends TableJobRecords implements ReservationShelf.Source, AutoCloseable {
     /** A firewall may drop an idle connection in silence, so the first attempt gives up early. */
     private static final Duration FIRST_LIMIT = Duration.ofSeconds(5);
 
@@ -27,6 +28,7 @@ final class NodeJobRecords extends TableJobRecords implements AutoCloseable {
     private final JobLink link;
     private final Tables tables;
     private final BooleanSupplier isEmpty;
+    private final ReservationShelf reservations;
 
     private final Lock turn = new ReentrantLock(true);
     /** Whether the table was usable, and no statement was refused since. */
@@ -40,11 +42,18 @@ final class NodeJobRecords extends TableJobRecords implements AutoCloseable {
     }
 
     /** {@code isEmpty} tells whether the node's first connection shows that there are no records for it. */
-    NodeJobRecords(Connector connector, Namespace namespace, String node, Tables tables, BooleanSupplier isEmpty) {
+    NodeJobRecords(
+            Connector connector,
+            Namespace namespace,
+            String node,
+            Tables tables,
+            BooleanSupplier isEmpty,
+            ReservationShelf reservations) {
         this.connector = connector;
         this.link = new JobLink(connector, namespace, node);
         this.tables = tables;
         this.isEmpty = isEmpty;
+        this.reservations = reservations;
     }
 
     /**
@@ -111,6 +120,11 @@ final class NodeJobRecords extends TableJobRecords implements AutoCloseable {
             }
             return result;
         }
+    }
+
+    @Override
+    public ReservationShelf reservations() {
+        return reservations;
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.highlander.jdbc.internal.sql.Dialect;
 import dev.highlander.jdbc.internal.sql.Identity;
 import dev.highlander.jdbc.internal.sql.Problems;
 import dev.highlander.jdbc.internal.sql.RefusedException;
+import dev.highlander.jdbc.internal.sql.ReservationTable.Rights;
 import dev.highlander.jdbc.internal.sql.TablePlace;
 import dev.highlander.jdbc.internal.sql.Tables;
 import dev.highlander.lock.Condition.Problem;
@@ -35,6 +36,7 @@ final class TableLink {
     private final BlockingQueue<Job> jobs = new LinkedBlockingQueue<>();
     private final AtomicBoolean over = new AtomicBoolean();
     private @Nullable Tables tables; // used by the thread of this link alone
+    private boolean checksRights; // likewise
 
     /** The result of a request. */
     sealed interface Result {}
@@ -44,14 +46,28 @@ final class TableLink {
             Reply reply,
             Dialect dialect,
             @Nullable TablePlace place,
-            @Nullable Problem warning) implements Result {}
+            @Nullable Rights rights,
+            @Nullable Problem warning)
+            implements Result {}
 
     record Failed(Problem problem) implements Result {}
 
     private record Job(Request request, Consumer<Result> result) {}
 
-    /** {@code connected} gets the URL of the connection before its first request, on the thread of this link. */
-    TableLink(Time time, LogIns logIns, Connector connector, Identity identity, Consumer<String> connected) {
+    /**
+     * Begins to log in.
+     *
+     * @param checksRights whether the first request also finds the rights on reservations. A holder that reconnects has no time for that
+     * @param connected gets the URL of the connection before its first request, on the thread of this link
+     */
+    TableLink(
+            Time time,
+            LogIns logIns,
+            Connector connector,
+            Identity identity,
+            boolean checksRights,
+            Consumer<String> connected) {
+        this.checksRights = checksRights;
         this.connected = connected;
         this.time = time;
         this.logIns = logIns;
@@ -105,8 +121,16 @@ final class TableLink {
                 connected.accept(String.valueOf(connection.get().getMetaData().getURL()));
             }
             Reply reply = tables.execute(request);
+            if (checksRights) {
+                tables.checkRights();
+                checksRights = false;
+            }
             return new Done(
-                    reply, tables.dialect(), tables.place(), tables.warning().orElse(null));
+                    reply,
+                    tables.dialect(),
+                    tables.place(),
+                    tables.rights(),
+                    tables.warning().orElse(null));
         } catch (RefusedException e) {
             return new Failed(e.problem());
         } catch (ExecutionException e) {

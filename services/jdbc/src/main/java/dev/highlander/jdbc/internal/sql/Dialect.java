@@ -187,6 +187,15 @@ public enum Dialect {
         };
     }
 
+    /** Adds a limit of less than a second to a statement, where the limits of a session are whole seconds. */
+    final String limited(String statement, long millis) {
+        return switch (this) {
+            case MYSQL -> statement.replaceFirst("^select ", "select /*+ max_execution_time(" + millis + ") */ ");
+            case MARIADB -> "set statement lock_wait_timeout = 0, innodb_lock_wait_timeout = 0 for " + statement;
+            case POSTGRES, SQL_SERVER, ORACLE, H2, HSQLDB -> statement;
+        };
+    }
+
     /** Rounds a limit down to whole seconds, but never to 0, which would mean no limit. */
     static int seconds(long millis) {
         return (int) Math.max(1, millis / 1000);

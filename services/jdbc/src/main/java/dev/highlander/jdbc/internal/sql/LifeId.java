@@ -5,12 +5,14 @@ import java.util.UUID;
 
 /**
  * Makes the ids of lives. The table of nodes has no column for the namespace, so an id begins with a hash of it. Such an id is a
- * UUID of version 8, with 88 random bits. Nodes of 0.2.0 and earlier use version 4.
+ * UUID of version 8, with 56 random bits. It ends with the mark of a node that knows reservations, where 0.3.0 and 0.4.0 have more
+ * random bits. Nodes of 0.2.0 and earlier use version 4.
  */
 public final class LifeId {
     private static final int HASH = 8;
     private static final int VERSION = 14;
     private static final int VARIANT = 19;
+    private static final String MARK = "0be75a11";
 
     private LifeId() {}
 
@@ -18,7 +20,11 @@ public final class LifeId {
         StringBuilder id = new StringBuilder(UUID.randomUUID().toString()).replace(0, HASH, hash(namespace));
         id.setCharAt(VERSION, '8');
         id.setCharAt(VARIANT, 'c');
-        return id.toString();
+        return id.replace(id.length() - MARK.length(), id.length(), MARK).toString();
+    }
+
+    static boolean isMarked(String life) {
+        return life.endsWith(MARK);
     }
 
     /** An id that names no namespace may belong to any. */

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Statements {
     private static final long MILLI = 1_000_000L;
+    private static final long BRIEF_MILLIS = 100;
     private static final Pattern TABLE = Pattern.compile("\\b(from|into|update|join|table|exists|on) (?=highlander_)");
     /** The role's settings must neither skip the wait for the standbys, nor hide the warning that it was cancelled. */
     private static final String DURABLY =
@@ -39,6 +40,8 @@ public final class Statements {
     private final String prefix;
     /** Whether each statement brings its own limit and commits durably, because the session must stay as it is. */
     private final boolean leavesSession;
+    /** Whether statements wait only {@linkplain #brief briefly} for a lock. */
+    private final boolean isBrief;
 
     public interface RowReader<T> {
         T read(ResultSet row) throws SQLException;
@@ -48,12 +51,19 @@ public final class Statements {
         T read(Statement executed) throws SQLException;
     }
 
-    private Statements(Connection connection, Dialect dialect, Lease lease, String prefix, boolean leavesSession) {
+    private Statements(
+            Connection connection,
+            Dialect dialect,
+            Lease lease,
+            String prefix,
+            boolean leavesSession,
+            boolean isBrief) {
         this.connection = connection;
         this.dialect = dialect;
         this.lease = lease;
         this.prefix = prefix;
         this.leavesSession = leavesSession;
+        this.isBrief = isBrief;
     }
 
     /** Prepares a connection that was just opened. A null schema means the connection's default schema. */
@@ -61,7 +71,7 @@ public final class Statements {
             throws SQLException, RefusedException {
         connection.setAutoCommit(true);
         limitSilence(connection, lease);
-        Statements statements = new Statements(connection, Dialect.of(connection), lease, "", false);
+        Statements statements = new Statements(connection, Dialect.of(connection), lease, "", false, false);
         for (String each : statements.dialect.limits(statements.lockWaitMillis())) {
             statements.tryToExecute(each);
         }
@@ -78,7 +88,7 @@ public final class Statements {
     /** Uses the tables at {@code place}. Only auto-commit is changed, so the connection may go back to a pool. */
     static Statements at(Connection connection, TablePlace place) throws SQLException {
         connection.setAutoCommit(true);
-        return new Statements(connection, place.dialect(), Lease.DEFAULT, place.prefix(), true);
+        return new Statements(connection, place.dialect(), Lease.DEFAULT, place.prefix(), true, false);
     }
 
     /** The session enforces the reply limit by closing the connection. This longer timeout frees the thread if closing fails. */
@@ -93,7 +103,7 @@ public final class Statements {
 
     /** The lock timeout is well below the reply limit, so that the server gives up first and the connection stays open. */
     private long lockWaitMillis() {
-        return lease.margin() / MILLI;
+        return Math.min(lease.margin() / MILLI, isBrief ? BRIEF_MILLIS : Long.MAX_VALUE);
     }
 
     public Dialect dialect() {
@@ -109,12 +119,20 @@ public final class Statements {
      * after a failover.
      */
     boolean waitsForStandbys() {
-        return leavesSession && dialect == Dialect.POSTGRES;
+        return (leavesSession || isBrief) && dialect == Dialect.POSTGRES;
     }
 
     /** Returns statements for the tables of {@code schema}, which is spelled as in the catalog. */
     Statements in(String schema) throws SQLException {
-        return new Statements(connection, dialect, lease, quoted(schema), leavesSession);
+        return new Statements(connection, dialect, lease, quoted(schema), leavesSession, isBrief);
+    }
+
+    /**
+     * Returns statements that use the records of jobs between two heartbeats. They find the same table as those of {@link #at}, and
+     * commit as durably, but wait at most 100 ms for a lock. MySQL can limit only queries that finely, and Oracle and HSQLDB nothing.
+     */
+    Statements brief() throws SQLException {
+        return new Statements(connection, dialect, lease, fullPrefix(), leavesSession, true);
     }
 
     private String quoted(String name) throws SQLException {
@@ -249,7 +267,27 @@ public final class Statements {
         if (dialect == Dialect.POSTGRES) {
             return executeOnPostgres(sql, result);
         }
-        try (PreparedStatement statement = connection.prepareStatement(qualified(sql.text()))) {
+        if (!isBrief || (dialect != Dialect.H2 && dialect != Dialect.SQL_SERVER)) {
+            return executePrepared(sql, result);
+        }
+        limitSession(lockWaitMillis());
+        try {
+            return executePrepared(sql, result);
+        } finally {
+            limitSession(lease.margin() / MILLI);
+        }
+    }
+
+    private void limitSession(long millis) throws SQLException {
+        for (String each : dialect.limits(millis)) {
+            executePrepared(Sql.of(each), executed -> true);
+        }
+    }
+
+    private <T> T executePrepared(Sql sql, ResultReader<T> result) throws SQLException {
+        String text = qualified(sql.text());
+        try (PreparedStatement statement =
+                connection.prepareStatement(isBrief ? dialect.limited(text, lockWaitMillis()) : text)) {
             for (int i = 0; i < sql.values().size(); i++) {
                 if (sql.values().get(i) instanceof Long number) {
                     statement.setLong(i + 1, number);
@@ -263,6 +301,9 @@ public final class Statements {
             // the session.
             if (dialect == Dialect.ORACLE || (leavesSession && dialect != Dialect.H2)) {
                 statement.setQueryTimeout(Dialect.seconds(lease.replyLimit() / MILLI));
+            }
+            if (isBrief && (dialect == Dialect.ORACLE || dialect == Dialect.HSQLDB)) {
+                statement.setQueryTimeout(1);
             }
             statement.execute();
             return result.read(statement);

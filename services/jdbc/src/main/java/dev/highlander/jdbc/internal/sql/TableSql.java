@@ -26,6 +26,9 @@ public final class TableSql {
             "select run_id, beat, freed, lease_ms, (select count(*) from highlander_message"
                     + " where namespace_id = ?) from highlander_node";
 
+    /** {@link #POLL} with the name of the node as a fifth column. */
+    static final String POLL_WITH_NAMES = "select run_id, beat, freed, lease_ms, name from highlander_node";
+
     static final String HEAR = "select sender, number_sent, text_sent from highlander_message where namespace_id = ?"
             + " order by sender, number_sent";
 
@@ -118,7 +121,7 @@ public final class TableSql {
 
     /** Reads keys. The life is null unless the holder has a row. */
     static Sql read(Collection<String> keys) {
-        return Sql.of("select key_id, token, k.name, n.run_id from highlander_key k"
+        return Sql.of("select key_id, token, k.name, n.run_id, k.holder from highlander_key k"
                         + " left join highlander_node n on n.run_id = k.holder where ")
                 .then(among(keys));
     }

@@ -14,10 +14,12 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,7 @@ public final class Tables {
     private final OtherAuthorities others;
     private final NoteTable notes;
     private final AnnouncementTable announcements;
+    private final ReservationTable reservations;
     /** The id of the namespace in the tables of messages and notes. */
     private final String namespace;
     /** Whether this user may read the tables of messages and notes, by table name. */
@@ -43,9 +46,14 @@ public final class Tables {
 
     /** A row of {@link TableSql#read}. {@code life} is null unless the holder has a row. */
     record KeyRow(
-            String key, long token, String name, @Nullable String life) {
+            String key, long token, String name, @Nullable String life, boolean isReleased) {
         static KeyRow read(ResultSet row) throws SQLException {
-            return new KeyRow(row.getString(1), row.getLong(2), AsciiText.read(row.getString(3)), row.getString(4));
+            return new KeyRow(
+                    row.getString(1),
+                    row.getLong(2),
+                    AsciiText.read(row.getString(3)),
+                    row.getString(4),
+                    row.getString(5).equals("-"));
         }
     }
 
@@ -59,6 +67,7 @@ public final class Tables {
         this.namespace = KeyId.of(identity.namespace());
         this.notes = new NoteTable(statements, namespace);
         this.announcements = new AnnouncementTable(statements, sql);
+        this.reservations = new ReservationTable(statements, identity.namespace());
     }
 
     public Dialect dialect() {
@@ -68,6 +77,11 @@ public final class Tables {
     /** The place of the tables. Null before the first {@link Request.Look} on this connection. */
     public @Nullable TablePlace place() {
         return place;
+    }
+
+    /** The latest finding of this connection about the rights on reservations; null if it has none. */
+    public ReservationTable.@Nullable Rights rights() {
+        return reservations.rights();
     }
 
     /** Returns the most important problem that an operator should fix, although requests succeed. */
@@ -135,6 +149,7 @@ public final class Tables {
         } else if (request instanceof Request.Count count) {
             admission.checkAgain();
             retryUnreadable();
+            checkRights();
             if (announcements.warning().isPresent()) {
                 announcements.probe();
             }
@@ -157,6 +172,12 @@ public final class Tables {
             return keep(keep);
         } else if (request instanceof Request.Replace replace) {
             return new Reply.Rows(notes.replace(replace.id(), replace.expected(), replace.text()) ? 1 : 0);
+        } else if (request instanceof Request.ReadReservations read) {
+            return reservations.read(read.ids());
+        } else if (request instanceof Request.ReplaceReservation replace) {
+            return reservations.replace(replace.id(), replace.expected(), replace.text());
+        } else if (request instanceof Request.ReadUnmarked) {
+            return unmarked();
         } else if (request instanceof Request.Load) {
             return load();
         } else if (request instanceof Request.CountJobs) {
@@ -194,6 +215,28 @@ public final class Tables {
         place = new TablePlace(
                 dialect(), place == null ? statements.fullPrefix() : place.prefix(), server.incarnation());
         return server;
+    }
+
+    /** Finds the {@link #rights}. Each {@link Request.Count} does that too. */
+    public void checkRights() throws SQLException {
+        if (!identity.name().equals(TableDirectory.VISITOR)) {
+            reservations.checkRights();
+        }
+    }
+
+    private Reply unmarked() throws SQLException {
+        Map<NodeRow, String> names = new HashMap<>();
+        for (var node : statements.query(
+                Sql.of(TableSql.POLL_WITH_NAMES), row -> Map.entry(nodeRow(row), AsciiText.read(row.getString(5))))) {
+            NodeRow row = node.getKey();
+            boolean isMarked = LifeId.isMarked(row.life()) && row.freed() >= 0;
+            if (!isMarked
+                    && LifeId.mayBeOf(row.life(), identity.namespace())
+                    && !node.getValue().equals(TableDirectory.VISITOR)) {
+                names.put(row, node.getValue());
+            }
+        }
+        return new Reply.Unmarked(names);
     }
 
     private Reply poll() throws SQLException {
@@ -270,8 +313,12 @@ public final class Tables {
         Map<String, String> missing = new TreeMap<>(names);
         Map<String, Long> free = new TreeMap<>();
         Map<String, String> holders = new TreeMap<>();
+        Set<String> released = new HashSet<>();
         for (KeyRow row : statements.query(TableSql.read(names.keySet()), KeyRow::read)) {
             missing.remove(row.key);
+            if (row.isReleased) {
+                released.add(row.key);
+            }
             if (row.life == null) {
                 free.put(row.key, row.token);
             } else {
@@ -283,7 +330,7 @@ public final class Tables {
             statements.update(sql.create(missing));
             missing.keySet().forEach(key -> free.put(key, 0L));
         }
-        return new Reply.Keys(free, holders);
+        return new Reply.Keys(free, holders, released);
     }
 
     /** The statement only returns how many keys it took. If it took some but not all, a second statement reads which ones. */

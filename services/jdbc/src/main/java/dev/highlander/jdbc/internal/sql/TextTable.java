@@ -74,6 +74,12 @@ final class TextTable {
         return texts;
     }
 
+    /** Waits for the locks that a write would need, and keeps none. */
+    void awaitLocks(String id) throws SQLException {
+        var unused =
+                statements.query(Sql.of(select + " and " + idColumn + " = ? for update", namespace, id), row -> true);
+    }
+
     /** Changes no row, and fails if this user may not write. */
     void probeWrites() throws SQLException {
         String columns = "namespace_id, " + idColumn + ", text_kept";

@@ -80,6 +80,10 @@ final class ExploreImage extends Image {
                     "Announcer.rules",
                     "Announcer.processes",
                     "Grant.previous",
+                    "Grant.ended", // this and the next three only matter for reservations
+                    "Contest.ended",
+                    "Keys.released",
+                    "TableProtocol.mark",
                     "Setbacks.rules",
                     "Life.lowestBeat",
                     "Life.lastBeat",

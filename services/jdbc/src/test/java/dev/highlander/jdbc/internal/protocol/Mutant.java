@@ -285,6 +285,12 @@ enum Mutant {
         long lastTokenAfterMove(long seen, long sent) {
             return seen;
         }
+    }),
+    RULE_14_TAKES_A_DELETED_LIFE_FOR_A_PROOF(1, lease -> new TableRules(lease) {
+        @Override
+        boolean provesEnd(boolean namesNoHolder) {
+            return true;
+        }
     });
 
     final long seed;

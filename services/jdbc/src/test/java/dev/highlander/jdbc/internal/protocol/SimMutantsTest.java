@@ -24,7 +24,9 @@ final class SimMutantsTest {
     }
 
     private static Optional<String> violation(Mutant mutant, long seed) {
-        SimJudge judge = new SimWorld(seed, mutant.mistakes, mutant.rules, mutant.isAboutCertificates()).run(60);
+        SimWorld world = new SimWorld(seed, mutant.mistakes, mutant.rules, mutant.isAboutCertificates());
+        SimJudge judge =
+                (mutant == Mutant.RULE_14_TAKES_A_DELETED_LIFE_FOR_A_PROOF ? world.outlasting() : world).run(60);
         return switch (mutant) {
             case RULE_9_COMMITS_IN_A_SECOND_ROUND_TRIP ->
                 judge.idle().stream().findFirst().map(key -> "nobody runs " + key);

@@ -23,6 +23,9 @@ final class SimNode {
     private final Map<Long, Child> children = new HashMap<>();
     private final List<String> keys;
     private final Set<String> terms = new HashSet<>();
+    /** The terms that have started, and that would end with this process. */
+    private final Set<String> mortalTerms = new HashSet<>();
+
     private long slept;
     private long frozenUntil;
     private boolean dead;
@@ -63,6 +66,10 @@ final class SimNode {
             this.key = key;
             this.life = life;
             this.token = token;
+        }
+
+        String term() {
+            return key + " " + token;
         }
     }
 
@@ -171,6 +178,7 @@ final class SimNode {
 
     void die() {
         dead = true;
+        world.unended.removeAll(mortalTerms);
         world.trace(() -> name + " dies");
         long guardEnds = kind == Kind.COMMANDS ? world.now() + world.startDelay() + 10 * world.delay() : 0;
         for (Child child : children.values()) {
@@ -235,6 +243,9 @@ final class SimNode {
                 world.judge().violated("two terms have the same holder and token");
             }
             grant.previous().ifPresent(previous -> world.judge().follows(key, grant.token(), previous));
+            if (world.checksProofs() && world.unended.contains(key + " " + grant.ended())) {
+                world.judge().violated("two copies, if the term " + grant.ended() + " has reserved " + key);
+            }
             Child child = new Child(grant.hold(), key, grant.life(), grant.token());
             child.isTree = grant.claim() > keys.size();
             children.put(grant.hold(), child);
@@ -270,6 +281,10 @@ final class SimNode {
         }
         children.put(child.hold, child);
         child.runs = true;
+        world.unended.add(child.term());
+        if (!child.isTree) {
+            mortalTerms.add(child.term());
+        }
         world.trace(() -> name + " starts " + child.key + " with token " + child.token);
         if (world.tokensRise()) {
             world.judge().begins(child.key, child.token);
@@ -306,7 +321,12 @@ final class SimNode {
             return;
         }
         down(child);
-        world.at(world.now() + world.delay(), () -> on(new Event.Release(child.hold, isUnused)));
+        world.at(
+                world.now() + world.releaseDelay(),
+                () -> awake(() -> {
+                    world.unended.remove(child.term());
+                    on(new Event.Release(child.hold, isUnused));
+                }));
         if (!world.mistakes().runsNoTokenAgain()) {
             world.at(world.now() + world.lease() / 4, () -> awake(() -> runAgain(child)));
         }

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** The tables as far as their statements go, with the history that a failover needs. */
 final class SimTables {
@@ -231,18 +232,22 @@ final class SimTables {
     private Reply find(long now, Request.Find find) {
         Map<String, Long> free = new TreeMap<>();
         Map<String, String> holders = new TreeMap<>();
+        Set<String> released = new TreeSet<>();
         for (String key : find.keys().keySet()) {
             if (!state.keys.containsKey(key)) {
                 put(now, key, new KeyRow(NOBODY, firstToken));
             }
             KeyRow row = state.keys.get(key);
+            if (row.holder.equals(NOBODY)) {
+                released.add(key);
+            }
             if (!state.nodes.containsKey(row.holder) || !rules.takesOnlyFreeKeys()) {
                 free.put(key, row.token);
             } else {
                 holders.put(key, row.holder);
             }
         }
-        return new Reply.Keys(free, holders);
+        return new Reply.Keys(free, holders, released);
     }
 
     private Reply take(long now, Request.Take take, Set<String> livesAtItsBegin) {

@@ -5,6 +5,7 @@ import dev.highlander.explore.SimJudge;
 import dev.highlander.jdbc.internal.protocol.SimTables.State;
 import dev.highlander.lock.Lease;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -21,6 +22,9 @@ final class SimWorld {
     private static final long MILLI = 1_000_000L;
     private static final Lease LEASE = Lease.DEFAULT;
     private static final long L = LEASE.nanos();
+
+    /** The terms, as key and token, whose children might still run if they had reserved their keys. */
+    final Set<String> unended = new HashSet<>();
 
     private final Random random;
     private final Mistakes mistakes;
@@ -42,6 +46,7 @@ final class SimWorld {
     private final SimProcesses processes = new SimProcesses(this);
 
     private boolean calm;
+    private boolean outlasts;
     private int lastRun;
     private long lastFailover;
     private Slow slow = Slow.BOTH;
@@ -78,6 +83,21 @@ final class SimWorld {
         if (hasRaisedTokens) {
             tables.raiseTokens();
         }
+    }
+
+    /** Makes nodes release some holds several leases late, like those of runs that have reserved their keys. */
+    SimWorld outlasting() {
+        outlasts = true;
+        return this;
+    }
+
+    /** Raised tokens may repeat after a failover, so they name no term. */
+    boolean checksProofs() {
+        return outlasts && tokensRise();
+    }
+
+    long releaseDelay() {
+        return outlasts && !calm && chance(0.5) ? (long) (random.nextDouble() * 4 * L) : delay();
     }
 
     /** Lets so many leases pass, or fewer if a rule of all rules is broken. */

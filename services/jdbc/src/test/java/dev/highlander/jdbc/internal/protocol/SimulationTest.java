@@ -26,7 +26,7 @@ final class SimulationTest {
         int certified = 0;
         for (long seed = first; seed < first + count; seed++) {
             SimWorld world = new SimWorld(seed, new Mistakes(), TableRules::new, listens);
-            SimJudge judge = world.run(60);
+            SimJudge judge = (seed % 3 == 0 ? world.outlasting() : world).run(60);
             certified += world.certified();
             assertThat(judge.violation()).as("seed %s", seed).isEmpty();
             assertThat(judge.idle())

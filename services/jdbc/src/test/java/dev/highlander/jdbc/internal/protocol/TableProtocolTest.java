@@ -245,6 +245,88 @@ final class TableProtocolTest {
     }
 
     @Test
+    void a_hold_that_outlasts_its_life_blocks_no_other_key_and_leaves_no_proof() {
+        on(new Event.Claim(1, "backup", "backup"));
+        on(new Event.Claim(2, "relay", "relay"));
+        awaitFirstGrants();
+        Action.Grant backup = all(Action.Grant.class).get(0);
+        lost = request -> true;
+        pass(2 * L);
+        on(new Event.Release(all(Action.Grant.class).get(1).hold()));
+        lost = request -> false;
+        actions.clear();
+
+        pass(2 * L);
+        assertThat(all(Action.Grant.class)).extracting(Action.Grant::claim).containsExactly(2L);
+        pass(1000 * L);
+        assertThat(tables.keysOf(backup.life())).containsOnlyKeys("backup");
+        assertThat(requests).doesNotContain(new Request.Leave(backup.life()));
+
+        actions.clear();
+        on(new Event.Release(backup.hold()));
+        pass(L / 5);
+        assertThat(all(Action.Grant.class)).extracting(Action.Grant::ended).containsExactly(backup.token());
+    }
+
+    @Test
+    void a_lost_hold_is_not_released_when_a_second_failover_brings_its_row_back() {
+        on(new Event.Claim(1, "relay", "relay"));
+        awaitFirstGrants();
+        on(new Event.Claim(2, "backup", "backup"));
+        SimTables.State withBackup = tables.state();
+        tables.failOver(now, L / 2);
+        pass(L / 5);
+        assertThat(all(Action.Lose.class)).hasSize(1);
+
+        tables.failOver(now, 0);
+        tables.restore(withBackup);
+        pass(L / 5);
+        on(new Event.Release(all(Action.Grant.class).get(0).hold()));
+        pass(3 * L);
+
+        assertThat(tables.keysOf("run-1")).containsOnlyKeys("backup");
+        assertThat(count(Request.Leave.class)).isZero();
+    }
+
+    @Test
+    void a_node_that_loses_its_rights_keeps_its_keys_and_ignores_reservations_only_after_a_settle() {
+        on(new Event.Claim(1, "a", "a"));
+        awaitFirstGrants();
+        on(new Event.Rights(false));
+        assertThat(((Request.Beat) requests.get(requests.size() - 1)).freed()).isNegative();
+
+        pass(L / 4 * 5 - 1);
+        assertThat(readsReservations()).isTrue();
+        pass(1);
+        assertThat(readsReservations()).isFalse();
+        assertThat(all(Action.Lose.class)).isEmpty();
+
+        on(new Event.Rights(true));
+        assertThat(readsReservations()).as("while it holds a key").isFalse();
+        on(new Event.Release(all(Action.Grant.class).get(0).hold()));
+        assertThat(readsReservations()).isTrue();
+    }
+
+    private boolean readsReservations() {
+        requests.clear();
+        on(new Event.Ask(new Request.ReadReservations(1, List.of("id"))));
+        return count(Request.ReadReservations.class) > 0;
+    }
+
+    @Test
+    void a_node_does_not_back_off_while_a_run_relies_on_a_reservation() {
+        failure = new Reply.Refused();
+        lost = request -> true;
+        on(new Event.Urgency(true));
+        pass(5 * L);
+        requests.clear();
+
+        pass(L);
+
+        assertThat(count(Request.Look.class)).isEqualTo(10);
+    }
+
+    @Test
     void a_holder_stops_at_once_if_the_new_server_refuses_it() {
         on(new Event.Claim(1, "a", "a"));
         awaitFirstGrants();
