@@ -131,7 +131,7 @@ final class JobRecordsTest {
     void a_write_whose_reply_is_lost_is_not_reported_as_a_conflict() throws Exception {
         AtomicBoolean losesReply = new AtomicBoolean(true);
         try (JdbcLocks locks = JdbcLocks.connect(StandIn.watched(database, sql -> {
-            if (sql.contains("highlander_job") && losesReply.getAndSet(false)) {
+            if (sql.contains("job_id, text_kept) values") && losesReply.getAndSet(false)) {
                 throw new SQLException("Connection reset", "08S01");
             }
         }))) {

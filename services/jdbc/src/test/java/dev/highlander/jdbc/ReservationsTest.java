@@ -5,6 +5,7 @@ import static dev.highlander.jdbc.JdbcContract.USER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.highlander.Highlander;
 import dev.highlander.embedded.MySqlServer;
 import dev.highlander.embedded.MySqlServer.Make;
 import dev.highlander.embedded.PostgresServer;
@@ -12,6 +13,7 @@ import dev.highlander.internal.shared.KeyShelf;
 import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.jdbc.internal.sql.LifeId;
 import dev.highlander.jdbc.internal.sql.TableDirectory;
+import dev.highlander.job.Schedule;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
@@ -24,6 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -73,6 +77,44 @@ final class ReservationsTest {
                     .isEqualTo(((KeyShelf) locks.jobRecords()).readKeyRecords());
             assertThat(shelf.covers(Key.of("backup"))).isTrue();
             assertThat(shelf.covers(Key.parse("#1"))).isFalse();
+        }
+    }
+
+    @Test
+    void a_run_outlasts_an_outage_while_its_successor_waits() throws Exception {
+        try (MySqlServer server = MySqlContract.start(Make.MARIADB);
+                Wire wire = new Wire(server.port());
+                JdbcLocks first = reached(server.url(wire.port()), "holder");
+                JdbcLocks second = reached(server.url(), "standby");
+                Highlander holder = Highlander.with(first).withoutShutdownHook();
+                Highlander standby = Highlander.with(second).withoutShutdownHook()) {
+            CountDownLatch began = new CountDownLatch(1);
+            CountDownLatch mayEnd = new CountDownLatch(1);
+            List<String> events = new CopyOnWriteArrayList<>();
+            holder.schedule("backup", Schedule.fixedRate(Duration.ofHours(1)), run -> {
+                began.countDown();
+                mayEnd.await();
+                events.add("finished");
+            });
+            await(() -> began.getCount() == 0);
+            standby.run("backup", term -> {
+                events.add("successor");
+                new CountDownLatch(1).await();
+            });
+
+            wire.silence();
+            await(() -> standby.locks()
+                    .holder(Key.of("backup"))
+                    .toCompletableFuture()
+                    .get()
+                    .filter(taken -> taken.node().equals("standby"))
+                    .isPresent());
+            wire.heal();
+            await(() -> holder.locks().condition().isReached());
+            mayEnd.countDown();
+
+            await(() -> events.contains("successor"));
+            assertThat(events).containsExactly("finished", "successor");
         }
     }
 

@@ -5,9 +5,11 @@ import static dev.highlander.redis.internal.Fixture.next;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.highlander.Highlander;
 import dev.highlander.embedded.RedisServer;
 import dev.highlander.embedded.RedisWire;
 import dev.highlander.internal.shared.ReservationShelf;
+import dev.highlander.job.Schedule;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Hold;
@@ -22,8 +24,11 @@ import dev.highlander.store.spi.Content;
 import dev.highlander.store.spi.Store;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,13 +46,54 @@ final class ReservationsTest {
     final Fixture fixture = new Fixture();
 
     private Locks reached(String url) {
-        Locks locks = fixture.closing(Fixture.service(url).open(Node.named("new"), LEASE));
+        return reached(url, "holder");
+    }
+
+    private Locks reached(String url, String node) {
+        Locks locks = fixture.closing(Fixture.service(url).open(Node.named(node), LEASE));
         await(() -> locks.condition().isReached());
         return locks;
     }
 
     private static ReservationShelf shelf(Locks locks) {
         return ReservationShelf.of(locks).orElseThrow();
+    }
+
+    @Test
+    void a_run_outlasts_an_outage_while_its_successor_waits() throws Exception {
+        RedisServer server = fixture.server("appendonly yes");
+        RedisWire wire = fixture.closing(new RedisWire(server.port()));
+        Highlander holder = fixture.closing(
+                Highlander.with(reached(server.url(wire.port()))).withoutShutdownHook());
+        Highlander standby = fixture.closing(
+                Highlander.with(reached(server.url(), "standby")).withoutShutdownHook());
+        CountDownLatch began = new CountDownLatch(1);
+        CountDownLatch mayEnd = new CountDownLatch(1);
+        List<String> events = new CopyOnWriteArrayList<>();
+        holder.schedule("backup", Schedule.fixedRate(Duration.ofHours(1)), run -> {
+            began.countDown();
+            mayEnd.await();
+            events.add("finished");
+        });
+        await(() -> began.getCount() == 0);
+        standby.run("backup", term -> {
+            events.add("successor");
+            new CountDownLatch(1).await();
+        });
+
+        wire.silence();
+        await(() -> standby.locks()
+                .holder(Key.of("backup"))
+                .toCompletableFuture()
+                .get()
+                .filter(taken -> taken.node().equals("standby"))
+                .isPresent());
+        wire.heal();
+        await(() -> holder.locks().condition().isReached());
+        mayEnd.countDown();
+
+        await(() -> events.contains("successor"));
+        assertThat(events).containsExactly("finished", "successor");
     }
 
     @Test
