@@ -101,7 +101,8 @@ public interface Term {
      * never more than 5 s.
      *
      * <p>In a job, the hook belongs to the run. It is called when the key is lost, at the end of the grace, or at the time limit with
-     * {@link StopReason#NO_PROGRESS}. Only a grace without a limit calls it at its start. A hook that outlasts its run stays with the term.
+     * {@link StopReason#NO_PROGRESS}. Only a grace without a limit calls it at its start. A hook that outlasts its run stays with the term,
+     * so close its subscription when the run ends. A term logs a warning when it has 1000 hooks.
      *
      * @return the subscription. Close it to remove a hook that concerns only one of many steps; a running hook goes on
      */

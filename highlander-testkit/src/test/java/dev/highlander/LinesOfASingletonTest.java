@@ -161,4 +161,25 @@ class LinesOfASingletonTest {
                         "INFO child: stopping, because this node was asked to give up the key",
                         "INFO child: stopped. This node leaves the key to others for 1 min.");
     }
+
+    @Test
+    void stop_hooks_that_pile_up_get_one_warning() {
+        Term term = stage.run(puppets.spec()).term().orElseThrow();
+        stage.time.runUntilIdle();
+        lines.take();
+        for (int i = 0; i < 3000; i++) {
+            term.onStop(why -> {}).close();
+        }
+        assertThat(lines.take()).isEmpty();
+
+        for (int i = 0; i < 3000; i++) {
+            term.onStop(why -> {});
+        }
+
+        assertThat(lines.take())
+                .singleElement()
+                .asString()
+                .startsWith("WARNING")
+                .contains("onStop");
+    }
 }

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The {@link Term} that a child sees. Its answers come from the hold that the lock service has granted. */
 final class HeldTerm implements InterruptibleTerm, Reserver.Source {
+    private static final int MANY_HOOKS = 1000;
+
     private final Hold hold;
     private final String node;
     private final Time time;
@@ -34,6 +36,7 @@ final class HeldTerm implements InterruptibleTerm, Reserver.Source {
     private final Map<Object, Consumer<StopReason>> hooks = new LinkedHashMap<>();
 
     private @Nullable StopReason stopping;
+    private boolean hasWarned;
     private volatile boolean over;
     private volatile boolean killed;
     private volatile @Nullable URI address;
@@ -148,11 +151,22 @@ final class HeldTerm implements InterruptibleTerm, Reserver.Source {
     public Subscription onStop(Consumer<StopReason> code) {
         Object place = new Object();
         StopReason now;
+        boolean warns;
         synchronized (hooks) {
             now = stopping;
             if (now == null) {
                 hooks.put(place, code);
             }
+            warns = !hasWarned && hooks.size() >= MANY_HOOKS;
+            hasWarned |= warns;
+        }
+        if (warns) {
+            System.getLogger("dev.highlander")
+                    .log(
+                            System.Logger.Level.WARNING,
+                            key() + ": " + MANY_HOOKS
+                                    + " stop hooks have piled up, and keep their objects in memory until the term ends."
+                                    + " Close the subscription that onStop returns when its step or run is over.");
         }
         if (now != null) {
             StopReason why = now;
