@@ -157,6 +157,7 @@ public final class NodeJobs {
             agenda.at(Time.plus(locks.time().nanos(), TimeUnit.MILLISECONDS.toNanos(WATCH_MILLIS)), () -> {
                 watchLater();
                 readStale();
+                remindAt.values().removeIf(at -> at <= locks.time().nanos());
                 open().forEach(this::reportIfOverdue);
             });
         }

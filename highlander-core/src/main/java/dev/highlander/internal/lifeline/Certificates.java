@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public class Certificates {
     /** The most runs that are watched. The death of any other run only costs a settle. */
     static final int LINES = 1024;
-    /** The most addresses and dead runs that are remembered. */
+    /** The most addresses, runs of one address, and dead runs that are remembered. The oldest are forgotten first. */
     private static final int MEMORY = 4096;
 
     private static final long NEVER = Long.MAX_VALUE;
@@ -116,7 +116,7 @@ public class Certificates {
     /** The runs that have answered at an address. */
     private static final class Address {
         private @Nullable RunId latest;
-        private final Set<RunId> earlier = new HashSet<>();
+        private final Set<RunId> earlier = new LinkedHashSet<>();
         private boolean ambiguous;
     }
 
@@ -172,13 +172,34 @@ public class Certificates {
             }
         }
         for (Announcement one : wanted) {
-            boolean room = lines.size() < LINES && (addresses.size() < MEMORY || addresses.containsKey(one.at()));
-            if (room && !twice.contains(one.run()) && !lines.containsKey(one.run()) && !dead.contains(one.run())) {
+            boolean isNew = !twice.contains(one.run()) && !lines.containsKey(one.run()) && !dead.contains(one.run());
+            if (isNew && lines.size() < LINES && (addresses.containsKey(one.at()) || makeRoomForAddress())) {
                 lines.put(one.run(), new Line(one, now));
                 addresses.computeIfAbsent(one.at(), at -> new Address());
             }
         }
         at(now);
+    }
+
+    /** Returns whether there is room. An address that is watched, or belongs to several machines, is never forgotten. */
+    private boolean makeRoomForAddress() {
+        if (addresses.size() >= MEMORY) {
+            Set<ListenAddress> watched =
+                    lines.values().stream().map(line -> line.to.at()).collect(Collectors.toSet());
+            addresses.entrySet().stream()
+                    .filter(known -> !known.getValue().ambiguous && !watched.contains(known.getKey()))
+                    .map(Map.Entry::getKey)
+                    .findFirst()
+                    .ifPresent(addresses::remove);
+        }
+        return addresses.size() < MEMORY;
+    }
+
+    private static void remember(Set<RunId> runs, RunId run) {
+        runs.add(run);
+        if (runs.size() > MEMORY) {
+            runs.remove(runs.iterator().next());
+        }
     }
 
     public boolean isCertified(RunId run) {
@@ -285,9 +306,9 @@ public class Certificates {
         Address address = addresses.computeIfAbsent(line.to.at(), at -> new Address());
         RunId run = line.to.run();
         if (!run.equals(address.latest)) {
-            address.ambiguous |= address.earlier.contains(run) || address.earlier.size() >= MEMORY;
+            address.ambiguous |= address.earlier.contains(run);
             if (address.latest != null) {
-                address.earlier.add(address.latest);
+                remember(address.earlier, address.latest);
             }
             address.latest = run;
         }
@@ -340,9 +361,7 @@ public class Certificates {
         Address address = addresses.get(line.to.at());
         boolean alone = address != null && !address.ambiguous && line.to.run().equals(address.latest);
         if (rules.provesDeath(line.answered && alone, now - line.answeredFrom, lease, line.ended)) {
-            if (dead.size() < MEMORY) {
-                dead.add(line.to.run());
-            }
+            remember(dead, line.to.run());
             lines.remove(line.to.run());
             actions.add(new Action.Certified(line.to.run()));
         }

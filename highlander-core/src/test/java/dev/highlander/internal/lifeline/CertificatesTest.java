@@ -454,4 +454,37 @@ class CertificatesTest {
         on(new Event.Watch(many), now);
         assertThat(takeActions()).filteredOn(Action.Dial.class::isInstance).hasSize(Certificates.LINES);
     }
+
+    @Test
+    void a_death_is_certified_after_thousands_of_others_at_new_addresses() {
+        for (int i = 1; i <= 5000; i++) {
+            assertDeathIsCertified(announced("%032x".formatted(i), "10.0.0.3:" + i));
+        }
+    }
+
+    @Test
+    void a_death_is_certified_after_thousands_of_others_at_the_same_address() {
+        for (int i = 1; i <= 5000; i++) {
+            assertDeathIsCertified(announced("%032x".formatted(i), "10.0.0.3:7000"));
+        }
+    }
+
+    @Test
+    void an_address_of_several_machines_is_never_forgotten() {
+        for (Announcement run : List.of(A, B, A)) {
+            answered(run);
+            watch();
+            takeActions();
+        }
+        for (int i = 1; i <= 5000; i++) {
+            assertDeathIsCertified(announced("%032x".formatted(i), "10.0.0.3:" + i));
+        }
+
+        assertThat(refusedAfterItsEnd(answered(A), A)).isEmpty();
+    }
+
+    private void assertDeathIsCertified(Announcement run) {
+        refusedAfterItsEnd(answered(run), run);
+        assertThat(certificates.isCertified(run.run())).isTrue();
+    }
 }
