@@ -81,6 +81,9 @@ final class Primary implements AutoCloseable {
                     warnings.inspected(due, runProved(link, due, "inspect", List.of(), deadline));
                 }
                 Reply reply = runProved(link, shelf, request, arguments, deadline);
+                if (!shelf.equals(Store.LOCKS)) {
+                    warnings.lastLoss(shelf, reply.text(2));
+                }
                 if (reply.is("written")) {
                     awaitMajority(link, deadline);
                 }

@@ -13,15 +13,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.LinkedBlockingQueue;
 import redis.clients.jedis.exceptions.JedisException;
 
 /** Records in hashes of Redis. A view reads only what has changed, when a write has published a {@linkplain Hints hint}. */
 final class RedisStore implements Store, ReservingStore {
+    /** A node has one life at a time. The reserve is for late writes of earlier ones. */
+    private static final int REMEMBERED_LIVES = 64;
+
     private final Primary primary;
     private final Time time;
-    private final Set<String> ownLives = ConcurrentHashMap.newKeySet();
+    final Set<String> ownLives = new CopyOnWriteArraySet<>(); // the oldest first
 
     RedisStore(RedisUrl url, Duration limit, Time time) {
         this.primary = new Primary(url, limit, time);
@@ -31,8 +34,15 @@ final class RedisStore implements Store, ReservingStore {
     @Override
     public Optional<Item> create(String shelf, String name, Content content) {
         Optional<Item> created = only(primary.ask(shelf, "write", Reply.arguments(name, "", content)));
-        created.map(Item::name).filter(Hints::isLife).ifPresent(ownLives::add);
+        created.map(Item::name).filter(Hints::isLife).ifPresent(this::rememberLife);
         return created;
+    }
+
+    private synchronized void rememberLife(String name) {
+        ownLives.add(name);
+        if (ownLives.size() > REMEMBERED_LIVES) {
+            ownLives.remove(ownLives.iterator().next());
+        }
     }
 
     @Override

@@ -24,6 +24,7 @@ final class Warnings {
     /** When each shelf that this node uses is inspected next. */
     private final Map<String, Long> inspectAt = new HashMap<>();
 
+    private final Map<String, String> lostAt = new HashMap<>();
     private long shelfLossUntil = Long.MIN_VALUE;
     private Optional<Problem> eviction = Optional.empty();
     private boolean keepsRecords;
@@ -53,6 +54,14 @@ final class Warnings {
                 .filter(next -> next.getValue() <= now)
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    /** Notes when the shelf last vanished. After a new loss, the next request inspects it, because the policy may have changed. */
+    synchronized void lastLoss(String shelf, String at) {
+        if (!at.equals(lostAt.getOrDefault(shelf, "0"))) {
+            lostAt.put(shelf, at);
+            inspectAt.put(shelf, time.nanos());
+        }
     }
 
     /** Notes the server's policy and limit of memory, and how many seconds ago a node found that the shelf had vanished. */

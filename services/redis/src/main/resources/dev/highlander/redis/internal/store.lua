@@ -122,20 +122,25 @@ local function mark()
   return tonumber(lost) or 0
 end
 
+-- An answer about another shelf than the locks ends with the time of its last loss, so that each node notices a new one.
+local function answer(outcome, records)
+  return {outcome, records, shelf ~= locks and tostring(mark()) or nil}
+end
+
 if request == 'inspect' then
   local memory, lost = info('memory'), mark()
   return {'inspected', field(memory, 'maxmemory_policy') or '', field(memory, 'maxmemory') or '0', tostring(redis.call('TIME')[1] - lost),
     field(info('persistence'), 'aof_enabled') or '0'}
 elseif request == 'read' then
-  return {'read', {(read(ARGV[6]))}}
+  return answer('read', {(read(ARGV[6]))})
 elseif request == 'restored' then
   -- A record that another server has written comes from a dump, unless this server keeps a log, has started empty, or was a replica.
   local record, disk = read(ARGV[6]), info('persistence')
   local isRestored = record and string.sub(record[3][2] or '', -#runId) ~= runId and field(disk, 'aof_enabled') ~= '1'
     and field(disk, 'rdb_last_load_keys_loaded') ~= '0' and (field(stats, 'total_net_repl_input_bytes') or '0') == '0'
-  return {isRestored and 'restored' or 'read', {}}
+  return answer(isRestored and 'restored' or 'read', {})
 elseif request == 'list' then
-  return {'read', list()}
+  return answer('read', list())
 elseif request == 'view' then
   local seen, records, deleted, known = tonumber(ARGV[7]), {}, {}, {}
   local function isNear()
@@ -162,7 +167,7 @@ end
 local name = ARGV[6]
 local old = read(name)
 if (old and old[2] or '') ~= ARGV[7] then
-  return {'conflict', {}}
+  return answer('conflict', {})
 end
 local value
 if request == 'delete' then
@@ -180,7 +185,5 @@ if request == 'heartbeat' then -- the class Hints reads this message, and nodes 
   announce(name, table.concat({name, old[2], decode(name, value)[2], written, seal}, ' '))
 elseif shelf == locks then
   announce(name)
-else
-  mark()
 end
-return {'written', {(decode(name, value))}}
+return answer('written', {(decode(name, value))})

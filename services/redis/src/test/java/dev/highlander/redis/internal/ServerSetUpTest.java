@@ -212,6 +212,41 @@ class ServerSetUpTest {
     }
 
     @Test
+    void each_node_that_meets_a_vanished_shelf_warns_without_a_wait() {
+        RedisServer server = fixture.server("maxmemory 100mb");
+        RedisUrl url = new RedisUrl(LockSettings.of(server.url()), null);
+        Store writer = fixture.closing(new RedisStore(url, Fixture.PATIENCE, ManualTime.create()));
+        Store lister = fixture.closing(new RedisStore(url, Fixture.PATIENCE, ManualTime.create()));
+        Store reader = fixture.closing(new RedisStore(url, Fixture.PATIENCE, ManualTime.create()));
+        Item pause = writer.create("notes", "pause", content("x")).orElseThrow();
+        assertThat(lister.list("notes")).hasSize(1);
+        assertThat(reader.read("notes", "pause")).isPresent();
+
+        server.command("CONFIG", "SET", "maxmemory-policy", "allkeys-lru");
+        server.command("DEL", "highlander:notes");
+
+        assertThat(lister.list("notes")).isEmpty();
+        assertThat(reader.read("notes", "pause")).isEmpty();
+        assertThat(writer.replace("notes", pause, content("y"))).isEmpty();
+        for (Store store : List.of(lister, reader, writer)) {
+            assertThat(store.list(LOCKS)).isEmpty();
+            assertThat(store.warnings()).map(Problem::code).containsExactly("RECORDS_LOST", "EVICTION");
+        }
+    }
+
+    @Test
+    void a_node_remembers_only_its_latest_lives() {
+        RedisUrl url = new RedisUrl(LockSettings.of(fixture.server().url()), null);
+        RedisStore store = fixture.closing(new RedisStore(url, Fixture.PATIENCE, ManualTime.create()));
+
+        for (int i = 1; i <= 100; i++) {
+            assertThat(store.create(LOCKS, "highlander-run-" + i, content("x"))).isPresent();
+        }
+
+        assertThat(store.ownLives).contains("highlander-run-100").doesNotContain("highlander-run-1");
+    }
+
+    @Test
     void a_later_node_tells_a_vanished_shelf_from_an_emptied_one() {
         RedisServer server = fixture.server();
         Store first = fixture.store(server.url());
