@@ -3,14 +3,23 @@ package dev.highlander.compatibility;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.Highlander;
+import dev.highlander.Request;
+import dev.highlander.internal.access.LastTerm;
+import dev.highlander.internal.job.record.AgentRecords;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.JobRecord.Ending;
+import dev.highlander.internal.job.record.KeyRecords;
 import dev.highlander.internal.job.record.LastOutput;
+import dev.highlander.internal.request.Requester;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.Stamp;
 import dev.highlander.jdbc.JdbcLocks;
+import dev.highlander.job.JobSpec;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
+import dev.highlander.job.Schedule;
+import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.LocalLocks;
 import dev.highlander.lock.Locks;
@@ -24,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -31,10 +41,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** The record and the output of a job: their formats, and their places in each store. Never change the samples. */
+/** The formats and places of all that is stored with jobs: records, output, keys of agents and pauses. Never change the samples. */
 @Execution(ExecutionMode.CONCURRENT)
 class PromisedJobsTest {
     private static final Key KEY = Key.of("caf\u00e9 relay");
+    private static final String FILE = "web-1:/etc/jobs.yaml";
     private static final Instant TICK = Instant.parse("2020-01-02T03:04:00Z");
 
     @TempDir
@@ -49,31 +60,117 @@ class PromisedJobsTest {
             assertThat(JobRecord.parse(text)).contains(record);
             lines.add(record.id() + " " + text);
         }
+        JobRecord waited = new JobRecord(
+                KEY, "report", "every hour", 7, Ending.STOPPED, 1000, 2000, Optional.empty(), 3000, List.of(), 4000);
+        assertThat(JobRecord.parse(waited.content())).contains(waited);
+        lines.add(waited.id() + " " + waited.content());
         Promises.in("job-records.txt").areExactly(lines);
     }
 
     @Test
     void versions_find_each_others_records() throws Exception {
+        Promises.in("job-places.txt").areExactly(places("jobs-", PromisedJobsTest::store));
+    }
+
+    @Test
+    void versions_find_each_others_records_about_keys() throws Exception {
+        Promises.in("key-places.txt").areExactly(places("keys-", PromisedJobsTest::storeAboutKey));
+    }
+
+    @Test
+    void versions_read_each_others_records_about_keys() throws Exception {
+        List<LastTerm> terms = Stream.of(LastTerm.End.values())
+                .map(end -> new LastTerm(
+                        Key.of("relay " + end),
+                        7,
+                        end,
+                        Optional.of("node a"),
+                        Optional.of(TICK),
+                        Optional.of(Duration.ofSeconds(10))))
+                .toList();
+        try (Locks files = LocalLocks.open(directory)) {
+            KeyRecords empty = KeyRecords.read(files.jobRecords()).orElseThrow();
+            empty.publish(FILE, "node a", terms, node -> false);
+            empty.retire(terms.get(0));
+
+            KeyRecords stored = KeyRecords.read(files.jobRecords()).orElseThrow();
+            assertThat(stored.terms()).containsAll(terms);
+            Promises.in("key-records.txt").areExactly(lines(stored.texts()));
+        }
+    }
+
+    @Test
+    void versions_read_the_marks_of_each_others_agents() throws Exception {
+        JobRecord record = sample(Ending.PAUSED, new Outcome[0]);
+        try (Locks files = LocalLocks.open(directory)) {
+            JobRecords store = files.jobRecords();
+            store.replace(record.id(), "", record.content() + AgentRecords.mark(FILE));
+            List<String> lines = new ArrayList<>(lines(store.readAll()));
+
+            AgentRecords.update(store, FILE, key -> false);
+
+            lines.addAll(lines(store.readAll()));
+            Promises.in("agent-marks.txt").areExactly(lines);
+        }
+    }
+
+    @Test
+    void versions_find_each_others_copy_of_a_pause() throws Exception {
+        try (Database database = new Database();
+                Locks postgres = PostgresLocks.builder().url(database.url()).connect();
+                Highlander highlander = Highlander.with(postgres)) {
+            highlander.schedule(JobSpec.of("report", Schedule.cron("0 0 1 1 *"), run -> {}));
+            Requester anna =
+                    new Requester(postgres.messages().orElseThrow(), postgres.notes(), "anna", "", Duration.ZERO);
+
+            List<String> copies = Awaitility.await()
+                    .atMost(Duration.ofMinutes(2))
+                    .ignoreExceptions() // until the node has connected
+                    .until(
+                            () -> {
+                                var unused =
+                                        anna.comply(Request.pause("mail relay").force(), Optional.empty());
+                                return database.rows("highlander_jobs", Map.of()).stream()
+                                        .filter(row -> row.contains("anna"))
+                                        .map(row -> row.replaceFirst(
+                                                        ";stamp 0 \\d+ [-0-9a-f]{36}", ";stamp 0 VERSION ID")
+                                                .replaceFirst(" \\d{13} ", " MILLIS "))
+                                        .toList();
+                            },
+                            rows -> !rows.isEmpty());
+
+            Promises.in("pause-copies.txt").areExactly(copies);
+        }
+    }
+
+    private static List<String> lines(Map<String, String> records) {
+        return records.entrySet().stream()
+                .map(each -> each.getKey() + " " + each.getValue())
+                .toList();
+    }
+
+    /** Stores one record in each lock service, and returns its rows and its file. */
+    private List<String> places(String folder, Consumer<Locks> store) throws Exception {
         List<String> lines = new ArrayList<>();
         try (Database database = new Database();
                 Locks postgres =
                         PostgresLocks.builder().url(database.url()).jobRecords().connect();
                 Locks tables = JdbcLocks.builder().url(database.url()).connect();
                 Locks files = LocalLocks.open(directory)) {
-            Stream.of(postgres, tables, files).forEach(PromisedJobsTest::store);
+            Stream.of(postgres, tables, files).forEach(store);
             lines.addAll(database.rows("highlander_jobs", Map.of()));
             lines.addAll(database.rows("highlander_job", Map.of()));
         }
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 if (Files.size(file) > 0
-                        && file.getParent().getFileName().toString().startsWith("jobs-")) {
+                        && file.getParent().getFileName().toString().startsWith(folder)) {
                     lines.add(file.getParent().getFileName() + "/" + file.getFileName() + " " + Files.readString(file));
                 }
             }
         }
         assertThat(lines).hasSize(3);
-        Promises.in("job-places.txt").areExactly(lines);
+        return lines;
     }
 
     @Test
@@ -116,6 +213,17 @@ class PromisedJobsTest {
                 .until(() -> locks.jobRecords().absence().isEmpty()
                         && (locks.jobRecords().replace(id, "", "a record")
                                 || !locks.jobRecords().readAll().isEmpty()));
+    }
+
+    private static void storeAboutKey(Locks locks) {
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(2))
+                .ignoreExceptions() // until the node has connected
+                .until(() -> {
+                    KeyRecords records = KeyRecords.read(locks.jobRecords()).orElseThrow();
+                    return !records.texts().isEmpty()
+                            || records.shelf().replaceKeyRecord(JobRecord.idOf(KEY, "report"), "", "a record");
+                });
     }
 
     private static JobRecord sample(Ending ending, Outcome[] outcomes) {

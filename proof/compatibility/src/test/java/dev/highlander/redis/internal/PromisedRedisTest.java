@@ -56,6 +56,8 @@ class PromisedRedisTest {
                     .isTrue();
             assertThat(Shelf.jobs(() -> store, Namespace.DEFAULT, time).replace(ID, "", "a record"))
                     .isTrue();
+            assertThat(Shelf.jobs(() -> store, Namespace.DEFAULT, time).replaceKeyRecord(ID, "", "about keys"))
+                    .isTrue();
             OutputStore outputs = store.outputs(Namespace.DEFAULT).orElseThrow();
             assertThat(outputs.replace(Key.of("mail relay"), "", ID, "output".getBytes(UTF_8)))
                     .isTrue();
