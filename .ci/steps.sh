@@ -45,11 +45,11 @@ side_by_side() {
   "${@:2}" &
 }
 
-# Builds each released version into the user's Maven repository, unless an earlier run has.
+# Builds the named releases, or else the latest, into the user's Maven repository, unless an earlier run has.
 own_repository=$HOME/.m2/repository
 build_old_releases() (
   cd proof/compatibility &&
-    "${JAVA_HOME:+$JAVA_HOME/bin/}java" -Dhighlander.repository="$own_repository" src/test/java/dev/highlander/upgrade/Version.java
+    "${JAVA_HOME:+$JAVA_HOME/bin/}java" -Dhighlander.repository="$own_repository" src/test/java/dev/highlander/upgrade/Version.java "$@"
 )
 
 has_passed() {

@@ -8,6 +8,7 @@ import dev.highlander.embedded.Ports;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.embedded.RedisServer;
 import java.io.IOException;
+import java.lang.module.ModuleDescriptor;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -34,8 +35,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 /**
- * Nodes of a released version and of this one share their keys, as they do during a rolling upgrade. Tests beside 0.2.0 also use
- * what 0.1.0 lacks: tables, and the commands that find, move and pause a singleton. Tests beside 0.3.0 add jobs, agents and a store.
+ * Nodes of a released version and of this one share their keys, as they do during a rolling upgrade. The release is
+ * {@link Version#TESTED}, and a test is skipped if that release lacks its feature.
  *
  * <p>Each step starts a JVM. So only {@code -Pdrills} tries each kind of request on each lock service.
  */
@@ -55,9 +56,7 @@ class OldBesideNewIT {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final boolean LONG = "long".equals(System.getProperty("highlander.drills"));
 
-    private static Version v1;
-    private static Version v2;
-    private static Version v3;
+    private static Version old;
     private static Version present;
 
     private final Story story = new Story();
@@ -69,13 +68,16 @@ class OldBesideNewIT {
     @BeforeAll
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     static void build(@TempDir Path archives) throws Exception {
-        List<Version> versions = List.of(
-                Version.released("0.1.0"), Version.released("0.2.0"), Version.released("0.3.0"), Version.present());
+        List<Version> versions = List.of(Version.released(Version.TESTED), Version.present());
         List<Version> archived = ClassArchives.create(versions, archives, database());
-        v1 = archived.get(0);
-        v2 = archived.get(1);
-        v3 = archived.get(2);
-        present = archived.get(3);
+        old = archived.get(0);
+        present = archived.get(1);
+    }
+
+    private static void since(String release) {
+        assumeTrue(
+                ModuleDescriptor.Version.parse(Version.TESTED).compareTo(ModuleDescriptor.Version.parse(release)) >= 0,
+                "needs " + release);
     }
 
     @AfterEach
@@ -88,12 +90,12 @@ class OldBesideNewIT {
     @Test
     @EnabledIfSystemProperty(named = "highlander.drills", matches = "long")
     void nodes_share_keys_on_postgres() throws Exception {
-        takeTurns(LockService.postgres(database()), v1);
+        takeTurns(LockService.postgres(database()), old);
     }
 
     @Test
-    void nodes_share_keys_on_postgres_with_a_ledger_that_0_1_0_made() throws Exception {
-        shareLedger(v1);
+    void nodes_share_keys_on_postgres_with_a_ledger_that_the_release_made() throws Exception {
+        shareLedger(old);
     }
 
     @Test
@@ -104,12 +106,12 @@ class OldBesideNewIT {
 
     @Test
     void nodes_share_keys_in_a_peer_cluster() throws Exception {
-        takeTurns(LockService.cluster("upgrade-" + UUID.randomUUID()), v1);
+        takeTurns(LockService.cluster("upgrade-" + UUID.randomUUID()), old);
     }
 
     @Test
     void nodes_share_keys_in_lock_files() throws Exception {
-        takeTurns(LockService.files(directory.resolve("locks")), v1);
+        takeTurns(LockService.files(directory.resolve("locks")), old);
     }
 
     /**
@@ -119,7 +121,7 @@ class OldBesideNewIT {
     @Test
     void nodes_certify_each_others_death() throws Exception {
         LockService service = LockService.postgresWithLease(database(), "40s", "--listen", "ADDRESS", "-v");
-        Running holder = node(service, "job", v1);
+        Running holder = node(service, "job", old);
         holder.await(TOKEN);
         for (int i = 0; i < 2; i++) {
             Running standby = node(service, "job", other(holder.version()), holder);
@@ -135,28 +137,35 @@ class OldBesideNewIT {
     }
 
     @Test
-    void nodes_of_0_2_0_cooperate_on_tables_that_they_made() throws Exception {
-        cooperate(LockService.tables(jdbcDatabase()), v2, present, present);
+    void nodes_of_the_release_cooperate_on_tables_that_they_made() throws Exception {
+        since("0.2.0");
+        cooperate(LockService.tables(jdbcDatabase()), old, present, present);
     }
 
     @Test
     @EnabledIfSystemProperty(named = "highlander.drills", matches = "long")
-    void nodes_of_0_2_0_cooperate_on_tables_that_this_version_made() throws Exception {
-        shareNotes(LockService.tables(jdbcDatabase()), present, v2, present);
+    void nodes_of_the_release_cooperate_on_tables_that_this_version_made() throws Exception {
+        since("0.2.0");
+        shareNotes(LockService.tables(jdbcDatabase()), present, old, present);
     }
 
     @Test
     @EnabledIfSystemProperty(named = "highlander.drills", matches = "long")
-    void nodes_of_0_2_0_cooperate_on_postgres() throws Exception {
-        shareTexts(LockService.postgres(database()), present, v2);
+    void nodes_of_the_release_cooperate_on_postgres() throws Exception {
+        since("0.2.0");
+        shareTexts(LockService.postgres(database()), present, old);
     }
 
     @Test
-    void nodes_of_0_2_0_cooperate_on_postgres_with_a_ledger() throws Exception {
+    void nodes_of_the_release_cooperate_on_postgres_with_a_ledger() throws Exception {
+        since("0.2.0");
         PostgresServer server = PostgresServer.shared(18);
         String database = server.newDatabase();
         LockService service = LockService.postgres(server.libpqUrl(database), "--ledger");
-        Running holder = shareNotes(service, v2, present, present);
+        Running holder = shareNotes(service, old, present, present);
+        if (!Version.TESTED.equals("0.2.0")) {
+            return;
+        }
 
         // A command of 0.2.0 that may not write the note only sends its text.
         try (Connection connection = server.connect(database);
@@ -164,40 +173,45 @@ class OldBesideNewIT {
             statement.execute("create role stranger login password 'stranger'");
         }
         String url = server.libpqUrl(database).replaceFirst("//[^@]*@", "//stranger:stranger@");
-        ask(LockService.postgres(url), v2, List.of(), "pause", "job");
+        ask(LockService.postgres(url), old, List.of(), "pause", "job");
 
         holder.await(PAUSED, 2);
     }
 
     @Test
-    void nodes_of_0_2_0_cooperate_in_a_peer_cluster() throws Exception {
-        shareTexts(LockService.cluster("upgrade-" + UUID.randomUUID()), v2, present);
+    void nodes_of_the_release_cooperate_in_a_peer_cluster() throws Exception {
+        since("0.2.0");
+        shareTexts(LockService.cluster("upgrade-" + UUID.randomUUID()), old, present);
     }
 
     @Test
     @EnabledIfSystemProperty(named = "highlander.drills", matches = "long")
-    void nodes_of_0_2_0_cooperate_in_lock_files() throws Exception {
-        shareNotes(LockService.files(directory.resolve("locks")), present, v2, v2);
+    void nodes_of_the_release_cooperate_in_lock_files() throws Exception {
+        since("0.2.0");
+        shareNotes(LockService.files(directory.resolve("locks")), present, old, old);
     }
 
     @Test
-    void nodes_of_0_3_0_cooperate_on_redis() throws Exception {
+    void nodes_of_the_release_cooperate_on_redis() throws Exception {
+        since("0.3.0");
         assumeTrue(RedisServer.isInstalled(), RedisServer.missing());
         try (RedisServer server = RedisServer.start()) {
-            cooperate(LockService.store(server.url()), v3, present, v3);
+            cooperate(LockService.store(server.url()), old, present, old);
         }
     }
 
     @Test
-    void an_agent_of_0_3_0_hands_a_job_to_this_version_on_postgres() throws Exception {
-        shareJob(LockService.postgres(database()), v3, present);
+    void an_agent_of_the_release_hands_a_job_to_this_version_on_postgres() throws Exception {
+        since("0.3.0");
+        shareJob(LockService.postgres(database()), old, present);
     }
 
     @Test
-    void an_agent_of_this_version_hands_a_job_to_0_3_0_on_redis() throws Exception {
+    void an_agent_of_this_version_hands_a_job_to_the_release_on_redis() throws Exception {
+        since("0.3.0");
         assumeTrue(RedisServer.isInstalled(), RedisServer.missing());
         try (RedisServer server = RedisServer.start()) {
-            shareJob(LockService.store(server.url()), present, v3);
+            shareJob(LockService.store(server.url()), present, old);
         }
     }
 
@@ -248,25 +262,31 @@ class OldBesideNewIT {
     }
 
     @Test
-    void applications_of_0_2_0_and_this_version_repeat_no_tick_of_each_other() throws Exception {
-        shareTicks(v2);
-    }
+    void applications_of_the_release_and_this_version_repeat_no_tick_of_each_other() throws Exception {
+        since("0.2.0");
+        String url = jdbcDatabase();
+        Running first = application(old, url);
+        Running next = application(present, url);
 
-    @Test
-    @EnabledIfSystemProperty(named = "highlander.drills", matches = "long")
-    void applications_of_0_3_0_and_this_version_repeat_no_tick_of_each_other() throws Exception {
-        shareTicks(v3);
+        for (Running holder : List.of(first, next, first, next, first)) {
+            holder.await(TakingTurns.RUNS, holder.said(TakingTurns.RUNS).size() + 1);
+        }
+
+        assertThat(Stream.of(first, next).flatMap(each -> each.said(TakingTurns.RUNS).stream()))
+                .as("%s", story)
+                .doesNotHaveDuplicates();
     }
 
     /** The second upgrade finds the outdated records of the first. */
     @Test
     @EnabledIfSystemProperty(named = "highlander.drills", matches = "long")
     void an_upgrade_from_0_3_0_without_records_and_its_rollback_repeat_no_tick_and_keep_a_pause() throws Exception {
+        assumeTrue(Version.TESTED.equals("0.3.0"), "only 0.3.0 has jobs that store no records by default");
         String url = database();
-        Running holder = twoJobs(v3, url);
+        Running holder = twoJobs(old, url);
         holder.await(TICK);
-        ask(LockService.postgres(url), v3, List.of(), "pause", "job");
-        for (Version version : List.of(present, v3, present)) {
+        ask(LockService.postgres(url), old, List.of(), "pause", "job");
+        for (Version version : List.of(present, old, present)) {
             Running next = twoJobs(version, url);
             next.await(PAUSED);
             holder.terminate();
@@ -279,7 +299,7 @@ class OldBesideNewIT {
         assertThat(started.stream().flatMap(each -> each.said(TICK).stream()))
                 .as("%s", story)
                 .doesNotHaveDuplicates();
-        JsonNode history = json(ask(LockService.postgres(url), v3, List.of(), "history", "--json"));
+        JsonNode history = json(ask(LockService.postgres(url), old, List.of(), "history", "--json"));
         assertThat(history.at("/jobs").findValuesAsString("name"))
                 .as("%s", story)
                 .containsExactly("report");
@@ -290,29 +310,16 @@ class OldBesideNewIT {
         return start(new Running(version, name, "", story, version.application(TwoJobs.class, List.of(url, name))));
     }
 
-    private void shareTicks(Version released) throws Exception {
-        String url = jdbcDatabase();
-        Running old = application(released, url);
-        Running next = application(present, url);
-
-        for (Running holder : List.of(old, next, old, next, old)) {
-            holder.await(TakingTurns.RUNS, holder.said(TakingTurns.RUNS).size() + 1);
-        }
-
-        assertThat(Stream.of(old, next).flatMap(each -> each.said(TakingTurns.RUNS).stream()))
-                .as("%s", story)
-                .doesNotHaveDuplicates();
-    }
-
     @Test
     void commands_with_a_ledger_skip_after_each_others_success() throws Exception {
+        since("0.2.0");
         LockService service = LockService.postgres(database());
-        for (Version first : List.of(v2, present)) {
+        for (Version first : List.of(old, present)) {
             assertThat(runOncePerDay(service, first, first.name()))
                     .as("%s", story)
                     .hasSize(1);
 
-            assertThat(runOncePerDay(service, first.equals(v2) ? present : v2, first.name()))
+            assertThat(runOncePerDay(service, first.equals(old) ? present : old, first.name()))
                     .as("%s", story)
                     .isEmpty();
         }
@@ -440,7 +447,7 @@ class OldBesideNewIT {
     private void shareLedger(Version first) throws Exception {
         LockService service = LockService.postgres(database(), "--ledger");
         List<String> holders = takeTurns(service, first);
-        for (Version version : List.of(v1, present)) {
+        for (Version version : List.of(old, present)) {
             Running history = ask(service, version, List.of(), "history", "--json");
             for (String holder : holders) {
                 history.await("\"node\" : \"" + holder + "\"");
@@ -496,7 +503,7 @@ class OldBesideNewIT {
 
     /** The command of the standby's version sees the holder of the other version. With {@code -Pdrills}, both versions look. */
     private void assertStatus(LockService service, Running holder, Running standby) throws Exception {
-        for (Version version : LONG ? List.of(v1, present) : List.of(standby.version())) {
+        for (Version version : LONG ? List.of(old, present) : List.of(standby.version())) {
             Running status = command(service, version, List.of(holder, standby), "status", "--watch");
             status.await(" on " + holder.name() + (service.listsStandbys() ? ".* waiting: " + standby.name() : "\\b"));
             status.kill();
@@ -504,7 +511,7 @@ class OldBesideNewIT {
     }
 
     private static Version other(Version version) {
-        return version.equals(v1) ? present : v1;
+        return version.equals(old) ? present : old;
     }
 
     private static long token(Running node) throws InterruptedException {

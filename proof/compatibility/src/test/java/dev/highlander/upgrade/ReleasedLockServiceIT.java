@@ -13,15 +13,17 @@ import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The sample lock service of 0.3.0, compiled against that release, serves the present command. */
+/** The sample lock service of a release, compiled against that release, serves the present command. */
 @EnabledOnOs(OS.LINUX)
+@DisabledIfSystemProperty(named = "highlander.released", matches = "0\\.[12]\\.0", disabledReason = "needs 0.3.0")
 class ReleasedLockServiceIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
-    private static final String SAMPLE = "4b902873a09a767c894966183ea29205bb9992e2:samples/lock-service/src/main";
+    private static final String SAMPLE = Version.COMMITS.get(Version.TESTED) + ":samples/lock-service/src/main";
 
     private final List<Process> processes = new ArrayList<>();
 
@@ -72,7 +74,7 @@ class ReleasedLockServiceIT {
                 "javac",
                 "-proc:none",
                 "-cp",
-                Version.released("0.3.0").jar(),
+                Version.released(Version.TESTED).jar(),
                 "-sourcepath",
                 sources,
                 "-d",

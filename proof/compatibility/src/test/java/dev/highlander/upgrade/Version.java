@@ -21,8 +21,11 @@ import java.util.stream.Stream;
  * @param options for the JVM of the command
  */
 record Version(String name, Path jar, Path spring, List<String> options) {
+    /** The release that tests run beside this version: the latest, unless {@code -Dhighlander.released} names another. */
+    static final String TESTED = System.getProperty("highlander.released", "0.4.0");
+
     /** The commits of the releases. */
-    private static final Map<String, String> COMMITS = Map.of(
+    static final Map<String, String> COMMITS = Map.of(
             "0.1.0", "f2423bb92abdb0ddbb87414d6fc15f91ad19fe82",
             "0.2.0", "6f850b0b180f8beb0c4c0c17e81476759db92aac",
             "0.3.0", "4b902873a09a767c894966183ea29205bb9992e2",
@@ -35,9 +38,12 @@ record Version(String name, Path jar, Path spring, List<String> options) {
     private static final Path JAR = Path.of("highlander-cli", "target", "highlander.jar");
     private static final File NOTHING = new File("/dev/null");
 
-    /** Builds the named releases, or all, ahead of the tests. {@code .ci/run} runs this file as a source, so it may use only the JDK. */
+    /**
+     * Builds the named releases, or else {@link #TESTED}, ahead of the tests. {@code .ci/run} runs this file as a source, so it may use
+     * only the JDK.
+     */
     public static void main(String[] args) throws IOException, InterruptedException {
-        for (String number : args.length == 0 ? COMMITS.keySet() : List.of(args)) {
+        for (String number : args.length == 0 ? List.of(TESTED) : List.of(args)) {
             released(number);
         }
     }

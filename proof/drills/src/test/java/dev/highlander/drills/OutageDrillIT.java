@@ -96,7 +96,7 @@ class OutageDrillIT {
 
     @Test
     void no_outage_makes_two_run_with_listeners_a_ledger_and_a_released_node() {
-        assumeTrue(RELEASED.isPresent(), "-Ddrills.released does not name the jar of 0.3.0");
+        assumeTrue(RELEASED.isPresent(), "-Ddrills.released does not name the jar of a release");
         sideBySide(
                 new OutageSetUp[] {POSTGRES, TABLES, REDIS, KUBERNETES},
                 (setUp, site) -> drill(
