@@ -16,9 +16,12 @@ import dev.highlander.internal.request.StandstillMessage.End;
 import dev.highlander.internal.request.StandstillMessage.Roll;
 import dev.highlander.internal.request.StandstillMessage.Standstills;
 import dev.highlander.internal.request.StandstillMessage.Subject;
+import dev.highlander.internal.reservation.Reservation;
+import dev.highlander.internal.shared.KeyShelf;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.Stamp;
 import dev.highlander.internal.shared.StoredRequests;
+import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
@@ -30,7 +33,9 @@ import dev.highlander.lock.Node;
 import dev.highlander.lock.Notes;
 import dev.highlander.lock.Subscription;
 import dev.highlander.spi.Access;
+import dev.highlander.time.DurationText;
 import dev.highlander.time.Time;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -54,13 +59,20 @@ import java.util.stream.Stream;
  * @param self the caller's own name as a node. It need not answer, because it may have no singleton
  * @param patience how long a node's answer may take
  * @param lease the caller's own lease, which stands in for that of a disconnected holder if the lock service shows none
+ * @param access reads the reservations. Without it, the nodes do that
  */
 public record Requester(
-        Messages nodes, Optional<Notes> notes, String asker, String self, Duration patience, Lease lease) {
+        Messages nodes,
+        Optional<Notes> notes,
+        String asker,
+        String self,
+        Duration patience,
+        Lease lease,
+        Optional<Access> access) {
     private static final Duration LONGEST = Duration.ofMinutes(1);
 
     public Requester(Messages nodes, Optional<Notes> notes, String asker, String self, Duration patience) {
-        this(nodes, notes, asker, self, patience, Lease.DEFAULT);
+        this(nodes, notes, asker, self, patience, Lease.DEFAULT, Optional.empty());
     }
 
     public interface Work<T> {
@@ -71,7 +83,7 @@ public record Requester(
     public static <T> T with(Access access, String asker, Work<T> work) throws InterruptedException {
         Lease lease = access.node().flatMap(node -> node.guarantee().lease()).orElse(Lease.DEFAULT);
         return access.withMessages((nodes, notes, patience) ->
-                work.with(new Requester(nodes, notes, asker, self(access), patience, lease)));
+                work.with(new Requester(nodes, notes, asker, self(access), patience, lease, Optional.of(access))));
     }
 
     /** Returns the name of the node that {@code access} belongs to, or else that of this process. */
@@ -133,21 +145,30 @@ public record Requester(
     }
 
     /** Waits until {@code node} has stopped its child and released the key. Returns true if it has not within a minute. */
-    private static boolean keeps(String node, RequestFindings before) throws InterruptedException {
+    private boolean keeps(String node, RequestFindings before) throws InterruptedException {
         List<Holder> term = before.snapshot()
                 .held(before.subject())
                 .flatMap(entry -> entry.holder().stream())
                 .filter(holder -> holder.node().equals(node))
                 .toList();
         long end = Time.plus(Time.system().nanos(), LONGEST.toNanos());
-        while (!term.isEmpty()
-                && before.snapshot().isStillHeld(Key.parse(before.request().name()), term.get(0))) {
+        Key key = Key.parse(before.request().name());
+        while (term.isEmpty() ? hasReserved(node, key) : before.snapshot().isStillHeld(key, term.get(0))) {
             if (Time.system().nanos() >= end) {
                 return true;
             }
             TimeUnit.NANOSECONDS.sleep(MoveMachine.ROUND_NANOS / 4);
         }
         return false;
+    }
+
+    /** The lock service does not list a node whose run goes on without its lock. */
+    private boolean hasReserved(String node, Key key) throws InterruptedException {
+        return keyRecords().orElse(List.of()).stream()
+                .flatMap(text -> Reservation.parse(text).stream())
+                .anyMatch(record -> !record.isFree()
+                        && record.key().equals(key.normal())
+                        && record.node().equals(node));
     }
 
     /** Asks who is there, stores the request, and then tells the nodes. The asker may die after any of these steps. */
@@ -189,7 +210,70 @@ public record Requester(
             verdict = new StandstillVerdict(
                     before, last, DirectorySnapshot.attempt(snapshot.directory()), kept.isPresent(), true);
         }
+        return before.begins() && verdict.receipt().succeeded()
+                ? outwaitReservations(verdict, messages)
+                : verdict.receipt();
+    }
+
+    /** Repeats the request until each reserved run has ended, its node has answered, or a successor's wait for it would be over. */
+    private Receipt outwaitReservations(StandstillVerdict first, List<String> request) throws InterruptedException {
+        RequestFindings before = first.before();
+        Optional<Subject> subject = Optional.of(before.subject());
+        ReservedRuns runs = new ReservedRuns(lease);
+        StandstillVerdict verdict = first;
+        List<Reservation> awaited = List.of();
+        while (verdict.receipt().succeeded()) {
+            Optional<Collection<String>> texts = keyRecords();
+            if (texts.isEmpty()) {
+                Requester byNodes = new Requester(nodes, notes, asker, self, patience);
+                return awaited.isEmpty()
+                        ? verdict.after(byNodes.call(subject, request, before.snapshot(), List.of(), true))
+                                .receipt()
+                        : verdict.reservedBy(awaited.get(0));
+            }
+            long now = Time.system().nanos();
+            List<Reservation> open =
+                    runs.of(before.subject(), texts.get(), verdict.answers().names(), now);
+            if (open.isEmpty()) {
+                break;
+            }
+            if (awaited.isEmpty()) {
+                awaited = open;
+                MoveHandler.LOG.log(
+                        Level.WARNING,
+                        Sentences.reserved(open.get(0)) + " Waiting for up to "
+                                + DurationText.of(Duration.ofNanos(runs.waitingNanos(open.get(0)))) + ".");
+            } else if (!awaited.containsAll(open)) {
+                return verdict.reservedBy(open.get(0)); // it renews, so it lives, and this wait might never end
+            }
+            RollCall call = rollCall(subject, request, before.snapshot(), List.of(), true)
+                    .lastingUntil(now + MoveMachine.ROUND_NANOS);
+            verdict = verdict.after(run(nodes, call, List::of, each -> each));
+        }
         return verdict.receipt();
+    }
+
+    /** The records among which this asker looks for reservations. Empty if it can't read them, as with a role that may only send requests. */
+    private Optional<Collection<String>> keyRecords() throws InterruptedException {
+        Optional<Collection<String>> none = Optional.of(List.of());
+        if (access.isEmpty() || !(access.get().keys() instanceof LeasedDirectory)) {
+            return none;
+        }
+        boolean isVisitor = access.get().node().isEmpty();
+        try {
+            return access.get().withJobRecords(store -> {
+                Problem absence = store.absence().orElse(null);
+                if (absence == null && store instanceof KeyShelf shelf) {
+                    return Optional.of(shelf.readKeyRecords().values());
+                }
+                // A visitor uses any table that exists, but a node may have turned its records off.
+                return isVisitor && absence != null && absence.code().equals("JOBS_NOT_STORED")
+                        ? none
+                        : Optional.empty();
+            });
+        } catch (LocksUnavailableException e) {
+            return Optional.empty();
+        }
     }
 
     /** Empty if no {@link UnseenHolder} may run. */
@@ -313,7 +397,7 @@ public record Requester(
             Collection<String> awaited,
             boolean waitsForStops) {
         long now = Time.system().nanos();
-        Roll roll = new Roll(UUID.randomUUID().toString(), subject);
+        Roll roll = new Roll((access.isPresent() ? Roll.READS_RESERVATIONS : "") + UUID.randomUUID(), subject);
         return new RollCall(
                 roll, preamble, snapshot.roster().connected(), awaited, waitsForStops, patience.toNanos(), now);
     }

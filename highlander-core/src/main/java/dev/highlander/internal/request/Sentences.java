@@ -2,6 +2,7 @@ package dev.highlander.internal.request;
 
 import dev.highlander.internal.request.MoveMessage.Contends;
 import dev.highlander.internal.request.StandstillMessage.Here;
+import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.spi.SpellingSuggestion;
 import java.util.Collection;
 import java.util.Comparator;
@@ -18,6 +19,12 @@ public final class Sentences {
     private static final int MOST_SIMILAR = 3;
 
     private Sentences() {}
+
+    static String reserved(Reservation run) {
+        return run.node() + " does not answer, and may still run " + run.key()
+                + ", because it has reserved that key. If you know that it is dead, use \"highlander unreserve "
+                + run.key() + " --force\".";
+    }
 
     public static String list(Collection<String> names) {
         List<String> all = names.stream().distinct().sorted().toList();

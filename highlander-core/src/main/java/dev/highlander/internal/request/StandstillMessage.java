@@ -79,7 +79,10 @@ public sealed interface StandstillMessage {
     record Present(Standstill what) implements StandstillMessage {}
 
     /** Asks every node to read the store again and to say that it is {@link Here}. {@code call} identifies the question. */
-    record Roll(String call, Optional<Subject> subject) implements StandstillMessage {}
+    record Roll(String call, Optional<Subject> subject) implements StandstillMessage {
+        /** Begins the call of an asker that reads reservations itself. For any other, a node is busy while a reserved run may go on. */
+        static final String READS_RESERVATIONS = "r.";
+    }
 
     /** The relation of a node to the subject of a {@link Roll}. The names are part of the format. */
     enum Stand {

@@ -14,12 +14,16 @@ import dev.highlander.internal.request.StandstillMessage.Present;
 import dev.highlander.internal.request.StandstillMessage.Roll;
 import dev.highlander.internal.request.StandstillMessage.Stand;
 import dev.highlander.internal.request.StandstillMessage.Subject;
+import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.shared.MessageCodec;
+import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.StoredRequests;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
+import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Messages;
 import dev.highlander.lock.Notes;
 import dev.highlander.lock.Subscription;
@@ -56,6 +60,7 @@ public final class StandstillRunner {
     private final Locks locks;
     private final Supplier<List<LocalSingleton>> singletons;
     private final String lastingName;
+    private final ReservedRuns reservedRuns;
     /** A node without a name of its own also goes by the name of its machine. */
     private final List<String> names;
 
@@ -78,6 +83,7 @@ public final class StandstillRunner {
     public StandstillRunner(Locks locks, Supplier<List<LocalSingleton>> singletons) {
         this.locks = locks;
         this.singletons = singletons;
+        this.reservedRuns = new ReservedRuns(locks.guarantee().lease().orElse(Lease.DEFAULT));
         this.lastingName = locks.node().lastingName(); // may block, so not on the decisions thread
         this.names = Stream.of(locks.node().name(), lastingName).distinct().toList();
         Duration answer = locks.messages().flatMap(Messages::answerTime).orElse(Duration.ZERO);
@@ -279,8 +285,43 @@ public final class StandstillRunner {
         }
         if (waits && agenda != null && question instanceof Roll roll && isOfOwnPause(roll)) {
             agenda.at(Time.plus(now, LOOK_AGAIN_NANOS), () -> answer(question, agenda));
+        } else if (question instanceof Roll roll && needsReservations(roll)) {
+            locks.time()
+                    .fork(
+                            "highlander-roll-call",
+                            () -> say(List.of(StandstillMessage.write(
+                                    here(roll, mayRunElsewhere(roll.subject().orElseThrow()))))));
         } else {
             say(StandstillMessage.write(answers(question)));
+        }
+    }
+
+    private boolean needsReservations(Roll roll) {
+        return !roll.call().startsWith(Roll.READS_RESERVATIONS)
+                && roll.subject().flatMap(known::of).isPresent()
+                && ReservationShelf.of(locks).isPresent();
+    }
+
+    /** Whether another node may still run one of this node's keys against the standstill of {@code subject}. Blocks. */
+    private boolean mayRunElsewhere(Subject subject) {
+        List<LocalSingleton> keys = subject.kind() == Kind.KEY ? concerned(subject) : singletons.get();
+        List<String> ids = keys.stream()
+                .map(each -> Reservation.idOf(each.key()))
+                .distinct()
+                .toList();
+        try {
+            Map<String, String> records = ids.isEmpty()
+                    ? Map.of()
+                    : ReservationShelf.of(locks).orElseThrow().read(ids);
+            return !reservedRuns
+                    .of(
+                            subject,
+                            records.values(),
+                            List.of(locks.node().name()),
+                            locks.time().nanos())
+                    .isEmpty();
+        } catch (LocksUnavailableException e) {
+            return true;
         }
     }
 
@@ -304,7 +345,7 @@ public final class StandstillRunner {
                     : List.of(new Obeys(id, change.subject().id(), stand == Stand.BUSY, node));
         }
         if (question instanceof Roll roll) {
-            return List.of(here(roll, node));
+            return List.of(here(roll, false));
         }
         List<LocalSingleton> all = singletons.get();
         return known.all().stream()
@@ -313,7 +354,7 @@ public final class StandstillRunner {
                 .toList();
     }
 
-    private Here here(Roll roll, String node) {
+    private Here here(Roll roll, boolean mayRunElsewhere) {
         List<LocalSingleton> concerned = roll.subject().map(this::concerned).orElse(List.of());
         Stand stand = roll.subject().map(this::stand).orElse(Stand.APART);
         List<String> drains = known.ofNode(names).stream()
@@ -330,10 +371,10 @@ public final class StandstillRunner {
             return new Here(
                     roll.call(),
                     id,
-                    node,
+                    locks.node().name(),
                     lastingName,
                     machine.highestVersion(),
-                    stand,
+                    mayRunElsewhere && stand != Stand.FREE ? Stand.BUSY : stand,
                     MessageCodec.fitted(trouble),
                     drains,
                     trouble.isEmpty() ? MessageCodec.fitted(hindrance) : "", // a text has room for one sentence

@@ -8,6 +8,7 @@ import dev.highlander.Standstill.Kind;
 import dev.highlander.internal.request.RollCall.Answers;
 import dev.highlander.internal.request.StandstillMessage.Here;
 import dev.highlander.internal.request.StandstillMessage.Stand;
+import dev.highlander.internal.reservation.Reservation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +27,22 @@ record StandstillVerdict(
         RequestFindings before, Answers answers, DirectorySnapshot now, boolean lasting, boolean hasWaited) {
     StandstillVerdict(RequestFindings before, Answers answers, DirectorySnapshot now, boolean lasting) {
         this(before, answers, now, lasting, false);
+    }
+
+    StandstillVerdict after(Answers later) {
+        return new StandstillVerdict(before, later, now, lasting, hasWaited);
+    }
+
+    /** The receipt if a run may go on, although all nodes that answer have stopped. */
+    Receipt reservedBy(Reservation run) {
+        return new Receipt(
+                Outcome.LATE,
+                Sentences.reserved(run) + stored(),
+                List.of(),
+                obeying(),
+                List.of(run.node()),
+                silent(),
+                lasting);
     }
 
     Receipt receipt() {

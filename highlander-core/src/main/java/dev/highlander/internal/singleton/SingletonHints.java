@@ -13,6 +13,7 @@ import dev.highlander.internal.placement.PlacementMachine;
 import dev.highlander.internal.placement.PlacementRunner;
 import dev.highlander.internal.request.LocalSingleton;
 import dev.highlander.internal.request.MoveMessage;
+import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.internal.singleton.SingletonMachine.Action;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
 import dev.highlander.lock.Condition.Problem;
@@ -214,6 +215,11 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         });
     }
 
+    /** Then a request is meant for the node of that run. And placement must leave the lock here, or the wait would begin anew. */
+    private boolean waitsForRun() {
+        return runner.reservation().kind() == ReservationStatus.Kind.WAITS;
+    }
+
     private boolean makesWay() {
         return locks.time().nanos() < makesWayUntil;
     }
@@ -221,7 +227,8 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     @Override
     public MoveMessage.@Nullable Share share() {
         return switch (state()) {
-            case SETTLING, STARTING, RUNNING, STUCK -> MoveMessage.Share.HAS;
+            case SETTLING -> waitsForRun() ? MoveMessage.Share.WAITS : MoveMessage.Share.HAS;
+            case STARTING, RUNNING, STUCK -> MoveMessage.Share.HAS;
             case STANDBY ->
                 runner.standingAside().isPresent() || makesWay() || mayNotRun()
                         ? MoveMessage.Share.LEAVES
@@ -291,7 +298,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     @Override
     public PlacementMachine.Stage stage() {
         return switch (state()) {
-            case SETTLING -> PlacementMachine.Stage.SETTLES;
+            case SETTLING -> waitsForRun() ? PlacementMachine.Stage.RUNS : PlacementMachine.Stage.SETTLES;
             case STOPPING -> gives ? PlacementMachine.Stage.GIVES : PlacementMachine.Stage.RUNS;
             case STARTING, RUNNING, STUCK -> PlacementMachine.Stage.RUNS;
             case STANDBY, CLOSED ->
