@@ -3,14 +3,17 @@ package dev.highlander.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.highlander.embedded.PostgresServer;
 import dev.highlander.jdbc.internal.connection.UrlConnector;
 import dev.highlander.jdbc.internal.sql.TableDirectory;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Phase;
+import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Notes;
+import dev.highlander.spi.OutputStore;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -113,6 +116,30 @@ final class PrivilegesTest {
                     .hasMessageContaining("grant select, insert, update, delete on highlander_note to ORDINARY");
             assertThat(await(notes.load())).contains(Map.of(ID, "paused"));
             Nodes.awaitCondition(locks, Condition.ready()::equals);
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void a_table_that_is_not_created_for_another_reason_than_rights_names_that_reason() throws Exception {
+        PostgresServer server = PostgresServer.shared(18);
+        String url = server.url(server.newDatabase());
+        try (JdbcLocks locks = JdbcLocks.connect(url + "&currentSchema=nowhere")) {
+            assertThat(Nodes.awaitProblem(locks, "TABLES_MISSING").problem().toString())
+                    .contains("no schema has been selected");
+        }
+        try (JdbcLocks locks = JdbcLocks.connect(url)) {
+            assertThat(locks.jobRecords().readAll()).isEmpty();
+            Administrator.execute(
+                    url,
+                    "drop table if exists highlander_job, highlander_output",
+                    "create domain highlander_job as int",
+                    "create domain highlander_output as int");
+
+            assertThat(locks.jobRecords().absence().toString()).contains("already exists");
+            assertThatThrownBy(() ->
+                            OutputStore.beside(locks.jobRecords()).orElseThrow().version(Key.of("backup")))
+                    .hasMessageContaining("already exists");
         }
     }
 

@@ -118,7 +118,7 @@ final class Admission {
             if (!Errors.isRefused(e)) {
                 throw e;
             }
-            server = createTables(e);
+            server = createTables();
         }
         if (identity.lease().nanos() > server.longestLease()) {
             throw new RefusedException(Problems.leaseTooLong(
@@ -132,13 +132,14 @@ final class Admission {
      * Checks for a second set of tables at the start, and again before the last statement, which makes the tables usable.
      * Meanwhile another node may have begun to create tables in another schema.
      */
-    private Server createTables(SQLException why) throws SQLException, RefusedException {
+    private Server createTables() throws SQLException, RefusedException {
         List<String> schema = dialect.schema(identity.lease().length().toMillis());
+        List<SQLException> failures = new ArrayList<>();
         for (int i = 0; i < schema.size(); i++) {
             if (i == 0 || i == schema.size() - 1) {
                 refuseSecondSet();
             }
-            statements.tryToExecute(schema.get(i));
+            statements.tryToExecute(schema.get(i)).ifPresent(failures::add);
         }
         try {
             return readServer();
@@ -146,7 +147,8 @@ final class Admission {
             if (!Errors.isRefused(e)) {
                 throw e;
             }
-            throw new RefusedException(Problems.noTables(dialect.database(), identity.schema(), why));
+            throw new RefusedException(Problems.noTables(
+                    dialect.database(), identity.schema(), e, failures.stream().findFirst()));
         }
     }
 

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * missing, denied or locked causes a warning, and is left alone until the next {@link #probe}.
  */
 final class AnnouncementTable {
+    private static final String PRIVILEGES = "select, insert, update";
     private static final String NAME = SideTable.ANNOUNCEMENTS.table;
 
     private final Statements statements;
@@ -38,12 +39,16 @@ final class AnnouncementTable {
             if (statements
                     .tryToQuery(Sql.of("select count(*) from " + NAME + " where key_id = '-'"), row -> true)
                     .isEmpty()) {
-                SideTable.ANNOUNCEMENTS.tryToCreate(statements);
+                return SideTable.ANNOUNCEMENTS.createAndUse(statements, PRIVILEGES, this::probeWrites);
             }
-            statements.update(Sql.of("insert into " + NAME + " (key_id, holder, token, processes)"
-                    + " select key_id, holder, token, processes from " + NAME + " where 1 = 0"));
-            return statements.update(Sql.of("update " + NAME + " set token = 0 where key_id = '-'"));
+            return probeWrites();
         });
+    }
+
+    private long probeWrites() throws SQLException {
+        statements.update(Sql.of("insert into " + NAME + " (key_id, holder, token, processes)"
+                + " select key_id, holder, token, processes from " + NAME + " where 1 = 0"));
+        return statements.update(Sql.of("update " + NAME + " set token = 0 where key_id = '-'"));
     }
 
     /** Returns the number of rows that were written. */
@@ -78,7 +83,7 @@ final class AnnouncementTable {
             return nothing;
         }
         try {
-            return SideTable.ANNOUNCEMENTS.use(statements, "select, insert, update", work);
+            return SideTable.ANNOUNCEMENTS.use(statements, PRIVILEGES, work);
         } catch (RefusedException e) {
             problem = Problems.noCertificates(e.problem());
             return nothing;

@@ -41,23 +41,26 @@ public final class JobTable {
 
     /** Says why the table can't be used. A node creates a missing table if it may. A visitor only has to be able to read. */
     public Optional<Problem> absence(boolean isVisitor) throws SQLException, RefusedException {
-        Optional<Problem> absence = probe(isVisitor);
-        if (absence.isEmpty() || isVisitor) {
-            return absence;
-        }
-        SideTable.JOBS.tryToCreate(statements);
-        return probe(false);
+        Optional<Problem> absence = refusalOf(() -> probe(isVisitor));
+        return absence.isEmpty() || isVisitor
+                ? absence
+                : refusalOf(() -> SideTable.JOBS.createAndUse(statements, SideTable.WRITE, () -> probe(false)));
     }
 
-    private Optional<Problem> probe(boolean onlyReads) throws SQLException, RefusedException {
+    private Map<String, String> probe(boolean onlyReads) throws SQLException, RefusedException {
+        return explained(onlyReads ? SideTable.READ : SideTable.WRITE, () -> {
+            Map<String, String> none = texts.unlessHidden(texts.read(List.of("-")));
+            if (!onlyReads) {
+                texts.probeWrites();
+            }
+            return none;
+        });
+    }
+
+    private static Optional<Problem> refusalOf(SideTable.Work<?> work) throws SQLException, RefusedException {
         try {
-            return explained(onlyReads ? SideTable.READ : SideTable.WRITE, () -> {
-                var unused = texts.unlessHidden(texts.read(List.of("-")));
-                if (!onlyReads) {
-                    texts.probeWrites();
-                }
-                return Optional.empty();
-            });
+            work.run();
+            return Optional.empty();
         } catch (RefusedException e) {
             if (Problems.isTemporary(e.problem())) {
                 throw e;

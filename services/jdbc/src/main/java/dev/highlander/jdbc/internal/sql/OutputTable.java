@@ -93,8 +93,7 @@ public final class OutputTable {
                 if (!Errors.isMissingTable(e) && !Errors.mayBeMissingTable(e)) {
                     throw e;
                 }
-                SideTable.OUTPUT.tryToCreate(statements);
-                return work.run();
+                return SideTable.OUTPUT.createAndUse(statements, SideTable.WRITE, work);
             }
         });
     }

@@ -6,6 +6,7 @@ import dev.highlander.time.DurationText;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -210,12 +211,16 @@ public final class Problems {
                 "Create it, or correct its name in " + SCHEMA_SETTING + ". Upper and lower case differ.");
     }
 
-    static Problem noTables(String database, @Nullable String schema, SQLException e) {
+    static Problem noTables(
+            String database, @Nullable String schema, SQLException e, Optional<SQLException> ofCreation) {
         return new Problem(
                 "TABLES_MISSING",
-                "The tables of Highlander can't be read, and this user can't create them: " + text(e) + ".",
+                "The tables of Highlander can't be read: " + text(e) + "."
+                        + ofCreation
+                                .map(why -> " Creating them failed: " + text(why) + ".")
+                                .orElse(""),
                 "If they exist, grant this user usage on their schema, and " + GRANTS
-                        + ". Otherwise execute the SQL that"
+                        + ". Otherwise fix what keeps them from being created, or execute the SQL that"
                         + " \"highlander schema --database " + database + "\" prints, or JdbcSchema.sql(\"" + database
                         + "\") returns" + (schema == null ? "." : ", in the schema " + schema + "."));
     }

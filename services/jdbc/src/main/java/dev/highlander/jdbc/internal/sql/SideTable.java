@@ -3,6 +3,7 @@ package dev.highlander.jdbc.internal.sql;
 import dev.highlander.lock.Condition.Problem;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
+import java.util.Optional;
 
 /**
  * The tables that no lock depends on. If one is missing, denied or locked, the connection stays usable, and the error becomes a
@@ -91,8 +92,21 @@ enum SideTable {
         return new RefusedException(new Problem(deniedCode, what, "Execute \"create policy " + policy));
     }
 
-    /** Does nothing if the table exists, or if this user may not create it. */
-    void tryToCreate(Statements statements) throws SQLException {
-        statements.tryToExecute(statements.dialect().create(this));
+    /** Tries to create the table, and then works like {@link #use}. A refusal also says why the creation has failed. */
+    <T> T createAndUse(Statements statements, String privileges, Work<T> work) throws SQLException, RefusedException {
+        Optional<SQLException> failure =
+                statements.tryToExecute(statements.dialect().create(this));
+        try {
+            return use(statements, privileges, work);
+        } catch (RefusedException e) {
+            if (failure.isPresent()
+                    && e.getCause() instanceof SQLException why
+                    && (Errors.isMissingTable(why) || Errors.mayBeMissingTable(why))) {
+                String what = e.problem().what() + " Creating it failed: " + Problems.text(failure.get()) + ".";
+                throw new RefusedException(
+                        new Problem(deniedCode, what, e.problem().remedy()), why);
+            }
+            throw e;
+        }
     }
 }

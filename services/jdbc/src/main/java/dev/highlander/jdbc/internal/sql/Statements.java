@@ -14,6 +14,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -252,14 +253,16 @@ public final class Statements {
         }
     }
 
-    /** Executes a statement that may be refused, or that another node may have executed already. */
-    void tryToExecute(String statement) throws SQLException {
+    /** Executes a statement that may be refused, or that another node may have executed already. Returns the error in both cases. */
+    Optional<SQLException> tryToExecute(String statement) throws SQLException {
         try {
             execute(Sql.of(statement), executed -> true);
+            return Optional.empty();
         } catch (SQLException e) {
             if (!Errors.isRefused(e) && !Errors.isDuplicate(e)) {
                 throw e;
             }
+            return Optional.of(e);
         }
     }
 
