@@ -31,6 +31,11 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Handler;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.StreamHandler;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -292,6 +297,35 @@ final class JobTableTest {
 
         assertThat(in("older").readAll()).isEqualTo(Map.of(ID, "one"));
         assertThat(records(node().namespace(new Namespace("other"))).readAll()).isEmpty();
+    }
+
+    @Test
+    void a_table_off_the_search_path_is_used_with_a_warning_unless_it_is_granted_by_name() throws Exception {
+        String schema = "of_" + database.name;
+        mayCreateIn(schema);
+        create(schema);
+        database.execute("grant all on " + schema + ".highlander_jobs to public");
+        List<String> warnings = new CopyOnWriteArrayList<>();
+        Logger log = Logger.getLogger("dev.highlander.postgres");
+        Handler handler = new StreamHandler() {
+            @Override
+            public synchronized void publish(LogRecord line) {
+                if (line.getMessage().contains(schema + ".highlander_jobs")) {
+                    warnings.add(line.getMessage());
+                }
+            }
+        };
+        log.addHandler(handler);
+        try {
+            assertThat(records(node()).replace(ID, "", "one")).isTrue();
+            assertThat(in(schema).readAll()).containsKey(ID);
+            create(schema, database.role);
+            assertThat(records(node()).readAll()).containsKey(ID);
+        } finally {
+            log.removeHandler(handler);
+        }
+
+        assertThat(warnings).singleElement().asString().contains("[TABLE_OWNER]");
     }
 
     @Test

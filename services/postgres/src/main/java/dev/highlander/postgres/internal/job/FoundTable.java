@@ -27,6 +27,15 @@ import org.jspecify.annotations.Nullable;
  * So nodes with different search paths find the same table.
  */
 final class FoundTable {
+    private static final System.Logger LOG = System.getLogger("dev.highlander.postgres");
+
+    /** The owner of a table off the search path that grants nothing to this role or its groups. A superuser is in every group. */
+    private static final String STRANGER = "select pg_get_userbyid(c.relowner) from pg_class c where c.oid = ?::oid"
+            + " and not pg_table_is_visible(c.oid)"
+            + " and not exists (select from aclexplode(coalesce(c.relacl, acldefault('r', c.relowner))) a"
+            + " where a.grantee <> 0 and (pg_get_userbyid(a.grantee) = current_user"
+            + " or not current_setting('is_superuser')::bool and pg_has_role(a.grantee, 'USAGE')))";
+
     private final SideTables kind;
     private final Namespace namespace;
     private final String hash;
@@ -87,8 +96,26 @@ final class FoundTable {
         if (!isUsable(access)) {
             return Optional.of(unusable(access));
         }
+        if (ledger == null && !visitor) {
+            warnOfStranger(connection, access);
+        }
         found = access;
         return Optional.empty();
+    }
+
+    /** The table is used anyway, because nodes of 0.4.0 use it, and all nodes must agree. */
+    private void warnOfStranger(Connection connection, TableAccess access) throws SQLException {
+        String owner = Query.one(connection, STRANGER, access.oid());
+        if (owner != null) {
+            Problem problem = new Problem(
+                    "TABLE_OWNER",
+                    "This node stores " + content() + " in " + access.table() + ", whose owner " + owner
+                            + " has granted the role " + access.role() + " nothing by name."
+                            + " That owner can read and change the rows, and its triggers run with this role's rights.",
+                    "If you trust that owner, let it grant " + TableAccess.WRITE + " on the table to this role."
+                            + " Otherwise drop the table, or set job-records=false.");
+            LOG.log(System.Logger.Level.WARNING, problem.toString());
+        }
     }
 
     /** Says why the role can neither use nor create the table. */
