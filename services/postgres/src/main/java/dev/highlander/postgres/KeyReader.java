@@ -150,7 +150,7 @@ final class KeyReader {
      * @throws UnavailableException if the server can't be asked
      */
     static List<Entry> read(Visits server, Namespace namespace, Duration patience) {
-        return server.ask(link -> {
+        return server.askAndListen(link -> {
             link.waker().mayBeWoken(true); // Otherwise a missing answer would end the connection.
             KeyReader reader = new KeyReader(namespace);
             reader.ask(link.connection(), patience);

@@ -82,7 +82,7 @@ public final class PostgresMessages {
 
     /** Like {@link #visit}, and the same connection serves the notes. */
     static <T> T exchange(Visits server, Namespace namespace, LockService.Visit<T> visit) {
-        Supplier<T> outcome = server.ask(link -> {
+        Supplier<T> outcome = server.askAndListen(link -> {
             link.waker().mayBeWoken(true); // Otherwise a wait without a notification would end the connection.
             return new PostgresMessages(link, server.connector().where(), namespace).carryFor(visit);
         });

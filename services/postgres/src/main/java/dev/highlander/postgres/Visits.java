@@ -6,6 +6,7 @@ import dev.highlander.lock.Subscription;
 import dev.highlander.postgres.internal.session.Admission;
 import dev.highlander.postgres.internal.session.Connector;
 import dev.highlander.postgres.internal.session.Connector.Link;
+import dev.highlander.postgres.internal.session.PoolerCheck;
 import dev.highlander.postgres.internal.session.Problems;
 import dev.highlander.postgres.internal.session.UrlConnector;
 import java.sql.SQLException;
@@ -23,7 +24,21 @@ final class Visits implements PostgresNotes.Server {
 
     private final Connector connector;
     private final String name;
-    private final KeptConnection<Link> kept = new KeptConnection<>(System::nanoTime, Visits::resume, Link::discard);
+    private final KeptConnection<Session> kept =
+            new KeptConnection<>(System::nanoTime, Visits::resume, session -> session.link.discard());
+
+    private static final class Session {
+        final Link link;
+        final boolean isDirect;
+        /** Whether no other client gets this session while the link is open. False until that is known. */
+        boolean isOwn;
+
+        Session(Link link, boolean isDirect) {
+            this.link = link;
+            this.isDirect = isDirect;
+            this.isOwn = isDirect;
+        }
+    }
 
     /** A question to a server. */
     interface Question<T> {
@@ -60,15 +75,31 @@ final class Visits implements PostgresNotes.Server {
      */
     @Override
     public <T> T ask(Question<T> question) {
-        try (KeptConnection<Link>.Use use = kept.use(this::connect)) {
-            Link link = use.connection();
+        return ask(question, false);
+    }
+
+    /**
+     * Like {@link #ask(Question)}, for a question that listens. Refuses a pooler in transaction mode,
+     * which would give the notifications to other clients.
+     */
+    <T> T askAndListen(Question<T> question) {
+        return ask(question, true);
+    }
+
+    private <T> T ask(Question<T> question, boolean listens) {
+        try (KeptConnection<Session>.Use use = kept.use(this::connect)) {
+            Session session = use.connection();
+            Link link = session.link;
+            if (listens && !session.isOwn) {
+                checkPooler(session);
+            }
             try {
                 return question.ask(link);
             } catch (InterruptedException e) {
                 link.discard(); // a thread of the question may still use it
                 throw e;
             } finally {
-                if (kept.isKept()) {
+                if (session.isOwn && (kept.isKept() || !session.isDirect)) { // a pooler may not reset the session
                     rest(link);
                 }
             }
@@ -82,12 +113,22 @@ final class Visits implements PostgresNotes.Server {
         }
     }
 
-    private Link connect() throws Exception {
-        Link link = connector.forVisitor(name).connect(LOG_IN_MILLIS);
+    private void checkPooler(Session session) throws Exception {
         try {
-            Admission.callServersOwn(link.connection());
-            return link;
-        } catch (SQLException | RuntimeException e) {
+            PoolerCheck.passAsVisitor(session.link.connection(), connector.forVisitor(name));
+            session.isOwn = true;
+        } catch (Exception e) {
+            session.link.discard(); // it may be within a transaction
+            throw e;
+        }
+    }
+
+    private Session connect() throws Exception {
+        Connector own = connector.forVisitor(name);
+        Link link = own.connect(LOG_IN_MILLIS);
+        try {
+            return new Session(link, Admission.admitVisitor(link.connection(), own));
+        } catch (Exception e) {
             link.discard();
             throw e;
         }
@@ -108,9 +149,9 @@ final class Visits implements PostgresNotes.Server {
     }
 
     /** Returns false if the session has ended during its rest. */
-    private static boolean resume(Link link) {
+    private static boolean resume(Session session) {
         try {
-            Admission.limitSilence(link.connection(), Duration.ZERO);
+            Admission.limitSilence(session.link.connection(), Duration.ZERO);
             return true;
         } catch (SQLException e) {
             return false;

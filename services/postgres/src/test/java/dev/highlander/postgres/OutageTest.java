@@ -200,12 +200,7 @@ final class OutageTest {
         try (SilentProxy proxy = new SilentProxy(nodes.server.port());
                 OwnDatabase database = new OwnDatabase()) {
             database.execute("revoke execute on function pg_terminate_backend from public");
-            PostgresLocks locks = nodes.open(builder()
-                    .url("postgres://" + database.role + ":x@127.0.0.1:" + proxy.port() + "/" + database.name));
-            Nodes.awaitReady(locks);
-            database.execute(cleanOf(KEY));
-            holder = claim(locks, KEY);
-            hold = holder.awaitStartable();
+            holdAsRoleOf(database, proxy);
 
             assertConfirmedAfter(() -> {
                 proxy.dropClients();
@@ -214,6 +209,51 @@ final class OutageTest {
                                 .contains("denied for function pg_terminate_backend"));
                 database.execute("grant execute on function pg_terminate_backend to public");
             });
+            closeAll();
+        }
+    }
+
+    @Test
+    void a_log_in_that_becomes_another_role_ends_its_old_session() throws Throwable {
+        try (SilentProxy proxy = new SilentProxy(nodes.server.port());
+                OwnDatabase database = new OwnDatabase()) {
+            database.execute(
+                    "create role of_APP role APP; alter role APP set role = of_APP".replace("APP", database.role));
+            holdAsRoleOf(database, proxy);
+
+            assertConfirmedAfter(proxy::dropClients);
+            closeAll();
+        }
+    }
+
+    private void holdAsRoleOf(OwnDatabase database, SilentProxy proxy) throws Exception {
+        holdIn(
+                database,
+                nodes.open(builder()
+                        .url("postgres://" + database.role + ":x@127.0.0.1:" + proxy.port() + "/" + database.name)));
+    }
+
+    private void holdIn(OwnDatabase database, PostgresLocks locks) throws Exception {
+        Nodes.awaitReady(locks);
+        database.execute(cleanOf(KEY));
+        holder = claim(locks, KEY);
+        hold = holder.awaitStartable();
+    }
+
+    @Test
+    void two_pooled_sessions_are_enough_for_a_holder_with_jobs(@TempDir Path directory) throws Throwable {
+        assumeTrue(PgBouncer.isInstalled(), PgBouncer.missing());
+        try (OwnDatabase database = new OwnDatabase();
+                PgBouncer pooler =
+                        PgBouncer.start(nodes.server, "session", directory, Map.of("default_pool_size", "2"))) {
+            PostgresLocks locks =
+                    nodes.open(builder().url(pooler.url(database.name)).jobRecords());
+            assertThat(locks.jobRecords().absence()).isEmpty();
+            holdIn(database, locks);
+
+            assertConfirmedAfter(() -> nodes.terminate(name));
+            assertThat(locks.jobRecords().replace(UUID.randomUUID().toString(), "", "one"))
+                    .isTrue();
             closeAll();
         }
     }

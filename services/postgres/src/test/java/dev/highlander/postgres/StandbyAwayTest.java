@@ -65,7 +65,13 @@ final class StandbyAwayTest {
     void a_jobs_record_does_not_count_as_written_and_leaves_only_one_session_waiting() throws Exception {
         try (PostgresServer server = PostgresServer.start(18);
                 Nodes nodes = new Nodes(server)) {
-            PostgresLocks locks = nodes.open(nodes.builder("a").jobRecords());
+            // The server hides what a session waits for from the role that its log-in has become.
+            nodes.execute(
+                    "create role app login password 'x'; create role owner role app; alter role app set role = owner;"
+                            + " grant create on schema public to owner");
+            PostgresLocks locks = nodes.open(nodes.builder("a")
+                    .url("postgres://app:x@127.0.0.1:" + server.port() + "/postgres")
+                    .jobRecords());
             Nodes.awaitReady(locks);
             assertThat(locks.jobRecords().absence()).isEmpty();
             Supplier<Boolean> write =

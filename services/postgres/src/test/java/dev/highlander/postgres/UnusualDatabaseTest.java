@@ -1,19 +1,24 @@
 package dev.highlander.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.highlander.embedded.PgBouncer;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
@@ -62,6 +67,21 @@ final class UnusualDatabaseTest {
 
     @Test
     void a_node_runs_its_key_and_gives_it_back() throws Exception {
+        runAndRead(url);
+    }
+
+    @Test
+    void the_servers_functions_come_first_behind_a_pooler_too(@TempDir Path directory) throws Exception {
+        assumeTrue(PgBouncer.isInstalled(), PgBouncer.missing());
+        // The check of a pooler has a transaction open while a busy machine may pause.
+        nodes.execute("alter database " + name + " reset idle_in_transaction_session_timeout");
+        try (PgBouncer pooler = PgBouncer.start(nodes.server, "session", directory, Map.of())) {
+            runAndRead(pooler.url(name));
+            nodes.close();
+        }
+    }
+
+    private void runAndRead(String url) throws Exception {
         PostgresLocks locks = nodes.open(nodes.builder("a").url(url));
         nodes.start(locks, KEY).close();
         nodes.start(locks, KEY);

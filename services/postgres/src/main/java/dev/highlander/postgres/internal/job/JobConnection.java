@@ -4,18 +4,21 @@ import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.lock.Subscription;
 import dev.highlander.postgres.internal.protocol.LogInLimit;
 import dev.highlander.postgres.internal.session.Admission;
 import dev.highlander.postgres.internal.session.Connector;
 import dev.highlander.postgres.internal.session.Problems;
 import dev.highlander.postgres.internal.session.Query;
 import dev.highlander.postgres.internal.session.RefusedException;
+import dev.highlander.postgres.internal.session.Sql;
 import dev.highlander.postgres.internal.url.ServerSettings;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -44,7 +47,7 @@ public final class JobConnection implements AutoCloseable {
             + " w(name, value) join pg_settings s on s.name = w.name where pg_backend_pid() = ?";
 
     private static final String STILL_COMMITS =
-            "select pid from pg_stat_activity where pid = ? and wait_event = 'SyncRep'";
+            "select " + Sql.asLogIn("(select pid from pg_stat_activity where pid = ? and wait_event = 'SyncRep')");
 
     private final Connector connector;
     private final Lease limits;
@@ -55,6 +58,9 @@ public final class JobConnection implements AutoCloseable {
     private volatile Connector.@Nullable Link link;
     private volatile boolean busy;
     private volatile boolean hasOpened;
+    /** Open, except while the session of the locks needs the place of this connection in a pooler. */
+    private volatile CountDownLatch gate = new CountDownLatch(0);
+
     private long session;
     private int backend;
 
@@ -174,9 +180,7 @@ public final class JobConnection implements AutoCloseable {
     }
 
     private Connector.Link connect() throws Exception {
-        session = sessions.getAsLong();
-        Connector.Link made = connector.connectWithin(logInLimit, System::nanoTime);
-        link = made;
+        Connector.Link made = logIn();
         try {
             if (worker.isShutdown()) {
                 throw new CancellationException();
@@ -190,10 +194,35 @@ public final class JobConnection implements AutoCloseable {
         }
     }
 
-    private void prepare(Connection connection) throws SQLException, RefusedException {
+    private Connector.Link logIn() throws Exception {
+        while (true) {
+            gate.await();
+            session = sessions.getAsLong();
+            Connector.Link made = connector.connectWithin(logInLimit, System::nanoTime);
+            if (keep(made)) {
+                return made;
+            }
+            made.discard();
+        }
+    }
+
+    private synchronized boolean keep(Connector.Link made) {
+        link = gate.getCount() == 0 ? made : null;
+        return link != null;
+    }
+
+    /** Closes the connection, and lets calls wait until the result is closed. A call that is under way sees a broken connection. */
+    synchronized Subscription makeRoom() {
+        CountDownLatch closed = new CountDownLatch(1);
+        gate = closed;
+        drop();
+        return closed::countDown;
+    }
+
+    private void prepare(Connection connection) throws Exception {
         connection.setNetworkTimeout(Runnable::run, (int) (limits.replyLimit() / 1_000_000));
         connection.setAutoCommit(true);
-        Admission.callServersOwn(connection);
+        Admission.admitVisitor(connection, connector);
         // The server keeps a session that waits for a standby. Each further write would leave another one behind.
         if (backend != 0 && Query.one(connection, STILL_COMMITS, backend) != null) {
             throw new RefusedException(new Problem(

@@ -59,8 +59,8 @@ public final class PostgresJobRecords
     private final OutputTable outputs;
     private final @Nullable TickTable ticks;
     private final Time time;
-    /** The session that creates the ledger, if this node keeps one. */
-    private final @Nullable PostgresSession keeper;
+    /** The session of the node's locks. It connects first, because it may create the ledger or check a pooler. */
+    private final @Nullable PostgresSession session;
 
     /** Null for a visitor. */
     private final @Nullable ReservationShelf reservations;
@@ -80,7 +80,8 @@ public final class PostgresJobRecords
         this.outputs = new OutputTable(connection, settings.namespace(), user, byDefault);
         this.ticks = settings.keepsLedger() ? new TickTable(settings, connection.lockMillis()) : null;
         this.time = time;
-        this.keeper = settings.keepsLedger() ? session : null;
+        this.session = session;
+        session.makeRoomBy(connection::makeRoom);
         this.reservations = new PostgresReservations(session, settings, connection);
         this.warnings = problems -> session.conditions.warn(OF_PAUSES, problems, Runnable::run);
     }
@@ -95,7 +96,7 @@ public final class PostgresJobRecords
         this.outputs = new OutputTable(connection, namespace, User.VISITOR, byDefault);
         this.ticks = null;
         this.time = Time.system();
-        this.keeper = null;
+        this.session = null;
         this.reservations = null;
     }
 
@@ -109,7 +110,7 @@ public final class PostgresJobRecords
         this.outputs = whole.outputs;
         this.ticks = null;
         this.time = whole.time;
-        this.keeper = whole.keeper;
+        this.session = whole.session;
         this.reservations = whole.reservations;
     }
 
@@ -141,8 +142,8 @@ public final class PostgresJobRecords
 
     private <T> T ask(JobConnection.Work<T> work) {
         byDefault.require(jobs);
-        if (keeper != null) {
-            keeper.awaitAdmission(connection.lockMillis());
+        if (session != null) {
+            session.awaitAdmission(connection.lockMillis());
         }
         try {
             return connection.ask(work);

@@ -55,8 +55,17 @@ public final class Admission {
         // Warnings of the log-in do not matter here. A collation of another version causes one each time.
         connection.clearWarnings();
         connection.setAutoCommit(true);
+        PGConnection driver = connection.unwrap(PGConnection.class);
+        int threshold = driver.getPrepareThreshold();
+        driver.setPrepareThreshold(0);
         refuseOthers();
-        callServersOwn(connection);
+        if (!limitSilence(connection, Duration.ZERO)) {
+            poolerCheck.pass();
+            connection.clearWarnings(); // with client_min_messages = log, its commits cause some
+        }
+        // Nothing above may change the session, because a pooler might give it to other clients.
+        driver.setPrepareThreshold(threshold);
+        Query.run(connection, Sql.CATALOG_FIRST);
         int backend = identify();
         applySettings();
         mark.take(connection); // first, because a holder that sees a node without the mark may stop its run
@@ -80,26 +89,42 @@ public final class Admission {
     }
 
     /**
-     * Prepares a new connection of a node or a visitor. The server's own functions come first in the search path, and the
-     * server ends the session if its client is cut off.
+     * Prepares a new connection that holds no locks. The server's own functions come first in the search path, and the server
+     * ends the session if its client is cut off.
+     *
+     * <p>Behind a pooler, other clients may get the session. So no statement is prepared there, and the search path is changed only
+     * if it names {@code pg_catalog}, which otherwise comes first anyway.
+     *
+     * @return whether the connection is direct
+     * @throws RefusedException if the search path must be changed, but the pooler shares the session
      */
-    public static void callServersOwn(Connection connection) throws SQLException {
-        limitSilence(connection, Duration.ZERO); // first, because a cut during an earlier statement would leave it open
-        Query.run(
-                connection,
-                "select pg_catalog.set_config('search_path', pg_catalog.concat_ws(', ', 'pg_catalog',"
-                        + " nullif(pg_catalog.current_setting('search_path'), '')), false)");
+    public static boolean admitVisitor(Connection connection, Connector connector) throws Exception {
+        PGConnection driver = connection.unwrap(PGConnection.class);
+        int threshold = driver.getPrepareThreshold();
+        driver.setPrepareThreshold(0);
+        // This comes first, because a cut during an earlier statement would leave the session open.
+        boolean isDirect = limitSilence(connection, Duration.ZERO);
+        if (isDirect) {
+            driver.setPrepareThreshold(threshold);
+            Query.run(connection, Sql.CATALOG_FIRST);
+        } else if (Query.one(connection, Sql.PATH_NAMES_CATALOG) != null) {
+            PoolerCheck.passAsVisitor(connection, connector);
+            Query.run(connection, Sql.CATALOG_FIRST);
+        }
+        return isDirect;
     }
 
     /**
      * Makes the server end the session after it has been idle for {@code planned} plus a default lease. A session behind a
      * pooler is left alone, because the setting might reach other clients.
+     *
+     * @return false if the session was left alone
      */
-    public static void limitSilence(Connection connection, Duration planned) throws SQLException {
+    public static boolean limitSilence(Connection connection, Duration planned) throws SQLException {
         long millis =
                 Math.min(Integer.MAX_VALUE, planned.plus(Lease.DEFAULT.length()).toMillis());
         int backend = connection.unwrap(PGConnection.class).getBackendPID();
-        Query.one(connection, Sql.LIMIT_SILENCE + Sql.IF_BACKEND_IS, Long.toString(millis), backend);
+        return Query.one(connection, Sql.LIMIT_SILENCE + Sql.IF_BACKEND_IS, Long.toString(millis), backend) != null;
     }
 
     public static void listen(Connection connection, String channel) throws SQLException {
@@ -128,7 +153,7 @@ public final class Admission {
         return Timeline.of(connection);
     }
 
-    private int identify() throws Exception {
+    private int identify() throws SQLException, RefusedException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(Sql.IDENTITY)) {
             row.next();
@@ -147,9 +172,6 @@ public final class Admission {
             }
             if (row.getInt(6) > 0) {
                 throw new RefusedException(Problems.locksHeld());
-            }
-            if (backend != connection.unwrap(PGConnection.class).getBackendPID()) {
-                poolerCheck.pass();
             }
             return backend;
         }

@@ -1,5 +1,6 @@
 package dev.highlander.postgres.internal.session;
 
+import dev.highlander.lock.Subscription;
 import dev.highlander.postgres.internal.protocol.LockId;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -8,6 +9,8 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.postgresql.PGConnection;
 
 /**
  * Finds out how a pooler shares sessions. In session mode, a client keeps its server session. In transaction or
@@ -17,7 +20,7 @@ import java.util.concurrent.locks.LockSupport;
  * one session, or one client in two, prove that sessions change. Passing proves nothing, so safety does not rest on this
  * check. It rests on the heartbeat, which compares a digest of the session's locks and so fails in another session.
  */
-final class PoolerCheck {
+public final class PoolerCheck {
     /**
      * The turns of the first client ({@code a}) and the second one. Within brackets, that client has a transaction
      * open. The turns are irregular, because a pooler that hands out sessions in a circle could otherwise give each
@@ -25,6 +28,8 @@ final class PoolerCheck {
      */
     private static final String TURNS = "aabbab(abba)aab[babbab]ab(bab)a[ab]bbaab";
 
+    private static final long VISITOR_MILLIS = 3000;
+    private static final int TURNS_ALONE = 10;
     private static final long LOOK_AGAIN_NANOS = 5_000_000;
 
     /** All checks of this process use the same lock, so a pooler that keeps locks keeps only one in each session. */
@@ -34,10 +39,17 @@ final class PoolerCheck {
     private final Connection first;
     private final Connector connector;
     private final long timeoutMillis;
+    private final Supplier<Subscription> room;
     private int firstBackend;
     private int secondBackend;
 
     PoolerCheck(Connection first, Connector connector, long timeoutMillis) {
+        this(first, connector, timeoutMillis, () -> () -> {});
+    }
+
+    /** {@code room} frees a session of the pooler for the second client, until its result is closed. */
+    PoolerCheck(Connection first, Connector connector, long timeoutMillis, Supplier<Subscription> room) {
+        this.room = room;
         this.first = first;
         this.connector = connector;
         this.timeoutMillis = timeoutMillis;
@@ -45,30 +57,57 @@ final class PoolerCheck {
 
     /** Throws if the pooler changes sessions or keeps their locks. */
     void pass() throws Exception {
-        try (Connector.Link second = connector.connect(timeoutMillis)) {
-            second.connection().setNetworkTimeout(Runnable::run, (int) timeoutMillis);
-            second.connection().setAutoCommit(true);
-            takeTurns(second.connection());
-            Query.one(second.connection(), Sql.TAKE_SHARED_LOCK, SCRATCH.classId(), SCRATCH.objId());
-        } catch (SQLException e) {
-            throw new RefusedException(Problems.poolerUnproven(e));
+        Subscription freed = room.get();
+        try (freed) {
+            try (Connector.Link second = connector.connect(timeoutMillis)) {
+                takeTurns(prepared(second));
+                Query.one(second.connection(), Sql.TAKE_SHARED_LOCK, SCRATCH.classId(), SCRATCH.objId());
+            } catch (SQLException e) {
+                throw new RefusedException(Problems.poolerUnproven(e));
+            }
+            seeUnlocked();
         }
-        seeUnlocked();
+    }
+
+    /**
+     * Throws if the pooler changes sessions. A pooler without a session for the second client passes, because in transaction mode
+     * it would have lent the idle session of the first one. So one session is enough for a visitor.
+     */
+    public static void passAsVisitor(Connection first, Connector connector) throws Exception {
+        PoolerCheck check = new PoolerCheck(first, connector, VISITOR_MILLIS);
+        try (Connector.Link second = connector.connect(VISITOR_MILLIS)) {
+            check.takeTurns(check.prepared(second));
+        } catch (SQLException e) {
+            if (check.secondBackend != 0) {
+                throw e;
+            }
+            for (int i = 0; i < TURNS_ALONE; i++) {
+                check.firstBackend = expect(check.firstBackend, backend(first));
+            }
+        }
+    }
+
+    private Connection prepared(Connector.Link second) throws SQLException {
+        Connection connection = second.connection();
+        connection.unwrap(PGConnection.class).setPrepareThreshold(0);
+        connection.setNetworkTimeout(Runnable::run, (int) timeoutMillis);
+        connection.setAutoCommit(true);
+        return connection;
     }
 
     private void takeTurns(Connection second) throws SQLException, RefusedException {
         try {
             for (int i = 0; i < TURNS.length(); i++) {
                 take(TURNS.charAt(i), second);
+                if (firstBackend == secondBackend) {
+                    throw new RefusedException(Problems.pooler());
+                }
             }
         } catch (SQLException e) {
             if (isOfPooling(e)) {
                 throw new RefusedException(Problems.pooler(), e);
             }
             throw e;
-        }
-        if (firstBackend == secondBackend) {
-            throw new RefusedException(Problems.pooler());
         }
     }
 
@@ -92,7 +131,7 @@ final class PoolerCheck {
 
     private static int backend(Connection client) throws SQLException {
         try (Statement statement = client.createStatement();
-                ResultSet row = statement.executeQuery("select pg_backend_pid()")) {
+                ResultSet row = statement.executeQuery("select pg_catalog.pg_backend_pid()")) {
             row.next();
             return row.getInt(1);
         }
@@ -102,13 +141,23 @@ final class PoolerCheck {
      * Refuses a pooler that does not reset a session when its client leaves, because it would keep the locks of a dead node.
      * The second client's session is not terminated, because it may belong to another client by now.
      */
-    private void seeUnlocked() throws SQLException, RefusedException {
+    private void seeUnlocked() throws Exception {
         long end = System.nanoTime() + timeoutMillis * 1_000_000;
         while (Query.one(first, Sql.KEEPS, secondBackend, SCRATCH.classId(), SCRATCH.objId()) != null) {
             if (System.nanoTime() - end > 0) {
+                tryToUnlock();
                 throw new RefusedException(Problems.poolerKeepsLocks());
             }
             LockSupport.parkNanos(this, LOOK_AGAIN_NANOS);
+        }
+    }
+
+    /** A pooler usually hands out the session that it got back last, and that one has the lock. */
+    private void tryToUnlock() throws Exception {
+        try (Connector.Link again = connector.connect(timeoutMillis)) {
+            Query.one(prepared(again), Sql.GIVE_SHARED_LOCK_BACK, SCRATCH.classId(), SCRATCH.objId());
+        } catch (SQLException e) {
+            // The lock blocks nobody, because its number is random.
         }
     }
 

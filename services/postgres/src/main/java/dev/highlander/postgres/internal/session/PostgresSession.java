@@ -16,6 +16,7 @@ import dev.highlander.lock.Listeners;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Loss;
 import dev.highlander.lock.Node;
+import dev.highlander.lock.Subscription;
 import dev.highlander.postgres.internal.protocol.Intervals;
 import dev.highlander.postgres.internal.protocol.LockId;
 import dev.highlander.postgres.internal.protocol.PostgresProtocol;
@@ -49,6 +50,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -93,6 +95,7 @@ public final class PostgresSession implements Runnable {
 
     private volatile @Nullable SessionConnection connection;
     private volatile boolean closing;
+    private volatile Supplier<Subscription> room = () -> () -> {};
     private volatile boolean hasReservedRun;
     private int readsToWarmUp;
     private long retry = Intervals.FIRST_RETRY_NANOS;
@@ -202,6 +205,11 @@ public final class PostgresSession implements Runnable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** {@code room} frees the node's second session while a pooler is checked, so that the node never needs a third one. */
+    public void makeRoomBy(Supplier<Subscription> room) {
+        this.room = room;
     }
 
     public void start() {
@@ -492,7 +500,7 @@ public final class PostgresSession implements Runnable {
         });
         try {
             link.connection().setNetworkTimeout(Runnable::run, (int) (lease.replyLimit() / 1_000_000));
-            PoolerCheck poolerCheck = new PoolerCheck(link.connection(), connector, timeoutMillis);
+            PoolerCheck poolerCheck = new PoolerCheck(link.connection(), connector, timeoutMillis, room);
             Admission.Admitted admitted =
                     new Admission(link.connection(), settings, poolerCheck).admit(mark, conversation::sawOtherLease);
             SessionConnection made =

@@ -33,7 +33,8 @@ public final class Problems {
                 "A connection pooler between this node and Postgres works in transaction or statement mode, so a "
                         + "lock would not stay with its holder.",
                 "Connect to Postgres directly, or switch the pooler to session mode for this database (PgBouncer:"
-                        + " pool_mode=session in its line of [databases]).");
+                        + " pool_mode=session in its line of [databases]). Or keep the keys of all nodes in SQL tables,"
+                        + " with a URL that begins with tables:jdbc:postgresql:, or in Spring Boot with highlander.locks=jdbc.");
     }
 
     static Problem poolerKeepsLocks() {

@@ -111,11 +111,19 @@ public final class Sql {
      * Ends this node's earlier sessions that still have one of the locks. The number of a backend is not enough, because a pooler
      * may have given that backend to another client.
      */
-    static final String END_FORMER = "select pg_terminate_backend(a.pid) from pg_stat_activity a"
+    static final String END_FORMER = "select " + asLogIn("pg_terminate_backend(a.pid)") + " from pg_stat_activity a"
             + " where a.pid = any(?::int[]) and a.pid <> pg_backend_pid() and a.datname = current_database()"
             + " and a.application_name = current_setting('application_name')"
             + " and a.pid in (select l.pid from pg_locks l where l.locktype = 'advisory' and l.granted"
             + " and (l.classid, l.objid, l.objsubid) in (select k.a::oid, k.b::oid, k.s from " + LOCKS + "))";
+
+    /**
+     * Evaluates {@code expression} as the role that has logged in. After {@code alter role app set role = owner}, the current role
+     * may neither end the other sessions of {@code app} nor see what they wait for. The change ends with the transaction.
+     */
+    public static String asLogIn(String expression) {
+        return "case when set_config('role', 'none', true) is not null then " + expression + " end";
+    }
 
     static final String ASK = "select true, pg_notify(?, 'ask')" + AT_ONCE;
 
@@ -184,14 +192,23 @@ public final class Sql {
 
     static final String IF_BACKEND_IS = " and pg_catalog.pg_backend_pid() operator(pg_catalog.=) ?";
 
+    /** Keeps functions and views of other schemas from hiding those of the server. */
+    static final String CATALOG_FIRST =
+            "select pg_catalog.set_config('search_path', pg_catalog.concat_ws(', ', 'pg_catalog',"
+                    + " nullif(pg_catalog.current_setting('search_path'), '')), false)";
+
+    static final String PATH_NAMES_CATALOG =
+            "select 1 where pg_catalog.current_setting('search_path') operator(pg_catalog.~*) 'pg_catalog'";
+
     static final String READ_SETTING = "select setting from pg_settings where name = ?";
 
-    static final String TAKE_SHARED_LOCK = "select pg_try_advisory_lock_shared(?, ?)";
+    static final String TAKE_SHARED_LOCK = "select pg_catalog.pg_try_advisory_lock_shared(?, ?)";
+    static final String GIVE_SHARED_LOCK_BACK = "select pg_catalog.pg_advisory_unlock_shared(?, ?)";
 
-    /** Finds out whether a backend still has a lock. */
-    static final String KEEPS = "select 1 from pg_locks l where l.locktype = 'advisory' and l.pid = ?"
-            + " and l.database = (select oid from pg_database where datname = current_database())"
-            + " and l.classid = ?::int::oid and l.objid = ?::int::oid and l.objsubid = 2";
+    /** Finds out whether a backend still has a lock. This runs before the search path is set. */
+    static final String KEEPS =
+            "select 1 from pg_catalog.pg_locks l where (l.locktype, l.pid, l.classid, l.objid, l.objsubid)"
+                    + " operator(pg_catalog.=) ('advisory', ?, ?::int::pg_catalog.oid, ?::int::pg_catalog.oid, 2)";
 
     static final String SHOWN_LEASE_LOCK = "select count(*) from pg_locks l where " + OURS
             + " and l.mode = 'ShareLock' and l.classid = ?::int::oid and l.objid = ?::int::oid and l.objsubid = 2";

@@ -17,7 +17,8 @@ final class AdmissionTest {
     void the_first_statement_of_a_visitor_sets_the_timeouts_of_its_session() throws SQLException {
         try (Nodes nodes = new Nodes();
                 Connection connection = nodes.server.connect("postgres")) {
-            assertThatThrownBy(() -> Admission.callServersOwn(cutAfterOneStatement(connection)))
+            assertThatThrownBy(() ->
+                            Admission.admitVisitor(cutAfterOneStatement(connection), Connector.of(() -> connection)))
                     .isInstanceOf(SQLTimeoutException.class);
 
             assertThat(Query.one(connection, "show idle_session_timeout")).isEqualTo("10s");

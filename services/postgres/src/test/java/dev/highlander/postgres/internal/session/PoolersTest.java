@@ -8,8 +8,11 @@ import dev.highlander.Singleton;
 import dev.highlander.embedded.PgBouncer;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
+import dev.highlander.postgres.DatabaseUrl;
+import dev.highlander.postgres.KeyStatus;
 import dev.highlander.postgres.Nodes;
 import dev.highlander.postgres.Nodes.Running;
+import dev.highlander.postgres.PostgresDirectory;
 import dev.highlander.postgres.PostgresLocks;
 import dev.highlander.postgres.SilentProxy;
 import dev.highlander.postgres.internal.url.DatabaseUrlParser;
@@ -176,7 +179,7 @@ final class PoolersTest {
 
     /** They may be other clients' by then. */
     @Test
-    void its_sessions_are_left_alone() throws Exception {
+    void its_sessions_are_left_alive_and_without_a_lock() throws Exception {
         ParsedUrl url = parse(pooled("session", Map.of("server_reset_query", "")));
         String name = "left alone " + ThreadLocalRandom.current().nextInt(); // other tests have locks, too
         UrlConnector connector = new UrlConnector(url, new Properties(), name);
@@ -185,13 +188,14 @@ final class PoolersTest {
                     .hasMessageContaining("[POOLER_KEEPS_LOCKS]");
         }
         try (Connection direct = nodes.server.connect("postgres");
-                PreparedStatement statement =
-                        direct.prepareStatement("select count(*) from pg_locks join pg_stat_activity using (pid)"
-                                + " where locktype = 'advisory' and mode = 'ShareLock' and application_name = ?")) {
+                PreparedStatement statement = direct.prepareStatement(
+                        "select count(*), count(l.pid) from pg_stat_activity a left join pg_locks l"
+                                + " on l.pid = a.pid and locktype = 'advisory' where application_name = ?")) {
             statement.setString(1, name);
             try (ResultSet row = statement.executeQuery()) {
                 row.next();
-                assertThat(row.getInt(1)).isEqualTo(1);
+                assertThat(row.getInt(1)).isEqualTo(2);
+                assertThat(row.getInt(2)).isZero();
             }
         }
     }
@@ -201,6 +205,19 @@ final class PoolersTest {
         assertThat(problemOf(pooled("session", Map.of("default_pool_size", "1")))
                         .code())
                 .isEqualTo("POOLER_UNPROVEN");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1", "2"})
+    @SuppressWarnings("deprecation") // only this reader takes a time limit
+    void a_visitor_hears_the_nodes_in_session_mode_and_needs_one_session(String sessions) throws Exception {
+        DatabaseUrl url = DatabaseUrl.parse(pooled("session", Map.of("default_pool_size", sessions)));
+        nodes.startFirst(nodes.open("a"), KEY);
+        nodes.awaitStart();
+
+        assertThat(PostgresDirectory.read(url, nodes.namespace, Nodes.PATIENCE))
+                .map(KeyStatus::state)
+                .containsExactly(KeyStatus.State.RUNNING);
     }
 
     @Test
