@@ -189,6 +189,23 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.jetbrains.kotlin</groupId>
+      <artifactId>kotlin-stdlib</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <!-- The coroutines bring a newer version. -->
+        <exclusion>
+          <groupId>org.jetbrains</groupId>
+          <artifactId>annotations</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.jetbrains.kotlinx</groupId>
+      <artifactId>kotlinx-coroutines-core-jvm</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.r2dbc</groupId>
       <artifactId>r2dbc-spi</artifactId>
       <scope>test</scope>
@@ -284,12 +301,13 @@
           <plugin>
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
-              <!-- These parts differ between the lines of Boot: health, HTTP clients, connection details, the driver and @Scheduled. -->
+              <!-- These parts differ between the lines of Boot: health, HTTP clients, connection details, coroutines, the driver and @Scheduled. -->
               <includes>
                 <include>AbsentClassesTest</include>
                 <include>ActuatorTest</include>
                 <include>**/http/*Test</include>
                 <include>ConnectionDetailsTest</include>
+                <include>CoroutinesTest</include>
                 <include>DriverOfAnotherClassLoaderTest</include>
                 <include>**/scheduled/*Test</include>
                 <include>!LeavingShedLockTest</include>

@@ -18,8 +18,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Flow;
 import java.util.stream.Stream;
+import kotlinx.coroutines.CompletableDeferredKt;
 import kotlinx.coroutines.Deferred;
 import kotlinx.coroutines.Job;
+import kotlinx.coroutines.JobKt;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
@@ -433,14 +435,14 @@ class UnguardedCallsTest {
     static class LaunchesCoroutine {
         @ClusterSingleton("relay")
         Job loop() {
-            return new Job() {};
+            return JobKt.Job(null);
         }
     }
 
     static class DefersCoroutine {
         @ClusterSingleton("relay")
         Deferred<String> loop() {
-            return new Deferred<>() {};
+            return CompletableDeferredKt.CompletableDeferred("done");
         }
     }
 

@@ -65,6 +65,9 @@ final class SingletonBeans {
         String name = annotations.name();
         annotations.refuseUnguardedCalls();
         ClusterSingleton onBean = annotations.onBean();
+        if (onBean != null || !annotations.onMethods().isEmpty()) {
+            Coroutines.warnIfOld(annotations.origin(), annotations.type());
+        }
         if (onBean != null && !annotations.scheduled().isEmpty()) {
             requireOne(name, annotations.origin());
             children.ofSchedule(name, annotations.origin(), annotations.scheduled(), onBean)

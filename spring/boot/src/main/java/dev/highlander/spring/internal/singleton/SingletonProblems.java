@@ -80,7 +80,8 @@ final class SingletonProblems {
                 origin
                         + " is a @ClusterSingleton, but it is a suspend function, so it returns while its work still runs."
                         + " Highlander could not stop that work when the key is lost.",
-                "Remove suspend, and put the body into runBlocking { }. The interrupt of a stop then cancels the coroutine.");
+                "Remove suspend. With kotlinx-coroutines 1.10.2 or newer, put the body into runBlocking { }. Otherwise "
+                        + Coroutines.SAFE_FORM);
     }
 
     static SetupException lostSchedule(String origin, String method) {

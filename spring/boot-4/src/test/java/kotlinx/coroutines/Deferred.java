@@ -1,4 +1,0 @@
-package kotlinx.coroutines;
-
-/** As that of Kotlin's coroutines, which are not there. */
-public interface Deferred<T> extends Job {}
