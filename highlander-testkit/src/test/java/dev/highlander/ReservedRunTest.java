@@ -430,6 +430,22 @@ class ReservedRunTest {
     }
 
     @Test
+    void a_record_that_can_not_be_put_back_costs_one_more_wait() {
+        shelf.records.put(ID, "reservation export 7 dead 180000 - true 0 1 w");
+        OpenSingleton loop = startLoop();
+        time.advance(ofMinutes(1));
+        shelf.refusesWrites = true;
+        shelf.records.clear();
+
+        time.advance(ofSeconds(224));
+        assertThat(loop.runner().reservation().kind()).isEqualTo(Kind.UNKNOWN);
+        time.advance(ofSeconds(4));
+
+        assertThat(loop.isRunning()).isTrue();
+        assertThat(loop.runner().reservation().kind()).isEqualTo(Kind.NONE);
+    }
+
+    @Test
     void many_keys_are_read_together() {
         for (int i = 0; i < 100; i++) {
             node.start(ChildSpec.of("tenant-" + i, Work::new));

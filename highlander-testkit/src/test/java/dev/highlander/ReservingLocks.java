@@ -19,6 +19,7 @@ final class ReservingLocks implements ReservationShelf {
     volatile List<String> unmarked = List.of();
     volatile boolean isAway;
     volatile boolean isUrgent;
+    volatile boolean refusesWrites;
 
     Locks around(FakeLocks fake) {
         return (Locks) Proxy.newProxyInstance(
@@ -54,6 +55,9 @@ final class ReservingLocks implements ReservationShelf {
     @Override
     public boolean replace(String id, String expected, String text) {
         reach();
+        if (refusesWrites) {
+            throw new LocksUnavailableException("There is no table.", null);
+        }
         return expected.isEmpty() ? records.putIfAbsent(id, text) == null : records.replace(id, expected, text);
     }
 

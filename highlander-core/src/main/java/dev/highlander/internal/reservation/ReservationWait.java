@@ -27,8 +27,14 @@ class ReservationWait implements ReservationAction.Answers {
 
     private long now;
     private long pollAt;
+    private long askedAt;
     private long writes;
     private boolean isAsking;
+    private boolean mustRead;
+
+    /** Keeps the failure in the status while reads succeed in between. */
+    private boolean hasWriteFailed;
+
     private @Nullable Reservation writing;
     private @Nullable String failure;
 
@@ -59,13 +65,17 @@ class ReservationWait implements ReservationAction.Answers {
             failed(ReservationMachine.REFUSED);
             return;
         }
-        answered(null);
+        answered(text.equals(stored) && hasWriteFailed ? failure : null);
+        mustRead = false;
         Reservation record = Reservation.stored(key, text);
-        isReverted = seen != null && isOutdated(record, seen);
-        if (!isReverted && (seen == null || isRenewal(text))) {
-            endsAt = now + waitingNanos(record);
-        }
-        seen = isReverted ? seen : record;
+        boolean isNews = seen == null || isRenewal(text);
+        // If the table is gone, nobody can put the record back, or renew it. Its absence then counts after a whole
+        // wait.
+        boolean staysMissing = text.isEmpty() && !isNews && askedAt >= endsAt;
+        isReverted = seen != null && isOutdated(record, seen) && !staysMissing;
+        Reservation latest = seen != null && isReverted ? seen : record;
+        endsAt = isNews ? now + waitingNanos(latest) : endsAt;
+        seen = latest;
         stored = text;
     }
 
@@ -89,6 +99,8 @@ class ReservationWait implements ReservationAction.Answers {
 
     @Override
     public void failed(String why) {
+        hasWriteFailed = writing != null;
+        mustRead = true;
         answered(why);
     }
 
@@ -104,14 +116,15 @@ class ReservationWait implements ReservationAction.Answers {
         if (record != null && record.isFree()) {
             return List.of(new ReservationAction.Start(stored));
         }
-        if (isAsking || (failure != null && now < pollAt)) {
+        if (isAsking) {
             return List.of();
         }
-        if (record != null && isReverted) {
+        askedAt = now;
+        if (record != null && !mustRead && isReverted) {
             // The holder may have renewed the record before it was lost, so the new text also begins a new wait.
             return write(record.repeated(nextWrite()));
         }
-        if (record != null && (now >= endsAt || hasEnded.test(record))) {
+        if (record != null && !mustRead && (now >= endsAt || hasEnded.test(record))) {
             return free(record);
         }
         isAsking = now >= pollAt;
@@ -143,7 +156,7 @@ class ReservationWait implements ReservationAction.Answers {
     }
 
     ReservationStatus status() {
-        if (failure != null) {
+        if (failure != null && (seen == null || !seen.isFree())) {
             return new ReservationStatus(Kind.UNKNOWN, failure);
         }
         return seen == null || seen.isFree() || hasEnded.test(seen)
