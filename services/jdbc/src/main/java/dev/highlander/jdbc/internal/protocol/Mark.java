@@ -40,7 +40,8 @@ final class Mark {
         }
     }
 
+    /** After a grant, a node reads again even without its mark, so that a wait which the lost rights have broken off can end. */
     boolean ignoresReservations(long now) {
-        return now >= ignoresFrom;
+        return !mayObey && now >= ignoresFrom;
     }
 }

@@ -293,7 +293,7 @@ final class TableProtocolTest {
         on(new Event.Claim(1, "a", "a"));
         awaitFirstGrants();
         on(new Event.Rights(false));
-        assertThat(((Request.Beat) requests.get(requests.size() - 1)).freed()).isNegative();
+        assertThat(lastBeat().freed()).isNegative();
 
         pass(L / 4 * 5 - 1);
         assertThat(readsReservations()).isTrue();
@@ -302,9 +302,18 @@ final class TableProtocolTest {
         assertThat(all(Action.Lose.class)).isEmpty();
 
         on(new Event.Rights(true));
-        assertThat(readsReservations()).as("while it holds a key").isFalse();
-        on(new Event.Release(all(Action.Grant.class).get(0).hold()));
         assertThat(readsReservations()).isTrue();
+        pass(L);
+        assertThat(lastBeat().freed()).as("while it holds a key").isNegative();
+        on(new Event.Release(all(Action.Grant.class).get(0).hold()));
+        assertThat(lastBeat().freed()).isNotNegative();
+    }
+
+    private Request.Beat lastBeat() {
+        return (Request.Beat) requests.stream()
+                .filter(Request.Beat.class::isInstance)
+                .reduce((earlier, later) -> later)
+                .orElseThrow();
     }
 
     private boolean readsReservations() {
