@@ -338,8 +338,11 @@ public final class TableProtocol {
         return holds.values().stream().filter(held -> held.life() == holder).toList();
     }
 
-    /** Includes the holds that were lost in a move, because a row with their token and this life may come back (rule 14). */
+    /** Is not zero while a hold that was lost in a move is unreleased, because its row may come back (rule 14). */
     private int unreleasedOf(Life ended) {
+        if (ended.holds > 0) {
+            return ended.holds; // spares a search after each of thousands of releases
+        }
         return (int) holds.values().stream()
                 .filter(held -> held.life().id.equals(ended.id))
                 .count();
