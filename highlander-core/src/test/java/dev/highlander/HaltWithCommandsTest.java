@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.ScriptedLocks.ScriptedHold;
+import dev.highlander.internal.supervisor.ProcessStart;
 import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Loss;
 import dev.highlander.supervisor.ChildSpec;
@@ -25,9 +26,9 @@ import org.junit.jupiter.api.condition.OS;
 class HaltWithCommandsTest {
     /** Runs two commands. When its input ends, a stuck task loses its key with no lease left, as after a thaw. */
     static final class Application {
-        /** Prints the ids of a shell, a child without its environment, and a grandchild whose parent has ended. */
+        /** Prints the ids of a shell, a child without its environment, and a grandchild. */
         private static final String FAMILY =
-                "echo $$; env -i sleep 1000 & echo $!; echo $(sleep 1000 >&2 & echo $!); wait";
+                "echo $$; env -i sleep 1000 & echo $!; (sleep 1000 & echo $!; wait) & wait";
 
         private Application() {}
 
@@ -54,15 +55,8 @@ class HaltWithCommandsTest {
         }
     }
 
-    /** A halt waits only 500 ms for the list of processes, which a busy machine can miss. So the test has three tries. */
     @Test
     void a_halt_kills_the_commands_of_other_keys_and_supervisors_with_their_descendants() throws Exception {
-        for (int tries = 1; !haltLeavesNothing(); tries++) {
-            assertThat(tries).as("halts that left a process behind").isLessThan(3);
-        }
-    }
-
-    private static boolean haltLeavesNothing() throws Exception {
         List<Process> pipeline = ProcessBuilder.startPipeline(List.of(
                 new ProcessBuilder(ShutdownOfTheJvmTest.java(Application.class)).redirectError(Redirect.DISCARD),
                 new ProcessBuilder("cat")));
@@ -76,10 +70,31 @@ class HaltWithCommandsTest {
             jvm.getOutputStream().close();
 
             assertThat(jvm.waitFor()).isEqualTo(WhenStuck.EXIT_STATUS);
-            return cat.waitFor(10, SECONDS);
+            assertThat(cat.waitFor(60, SECONDS)).as("all processes have ended").isTrue();
         } finally {
             pipeline.forEach(Process::destroyForcibly);
             started.forEach(ProcessHandle::destroyForcibly);
+        }
+    }
+
+    @Test
+    void a_descendant_whose_parent_has_ended_is_found_by_its_mark() throws Exception {
+        ProcessBuilder builder =
+                new ProcessBuilder("sh", "-c", "sh -c 'echo $$; while sleep 1; do :; done' & read line");
+        ProcessStart start = ProcessBuilder::start;
+        Process parent = start.startOrKill(builder);
+        ProcessHandle orphan = ProcessHandle.of(
+                        Long.parseLong(parent.inputReader().readLine()))
+                .orElseThrow();
+        try {
+            parent.destroyForcibly().waitFor();
+            assertThat(orphan.info().command()).isPresent();
+
+            ProcessStart.killAll(List.of(builder.environment().get(ProcessStart.MARK)));
+
+            assertThat(orphan.info().command()).as("a dead process has none").isEmpty();
+        } finally {
+            orphan.destroyForcibly();
         }
     }
 }

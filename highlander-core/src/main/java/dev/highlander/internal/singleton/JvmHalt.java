@@ -7,7 +7,7 @@ import dev.highlander.internal.thread.Daemons;
 /** Kills the commands of this JVM and halts it, without shutdown hooks. Tests replace it. */
 public interface JvmHalt {
     /** How long a halt waits for the search for descendants. With the last signals, it is at most 500 ms late. */
-    long SEARCH_MILLIS = 450;
+    long SEARCH_MILLIS = 400;
 
     /** Writes a thread dump for later diagnosis. Returns at once. */
     void prepare(String why);
@@ -69,7 +69,7 @@ public interface JvmHalt {
         } catch (OutOfMemoryError | InterruptedException e) { // no thread can limit the time, so wait for nothing
             RunningCommands.killListed();
         } finally {
-            RunningCommands.killKnown();
+            RunningCommands.killWithoutList();
         }
     }
 

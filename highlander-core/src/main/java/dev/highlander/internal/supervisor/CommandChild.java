@@ -5,6 +5,8 @@ import dev.highlander.supervisor.CommandFailedException;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.StopReason;
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -115,6 +117,20 @@ public final class CommandChild implements Child {
     void findDescendants(ProcessList processes) {
         synchronized (search) {
             family = processes.withDescendants(family);
+        }
+    }
+
+    /** Needs no list of all processes, which takes too long on an overloaded machine. */
+    void killWithoutList() {
+        try {
+            Deque<ProcessHandle> left = new ArrayDeque<>(family);
+            while (!left.isEmpty()) {
+                ProcessHandle next = left.remove();
+                left.addAll(ProcessList.childrenOf(next));
+                next.destroyForcibly();
+            }
+        } finally {
+            killKnown(); // a search may have found more meanwhile
         }
     }
 

@@ -1,5 +1,10 @@
 package dev.highlander.internal.supervisor;
 
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -32,5 +37,26 @@ final class ProcessList {
             }
         }
         return found;
+    }
+
+    /** The children of one process, as Linux shows them without a list. Empty on other systems. */
+    static List<ProcessHandle> childrenOf(ProcessHandle parent) {
+        List<ProcessHandle> found = new ArrayList<>();
+        try (DirectoryStream<Path> threads =
+                Files.newDirectoryStream(Path.of("/proc", Long.toString(parent.pid()), "task"))) {
+            for (Path thread : threads) {
+                for (String id : Files.readString(thread.resolve("children")).split(" ", -1)) {
+                    ProcessHandle child = id.isBlank()
+                            ? null
+                            : ProcessHandle.of(Long.parseLong(id)).orElse(null);
+                    if (child != null) {
+                        found.add(child);
+                    }
+                }
+            }
+        } catch (IOException | DirectoryIteratorException e) {
+            // The process or its thread has ended, or this is not Linux.
+        }
+        return parent.isAlive() ? found : List.of(); // another process may have the id of a dead one
     }
 }

@@ -68,10 +68,10 @@ public final class RunningCommands {
         kill();
     }
 
-    /** Kills all commands, and those descendants that have been found so far. Does not block. */
-    public static void killKnown() {
+    /** Kills all commands, the descendants that have been found so far, and on Linux all below these. Does not block. */
+    public static void killWithoutList() {
         for (CommandChild command : RUNNING.keySet()) {
-            command.killKnown();
+            command.killWithoutList();
         }
     }
 }
