@@ -37,6 +37,9 @@ groups:
         expr: increase(highlander_conflicts_total[15m]) > 0
           or highlander_conflicts_total > 0 unless last_over_time(highlander_conflicts_total[1h] offset 15m)
       - record: highlander:node_problem
+        labels: {code: RESERVATION_FAILING}
+        expr: max without (key, state) (highlander_reservation{state=~"unknown|failed"}) == 1
+      - record: highlander:node_problem
         labels: {code: FILE_REFUSED}
         expr: highlander_agent_file_errors > 0
       - record: highlander:node_problem
@@ -49,8 +52,12 @@ groups:
         labels: {code: PINGS_FAILING}
         expr: increase(highlander_agent_failed_pings_total[1h]) > 0
 
+      # After a crash during a run, the successor waits for up to four minutes for the reservation.
+      # That excuses the other keys of its application too, because the jobs of a same-machine wait for their shared key.
       - alert: HighlanderNobodyRuns
         expr: sum by (namespace, job, key) (highlander_state{state="running"}) == 0
+          unless on (namespace, job, key) (max_over_time(highlander_state{state="running"}[4m]) == 1 and on (namespace, job)
+            (highlander_reservation{state="waits"} == 1 unless on (namespace, job, key) highlander_state{state="running"} == 1))
           unless on (namespace, job, key) highlander_paused == 1
         for: 2m
         labels:
@@ -135,7 +142,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has the problem {{ $labels.code }}."
-          description: "The log and the health of the node say what to do. NOT_READY means that it can't reach its lock service, or is refused. For FILE_REFUSED and JOB_UNFIT, run highlander agent --check. OUTPUT_FAILING means that an agent can't keep output, and PINGS_FAILING that a ping of the last hour was lost. For LEASE_NEARLY_USED_UP, look for long garbage collections, a busy machine or a slow database. After a CONFLICT, two nodes have held the key, so check the work of both. All other codes are those of the lock service."
+          description: "The log and the health of the node say what to do. NOT_READY means that it can't reach its lock service, or is refused. RESERVATION_FAILING means that it can't read or store a reservation. For FILE_REFUSED and JOB_UNFIT, run highlander agent --check. OUTPUT_FAILING means that an agent can't keep output, and PINGS_FAILING that a ping of the last hour was lost. For LEASE_NEARLY_USED_UP, look for long garbage collections, a busy machine or a slow database. After a CONFLICT, two nodes have held the key, so check the work of both. All other codes are those of the lock service."
 
       # last_over_time() bridges a failed scrape or a restart, which would otherwise begin the day again.
       - alert: HighlanderLongPauseOrDrain

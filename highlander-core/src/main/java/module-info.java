@@ -35,7 +35,8 @@ module dev.highlander.core {
     exports dev.highlander.internal.log to
             dev.highlander.spring;
     exports dev.highlander.internal.reservation to
-            dev.highlander.jdbc;
+            dev.highlander.jdbc,
+            dev.highlander.micrometer;
     exports dev.highlander.internal.shared to
             dev.highlander.jdbc,
             dev.highlander.kubernetes,

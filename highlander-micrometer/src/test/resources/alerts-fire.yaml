@@ -41,6 +41,37 @@ tests:
           - labels: ALERTS{alertname="HighlanderNobodyRuns", alertstate="firing", job="a", key="k", severity="critical"}
             value: 1
 
+  - name: The usual wait for the reservation of a dead node wakes nobody, but a longer one does
+    interval: 30s
+    input_series:
+      - series: highlander_state{job="a", instance="x", key="k", state="running"}
+        values: 1x4 stale
+      - series: highlander_state{job="a", instance="y", key="k", state="running"}
+        values: 0x44
+      - series: highlander_reservation{job="a", instance="y", key="shared", state="waits"}
+        values: 0x5 1x39
+    promql_expr_test:
+      - expr: count(ALERTS{alertstate="firing"})
+        eval_time: 7m
+      - expr: count(ALERTS{alertname="HighlanderNobodyRuns", alertstate="firing"})
+        eval_time: 9m
+        exp_samples:
+          - value: 1
+
+  - name: A failed reservation is a problem of its node, but one that an upgrade prevents is not
+    interval: 30s
+    input_series:
+      - series: highlander_reservation{job="a", instance="x", key="k", state="failed"}
+        values: 1x10
+      - series: highlander_reservation{job="a", instance="y", key="l", state="prevented"}
+        values: 1x10
+    promql_expr_test:
+      - expr: count by (instance, code) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples:
+          - labels: '{instance="x", code="RESERVATION_FAILING"}'
+            value: 1
+
   - name: The only node of a key is down until its target is removed, and a key that it had dropped before stays quiet
     interval: 1m
     input_series:

@@ -15,7 +15,7 @@ import java.util.Objects;
 /**
  * The state of all keys of a namespace, in the same form for every lock service. A node gets it from {@link Highlander#status()}.
  *
- * @param keys the keys that some node holds or waits for, sorted by key
+ * @param keys the keys that some node holds or waits for, sorted by key. If a run goes on without its lock, its node is the holder
  * @param standstills the nodes that are drained and the keys that are paused
  * @param gaps sentences that say why this status may be incomplete, such as the nodes that did not answer; usually none
  */

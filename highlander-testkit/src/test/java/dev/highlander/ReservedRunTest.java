@@ -6,6 +6,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.highlander.internal.health.NodeHealth;
 import dev.highlander.internal.job.CommandRun;
 import dev.highlander.internal.placement.Mobility;
 import dev.highlander.internal.reservation.Reservation;
@@ -174,6 +175,39 @@ class ReservedRunTest {
         assertThat(record().isFree()).isTrue();
         assertThat(job.term().orElseThrow().token()).isGreaterThan(hold.token());
         assertThat(reservedAtStart).hasSize(1);
+    }
+
+    @Test
+    void a_node_stays_healthy_in_an_outage_for_as_long_as_its_run_is_reserved() {
+        try (NodeHealth health = new NodeHealth(locks, ofSeconds(30))) {
+            start(node, HOURLY);
+            away(ofMinutes(2));
+            assertThat(health.complaint(node.singletons())).isEmpty();
+            assertThat(NodeHealth.reservations(node.singletons())).hasSize(1);
+
+            away(ofMinutes(2));
+            assertThat(health.complaint(node.singletons())).isPresent();
+            assertThat(NodeHealth.reservations(node.singletons())).isEmpty();
+        }
+    }
+
+    @Test
+    void an_unreadable_record_is_a_problem_of_the_health_but_a_wait_is_not() {
+        try (NodeHealth health = new NodeHealth(locks, ofSeconds(30))) {
+            shelf.records.put(ID, new Reservation(KEY, 7, "other", ofMinutes(3), "", true, 0, 1, "w").text());
+            shelf.isAway = true;
+            OpenSingleton loop = startLoop();
+            assertThat(health.problems(node.singletons()))
+                    .singleElement()
+                    .asString()
+                    .contains("The server is away.");
+
+            shelf.isAway = false;
+            time.advance(ofSeconds(2));
+            assertThat(health.problems(node.singletons())).isEmpty();
+            assertThat(NodeHealth.awaitedBy(loop)).contains("other");
+            assertThat(loop.runner().hints().location()).isNull();
+        }
     }
 
     @Test

@@ -41,7 +41,18 @@ final class Cli {
                     + " override the file.%nWrite a TIME as 500ms, 10s, 1h30m, 1d or PT10S.%n";
 
     private static final Set<String> NAME_COMES_FIRST = Set.of(
-            "where", "step-down", "move", "drain", "undrain", "pause", "resume", "start", "forget", "agent", "logs");
+            "where",
+            "step-down",
+            "move",
+            "drain",
+            "undrain",
+            "pause",
+            "resume",
+            "start",
+            "forget",
+            "unreserve",
+            "agent",
+            "logs");
 
     private final Map<String, String> environment;
     private final PrintStream out;
@@ -74,6 +85,7 @@ final class Cli {
         commands.put("resume", ResumeCommand::new);
         commands.put("start", StartCommand::new);
         commands.put("forget", ForgetCommand::new);
+        commands.put("unreserve", UnreserveCommand::new);
         commands.put("history", HistoryCommand::new);
         commands.put("logs", LogsCommand::new);
         commands.put("explain", ExplainCommand::new);

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
                     + " and its dead agents. No lock changes, so a node may claim the key again at any time.",
             "",
             "A job's history is lost, and it counts as new if it comes back. The record of a job that a running node has is"
-                    + " never removed.",
+                    + " never removed, and a reserved key stays reserved.",
             "",
             "You need the right to write the records of jobs.%n",
         },

@@ -124,7 +124,7 @@ final class LogsCommand extends PlaceCommand {
     }
 
     /** A scheduled job has a history. A daemon has only its holder. */
-    private static Optional<Start> latest(Place place, Key key) {
+    private Optional<Start> latest(Place place, Key key) {
         List<JobStatus> jobs =
                 place.history().only(Optional.of(key), Optional.empty()).jobs();
         if (!jobs.isEmpty()) {
@@ -133,7 +133,7 @@ final class LogsCommand extends PlaceCommand {
                     .findFirst()
                     .map(run -> new Start(run.node(), OptionalLong.of(run.token()), run.began()));
         }
-        return place.held(key)
+        return place.held(key, gap -> tell("WARN", gap))
                 .flatMap(KeyDirectory.Entry::holder)
                 .map(holder -> new Start(holder.node(), holder.token(), Optional.empty()));
     }

@@ -9,11 +9,13 @@ import dev.highlander.cli.report.StatusSource;
 import dev.highlander.cli.report.StatusText;
 import dev.highlander.internal.request.Requester;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
 import dev.highlander.spi.LockService.Visit;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -57,12 +59,17 @@ final class WhereCommand extends PlaceCommand {
             throw FailedException.usage("Both --only-address and --json are given. Give one of them.");
         }
         Place place = place();
-        Optional<StatusSource.Row> holder = place.held(wanted).map(StatusSource.Row::of);
+        Optional<KeyDirectory.Entry> entry = place.held(wanted, gap -> tell("WARN", gap));
+        Optional<StatusSource.Row> holder = entry.map(StatusSource.Row::of);
         if (holder.isEmpty()) {
             return none("no node holds the key " + PrintableText.of(wanted.toString()) + " in the namespace "
                     + where.namespace().name());
         }
-        Visit<Optional<Location>> locate = (nodes, notes, patience) -> Requester.locate(nodes, wanted, patience);
+        // The successor of a run without its lock answers too, as long as it settles.
+        boolean runs = entry.orElseThrow().state() == KeyDirectory.State.RUNNING;
+        Predicate<Location> isHolder = answer -> !runs || answer.token().isPresent();
+        Visit<Optional<Location>> locate =
+                (nodes, notes, patience) -> Requester.locate(nodes, wanted, patience, isHolder);
         Optional<Location> location = onlyAddress ? place.talk(locate) : place.talkOr(Optional.empty(), locate);
         Optional<String> address = location.flatMap(Location::address).map(URI::toString);
         if (!onlyAddress) {

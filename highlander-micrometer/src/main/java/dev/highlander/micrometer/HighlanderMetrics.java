@@ -32,9 +32,12 @@ import java.util.concurrent.TimeUnit;
  * <p>For each key, tagged {@code key}, from when a singleton is opened here until it is closed:
  *
  * <ul>
- *   <li>{@code highlander.held}: 1 from the grant of the key to its release, else 0
+ *   <li>{@code highlander.held}: 1 from the grant of the key to its release, except while it waits for a reserved run
  *   <li>{@code highlander.state}, tagged {@code state}: 1 for the present state, 0 for the others
  *   <li>{@code highlander.interrupted}: 1 while the child goes on during an outage of the lock service
+ *   <li>{@code highlander.reservation}, tagged {@code state}: 1 while a run is {@code reserved} or goes on {@code without_lock}, while its
+ *       reservation is {@code prevented} or has {@code failed}, or while a start {@code waits} or the record is {@code unknown}
+ *   <li>{@code highlander.reservation.wait}: the rest of that wait, or 0
  *   <li>{@code highlander.paused}: 1 while the key is paused
  *   <li>{@code highlander.drained}: 1 while this node is drained, unless the key is paused too
  *   <li>{@code highlander.label.problem}: 1 while the {@linkplain Singleton#labelProblem() pod's label} can't be set or removed

@@ -4,6 +4,8 @@ import dev.highlander.Singleton;
 import dev.highlander.Standstill.Kind;
 import dev.highlander.State;
 import dev.highlander.Transition;
+import dev.highlander.internal.health.NodeHealth;
+import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.time.Time;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
@@ -36,7 +38,7 @@ final class KeyMeters {
     KeyMeters(Meters meters, Time time) {
         this.time = time;
         this.meters = meters;
-        meters.flag("highlander.held", "Whether this node holds the key", any(each -> holds(each.state())));
+        meters.flag("highlander.held", "Whether this node holds the key", any(KeyMeters::holds));
         for (State state : EnumSet.complementOf(EnumSet.of(State.CLOSED))) {
             String description = "Whether this is the state of the singleton on this node";
             meters.and("state", Transitions.word(state))
@@ -46,6 +48,17 @@ final class KeyMeters {
                 "highlander.interrupted",
                 "Whether the child goes on during an outage of the lock service",
                 any(Singleton::isHoldInterrupted));
+        for (ReservationStatus.Kind kind : EnumSet.complementOf(EnumSet.of(ReservationStatus.Kind.NONE))) {
+            meters.and("state", Transitions.word(kind))
+                    .flag(
+                            "highlander.reservation",
+                            "Whether this is the state of the reservation on this node",
+                            any(each -> NodeHealth.reservationOf(each) == kind));
+        }
+        meters.millis(
+                "highlander.reservation.wait",
+                "How long this node still waits for a reserved run whose node stays silent",
+                this::remainingWaitMillis);
         meters.flag("highlander.paused", "Whether the key is paused", obeys(Kind.KEY));
         meters.flag("highlander.drained", "Whether this node is drained, unless the key is paused", obeys(Kind.NODE));
         meters.flag(
@@ -57,8 +70,22 @@ final class KeyMeters {
         new Transitions(meters).show();
     }
 
-    private static boolean holds(State state) {
-        return state == State.SETTLING || state.hasChild();
+    private static boolean holds(Singleton singleton) {
+        State state = singleton.state();
+        return (state == State.SETTLING && !awaitsReservation(singleton)) || state.hasChild();
+    }
+
+    private static boolean awaitsReservation(Singleton singleton) {
+        return NodeHealth.reservationOf(singleton) == ReservationStatus.Kind.WAITS;
+    }
+
+    private long remainingWaitMillis() {
+        return open.stream()
+                .filter(KeyMeters::awaitsReservation)
+                .flatMap(each -> each.settling().stream())
+                .mapToLong(Duration::toMillis)
+                .max()
+                .orElse(0);
     }
 
     private BooleanSupplier any(Predicate<Singleton> wanted) {

@@ -318,6 +318,13 @@ public final class Agent {
         return new Listing(parts.locks().node().name(), !fileErrors.isEmpty(), jobs);
     }
 
+    /** Those of the jobs, and those of their shared keys. */
+    List<Singleton> singletons() {
+        return Stream.concat(jobs().stream().map(Shown::singleton), highlander.singletons().stream())
+                .distinct()
+                .toList();
+    }
+
     synchronized List<Shown> jobs() {
         return slots.values().stream()
                 .map(slot -> new Shown(slot.job.definition(), slot.singleton))

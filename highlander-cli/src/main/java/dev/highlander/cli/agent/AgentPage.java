@@ -53,7 +53,7 @@ final class AgentPage implements StatusServer.Page {
         }
         agent.unfit().keySet().forEach(key -> problems.add(key + " can't run on this machine; the log says why"));
         problems.addAll(parts.keeper().problems());
-        return health.fields(agent.jobs().stream().map(Agent.Shown::singleton).toList(), problems);
+        return health.fields(agent.singletons(), problems);
     }
 
     @Override

@@ -13,6 +13,7 @@ import dev.highlander.internal.job.request.RunNow;
 import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.KeyList;
 import dev.highlander.internal.request.Requester;
+import dev.highlander.internal.status.StatusReader;
 import dev.highlander.internal.verdict.NamespaceReader;
 import dev.highlander.internal.verdict.Reading;
 import dev.highlander.lock.Condition;
@@ -37,6 +38,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** The lock service that the options name. Each of its failures becomes a {@link FailedException} with an exit status. */
 public final class Place {
@@ -169,8 +171,8 @@ public final class Place {
     }
 
     /** Finds the entry of {@code key}, if a node holds it. Postgres shows only a key's number if its holder does not answer. */
-    public Optional<Entry> held(Key key) {
-        return ask(access -> KeyList.read(access.keys(), false).stream()
+    public Optional<Entry> held(Key key, Consumer<String> gaps) {
+        return ask(access -> StatusReader.corrected(KeyList.read(access.keys(), false), access, gaps).stream()
                 .filter(entry -> entry.holder().isPresent() && access.keys().isListedAs(key, entry.key()))
                 .findFirst());
     }

@@ -27,6 +27,10 @@ public final class Health extends NodeHealth {
         fields.put("healthy", complaint.isEmpty());
         fields.put("complaint", complaint.orElse(null));
         fields.put("problems", problems.toList());
+        List<String> reservations = reservations(singletons);
+        if (!reservations.isEmpty()) {
+            fields.put("reservations", reservations);
+        }
         return fields;
     }
 

@@ -4,6 +4,8 @@ import dev.highlander.Singleton;
 import dev.highlander.Standstill;
 import dev.highlander.State;
 import dev.highlander.internal.job.record.Stall;
+import dev.highlander.internal.reservation.ReservationReport;
+import dev.highlander.internal.reservation.ReservationStatus.Kind;
 import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Condition;
@@ -47,11 +49,48 @@ public class NodeHealth implements AutoCloseable {
         return reachability.phase() == Condition.Phase.READY;
     }
 
-    /** The reason why the node is unhealthy; empty if it is healthy. */
+    /**
+     * The reason why the node is unhealthy; empty if it is healthy. An outage does not count while a run has a reservation, because a
+     * liveness probe would kill the very run that is meant to outlast it.
+     */
     public Optional<String> complaint(List<Singleton> singletons) {
         return singletons.stream().anyMatch(each -> each.state() == State.STUCK)
                 ? Optional.of("A child has not ended although it was killed.")
-                : Optional.of(verdict()).filter(it -> !it.well()).map(Reachability.Verdict::text);
+                : Optional.of(verdict())
+                        .filter(it -> !it.well() && singletons.stream().noneMatch(NodeHealth::isReserved))
+                        .map(Reachability.Verdict::text);
+    }
+
+    private static boolean isReserved(Singleton singleton) {
+        Kind kind = reservationOf(singleton);
+        return kind == Kind.RESERVED || kind == Kind.WITHOUT_LOCK;
+    }
+
+    public static Kind reservationOf(Singleton singleton) {
+        return reportOf(singleton).map(ReservationReport::kind).orElse(Kind.NONE);
+    }
+
+    private static Optional<ReservationReport> reportOf(Singleton singleton) {
+        return singleton instanceof OpenSingleton open ? open.runner().hints().reservationReport() : Optional.empty();
+    }
+
+    /** The node for whose reserved run {@code singleton} waits. */
+    public static Optional<String> awaitedBy(Singleton singleton) {
+        return reportOf(singleton)
+                .filter(report -> report.kind() == Kind.WAITS && !report.isDamaged())
+                .map(ReservationReport::detail);
+    }
+
+    /** Says why a start waits, or that a run has no lock or no reservation. The words begin in lower case. */
+    public static Optional<String> reservationTextOf(Singleton singleton) {
+        return singleton instanceof OpenSingleton open ? open.runner().hints().reservationText() : Optional.empty();
+    }
+
+    /** Lists each {@link #reservationTextOf} with its key. */
+    public static List<String> reservations(List<Singleton> singletons) {
+        return singletons.stream()
+                .flatMap(each -> reservationTextOf(each).map(text -> each.key() + ": " + text).stream())
+                .toList();
     }
 
     /** Lists what is wrong on this node. A problem alone leaves it healthy, because a restart would not help. */
@@ -63,6 +102,10 @@ public class NodeHealth implements AutoCloseable {
             if (singleton instanceof OpenSingleton open) {
                 open.runner().hints().trouble().ifPresent(trouble -> all.add(open.key() + ": " + trouble));
             }
+            reportOf(singleton)
+                    .filter(report ->
+                            report.isDamaged() || report.kind() == Kind.UNKNOWN || report.kind() == Kind.FAILED)
+                    .ifPresent(any -> all.addAll(reservations(List.of(singleton))));
             for (JobStatus job : singleton.jobs()) {
                 job.problem().ifPresent(all::add);
                 stallOf(singleton, job, locks.time().instant())

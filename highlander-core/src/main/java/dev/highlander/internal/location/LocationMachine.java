@@ -89,6 +89,9 @@ final class LocationMachine {
         /** The holder as the lock service reports it, for the case that the node does not answer. */
         private @Nullable ReportedLocation fallback;
 
+        /** A process that has the lock but has not started, while another one has said since that it still runs the key. */
+        private @Nullable String successor;
+
         private long trustedUntil = NEVER;
         private long askAt;
         /** The time at which to ask the lock service, unless a node answers before. */
@@ -237,6 +240,9 @@ final class LocationMachine {
         } else if (message instanceof LocationMessage.At at) {
             Search search = present(at.where().key());
             if (search != null && !isOutdated(at, search)) {
+                if (!at.run().equals(search.run)) {
+                    search.successor = at.where().isRunning() && !search.where.isRunning() ? search.run : null;
+                }
                 believe(search, at.where(), at.run(), now);
                 search.askAt = later(now, at.where().isRunning() ? ASK_NANOS : CHANGE_NANOS);
                 wakeBy(search.askAt);
@@ -251,8 +257,14 @@ final class LocationMachine {
         }
     }
 
-    /** Whether {@code at} is a late message of an earlier holder. */
+    /** Whether {@code at} is a late message of an earlier holder, or comes from a successor that has to wait for a reserved run. */
     private static boolean isOutdated(LocationMessage.At at, Search search) {
+        if (at.run().equals(search.successor) && at.where().token().isEmpty()) {
+            return search.where.isRunning();
+        }
+        if (search.run == null && search.silentAt != NEVER && at.where().isRunning()) {
+            return false; // the lock service names the successor, but the reserved run has answered the question
+        }
         return !at.run().equals(search.run)
                 && at.where().token().isPresent()
                 && at.where().token().getAsLong() < search.where.token().orElse(Long.MIN_VALUE);

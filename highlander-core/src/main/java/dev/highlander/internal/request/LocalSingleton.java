@@ -1,6 +1,7 @@
 package dev.highlander.internal.request;
 
 import dev.highlander.State;
+import dev.highlander.internal.reservation.ReservationReport;
 import dev.highlander.lock.Key;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +35,9 @@ public interface LocalSingleton {
 
     /** Whether the {@link #trouble} keeps the child from its work: it crashes in a loop, never gets ready, or ignores its stop. */
     boolean isBroken();
+
+    /** Empty if no reservation matters to this singleton now. */
+    Optional<ReservationReport> reservationReport();
 
     /** Whether this singleton ignores requests that the lock service has not stored. */
     boolean obeysOnlyStored();

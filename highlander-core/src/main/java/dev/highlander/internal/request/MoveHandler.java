@@ -5,7 +5,9 @@ import dev.highlander.internal.request.MoveMessage.Contenders;
 import dev.highlander.internal.request.MoveMessage.Contends;
 import dev.highlander.internal.request.MoveMessage.Leave;
 import dev.highlander.internal.request.MoveMessage.Share;
+import dev.highlander.internal.reservation.ReservationReport;
 import dev.highlander.internal.shared.MessageCodec;
+import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
@@ -55,8 +57,14 @@ public final class MoveHandler {
         if (text.equals(ClaimsMessage.QUESTION)) {
             Stream<Claim> claims = singletons.get().stream().flatMap(MoveHandler::claim);
             List<Condition.Problem> warnings = locks.condition().isReached() ? locks.problems() : List.of();
-            MessageCodec.send(
-                    nodes, List.of(ClaimsMessage.write(id, locks.node().name(), claims, warnings)));
+            List<String> parts =
+                    new ArrayList<>(List.of(ClaimsMessage.write(id, locks.node().name(), claims, warnings)));
+            if (ReservationShelf.of(locks).isPresent()) {
+                parts.addAll(ReservationReport.write(
+                        locks.node().name(),
+                        singletons.get().stream().flatMap(each -> each.reservationReport().stream())));
+            }
+            MessageCodec.send(nodes, MessageCodec.texts(parts));
             return;
         }
         List<MoveMessage> answers = new ArrayList<>();

@@ -50,6 +50,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -457,11 +458,17 @@ public record Requester(
 
     /** Asks who has {@code key}. Returns empty if no node answers in time: the key is free, or its holder runs an earlier version. */
     public static Optional<Location> locate(Messages nodes, Key key, Duration patience) throws InterruptedException {
+        return locate(nodes, key, patience, any -> true);
+    }
+
+    /** Ignores the answers that do not {@code count}. */
+    public static Optional<Location> locate(Messages nodes, Key key, Duration patience, Predicate<Location> count)
+            throws InterruptedException {
         Key wanted = key.normal();
         Function<String, Stream<Location>> answersIn = text -> LocationMessage.parse(text).stream()
                 .<Location>flatMap(
                         each -> each instanceof LocationMessage.At at ? Stream.of(at.where()) : Stream.empty())
-                .filter(where -> where.key().equals(wanted));
+                .filter(where -> where.key().equals(wanted) && count.test(where));
         List<String> question = LocationMessage.write(List.of(new LocationMessage.Who(wanted)));
         return firstAnswer(nodes, question, patience.toNanos(), patience.toNanos(), answersIn);
     }

@@ -6,6 +6,8 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.time.DurationText;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -57,6 +59,19 @@ public record Reservation(
         return SharedRecord.nameOf(WORD + " " + key.normal());
     }
 
+    /** Names a term as {@link #within} does. {@code id} is that of its key's record. */
+    public static String termOf(String id, long token) {
+        return id + "." + token;
+    }
+
+    /** Returns the reservations in {@code texts} that are not free. */
+    public static List<Reservation> openIn(Collection<String> texts) {
+        return texts.stream()
+                .flatMap(text -> parse(text).stream())
+                .filter(each -> !each.isFree())
+                .toList();
+    }
+
     /** Empty if the text is another kind of record, or damaged. */
     public static Optional<Reservation> parse(String text) {
         return MessageCodec.read(text, words -> words[0].equals(WORD) ? of(words) : null).stream()
@@ -99,6 +114,10 @@ public record Reservation(
                 Long.toString(writtenAt),
                 Long.toString(version),
                 write);
+    }
+
+    public boolean isDamaged() {
+        return token == 0 && !isFree();
     }
 
     public boolean isFree() {

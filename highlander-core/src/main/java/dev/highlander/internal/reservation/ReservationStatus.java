@@ -4,6 +4,7 @@ package dev.highlander.internal.reservation;
 public record ReservationStatus(Kind kind, String detail) {
     public static final ReservationStatus NONE = new ReservationStatus(Kind.NONE, "");
 
+    /** The names are part of a {@link ReservationReport}, and of a metric. */
     public enum Kind {
         NONE,
         /** The start waits for the reservation of the node {@code detail}. That is empty if the record is damaged. */

@@ -172,7 +172,7 @@ public final class ReservedHold implements Hold, Reserver {
     }
 
     private String within() {
-        return shared == null ? "" : shared.id + "." + shared.token();
+        return shared == null ? "" : Reservation.termOf(shared.id, shared.token());
     }
 
     void lockIsLost(Loss why) {

@@ -13,6 +13,7 @@ import dev.highlander.internal.placement.PlacementMachine;
 import dev.highlander.internal.placement.PlacementRunner;
 import dev.highlander.internal.request.LocalSingleton;
 import dev.highlander.internal.request.MoveMessage;
+import dev.highlander.internal.reservation.ReservationReport;
 import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.internal.singleton.SingletonMachine.Action;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
@@ -24,6 +25,8 @@ import dev.highlander.spi.PodLabel;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -280,6 +283,31 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     }
 
     @Override
+    public Optional<ReservationReport> reservationReport() {
+        ReservationStatus status = runner.reservation();
+        if (status.kind() == ReservationStatus.Kind.NONE || !(state() == State.SETTLING || state().hasChild())) {
+            return Optional.empty();
+        }
+        Optional<HeldTerm> term = runner.term();
+        return Optional.of(new ReservationReport(
+                key().normal(),
+                locks.node().name(),
+                status.kind(),
+                status.detail(),
+                runner.settling().orElse(Duration.ZERO),
+                term.map(HeldTerm::token).orElse(0L),
+                term.map(HeldTerm::since).orElse(Instant.EPOCH)));
+    }
+
+    /** The words of the log for the {@link #reservationReport}. Empty for a run that has both its lock and its reservation. */
+    public Optional<String> reservationText() {
+        return reservationReport()
+                .flatMap(report -> LogLines.reservation(
+                        key(), new ReservationStatus(report.kind(), report.detail()), report.remaining()))
+                .map(LogLines.Line::text);
+    }
+
+    @Override
     public void report(Runnable logging) {
         runner.reporter().execute(logging);
     }
@@ -339,7 +367,8 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     @Override
     public @Nullable ReportedLocation location() {
         State present = state();
-        if (present == State.STANDBY || present == State.CLOSED) {
+        boolean mayRunElsewhere = runner.reservation().kind() == ReservationStatus.Kind.WAITS;
+        if (present == State.STANDBY || present == State.CLOSED || mayRunElsewhere) {
             return null;
         }
         Optional<HeldTerm> term = runner.term();

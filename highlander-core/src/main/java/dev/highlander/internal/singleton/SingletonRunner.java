@@ -640,6 +640,9 @@ public final class SingletonRunner implements Child {
         @Override
         public void statusChanged(ReservedHold about) {
             reporter.reservation(about.status(), until(about.startNotBefore()));
+            if (state == State.SETTLING) {
+                hints.locationChanged();
+            }
         }
 
         @Override

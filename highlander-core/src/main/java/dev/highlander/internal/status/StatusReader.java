@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Reads the keys, drains and pauses. A part that can't be read becomes a gap, so that the other parts are still shown. */
@@ -50,7 +51,20 @@ public final class StatusReader {
         if (!reader.hasNotes || !access.storesAllRequests()) {
             reader.askNodes(access);
         }
-        return reader.status();
+        List<Entry> keys = corrected(reader.keys, access, reader.gaps::add);
+        return new Status(keys, reader.status().standstills(), reader.gaps);
+    }
+
+    /** Corrects {@code keys} by the stored {@link Reservations}. */
+    public static List<Entry> corrected(List<Entry> keys, Access access, Consumer<String> gaps)
+            throws InterruptedException {
+        try {
+            return Reservations.read(access).correct(keys, access.keys()::isListedAs);
+        } catch (LocksUnavailableException e) {
+            gaps.accept("The reservations can't be read, so a run that goes on without its lock is not shown. "
+                    + e.getMessage());
+            return keys;
+        }
     }
 
     /** Returns false if the lock service has no place for notes. */

@@ -5,11 +5,13 @@ import dev.highlander.internal.access.LastTerm;
 import dev.highlander.internal.job.request.History;
 import dev.highlander.internal.request.ClaimsMessage;
 import dev.highlander.internal.request.MoveMessage.Share;
+import dev.highlander.internal.reservation.ReservationReport;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory.Entry;
+import dev.highlander.lock.KeyDirectory.State;
 import dev.highlander.spi.TermHistory.Recorded;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -81,6 +83,13 @@ final class KeyFacts {
         }
         for (KeyFacts facts : all.values()) {
             facts.entries.sort(Comparator.comparing(Entry::state));
+            if (reading.reservations().runWithoutLock(facts.key).isPresent()) {
+                facts.last = Optional.empty();
+                reading.reservations().reportsOn(facts.key).stream()
+                        .filter(ReservationReport::isHeldUp)
+                        .forEach(next -> facts.claims.putIfAbsent(
+                                next.node(), new ClaimsMessage.Claim(facts.key, Share.WAITS, "", false)));
+            }
             facts.shared = facts.file
                     .flatMap(JobFiles.Job::sameMachine)
                     .map(name -> all.get(Key.parse(name).normal()));
@@ -119,6 +128,15 @@ final class KeyFacts {
                 .map(Holder::node)
                 .distinct()
                 .toList();
+    }
+
+    /** Whether a holder has begun its term. A silent one may be listed without its token. */
+    boolean hasTerm() {
+        return entries.stream()
+                .anyMatch(entry -> entry.state() == State.SILENT
+                        || entry.holder()
+                                .filter(holder -> holder.token().isPresent())
+                                .isPresent());
     }
 
     List<JobFiles.Trouble> troubles() {

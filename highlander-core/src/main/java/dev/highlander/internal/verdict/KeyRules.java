@@ -45,6 +45,7 @@ final class KeyRules {
     private final KeyFacts facts;
     private final Reading reading;
     private final List<String> successors;
+    private final ReservationRules reservation;
     private final KeyState state;
     private final List<Concern> concerns = new ArrayList<>();
     private Optional<Instant> changingSince = Optional.empty();
@@ -52,6 +53,7 @@ final class KeyRules {
     KeyRules(KeyFacts facts, Reading reading) {
         this.facts = facts;
         this.reading = reading;
+        reservation = new ReservationRules(facts, reading.reservations());
         successors = facts.candidates().stream()
                 .filter(node -> reading.drainOf(node).isEmpty() && !isSilent(node))
                 .toList();
@@ -70,7 +72,7 @@ final class KeyRules {
         // Tables and lock files never say that a child runs, but their holders have a token only when they may start.
         boolean hasToken =
                 entry.holder().filter(holder -> holder.token().isPresent()).isPresent();
-        KeyState held = hasToken || facts.isAtWork() ? started : KeyState.HELD;
+        KeyState held = hasToken || (facts.isAtWork() && !reservation.holdsUpStart()) ? started : KeyState.HELD;
         return switch (entry.state()) {
             case RUNNING -> started;
             case HELD -> isSilent(node) ? KeyState.SILENT : held; // lock files list a frozen holder like any other
@@ -113,6 +115,7 @@ final class KeyRules {
             return Optional.empty();
         }
         judgeState();
+        concerns.addAll(reservation.concerns());
         judgeHolders();
         judgeTroubles();
         facts.file.ifPresent(this::judgeFiles);
@@ -205,6 +208,9 @@ final class KeyRules {
     }
 
     private void takeover(boolean isPossible, Concern otherwise) {
+        if (isPossible && reservation.isAwaited()) {
+            return;
+        }
         concerns.add(
                 !isPossible || isLate()
                         ? otherwise

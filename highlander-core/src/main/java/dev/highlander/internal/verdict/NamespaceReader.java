@@ -1,5 +1,6 @@
 package dev.highlander.internal.verdict;
 
+import dev.highlander.internal.job.record.KeyRecords;
 import dev.highlander.internal.job.request.Departures;
 import dev.highlander.internal.job.request.History;
 import dev.highlander.internal.request.ClaimsMessage;
@@ -8,6 +9,7 @@ import dev.highlander.internal.request.LivingNodes;
 import dev.highlander.internal.request.Requester;
 import dev.highlander.internal.request.Sentences;
 import dev.highlander.internal.shared.SharedKeys;
+import dev.highlander.internal.status.Reservations;
 import dev.highlander.internal.status.StatusReader;
 import dev.highlander.internal.verdict.Reading.Gap;
 import dev.highlander.job.JobStatus;
@@ -42,9 +44,11 @@ public final class NamespaceReader {
     private Optional<List<Recorded>> terms = Optional.empty();
     private DirectorySnapshot snapshot;
     private LivingNodes nodes;
-    private List<ClaimsMessage> claims = List.of();
+
     private List<Listing> listings = List.of();
     private Departures departures = Departures.NONE;
+    private List<String> heard = List.of();
+    private Map<String, String> keyRecords = Map.of();
 
     private interface Step {
         void run() throws InterruptedException;
@@ -59,7 +63,7 @@ public final class NamespaceReader {
      */
     public static Reading read(Access access, boolean quickly, Optional<Locks> own, List<JobStatus> ownJobs)
             throws InterruptedException {
-        Instant at = access.node().map(Locks::time).orElse(Time.system()).instant();
+        Instant at = now(access);
         Reading first = new NamespaceReader(access, quickly).reading(at, own, ownJobs);
         // A node that takes over between the list and the roll call is seen neither as holder nor as standby.
         boolean seemsIll =
@@ -67,6 +71,10 @@ public final class NamespaceReader {
         return seemsIll && first.missesHolderOf(access.keys().glance())
                 ? new NamespaceReader(access, quickly).reading(at, own, ownJobs)
                 : first;
+    }
+
+    private static Instant now(Access access) {
+        return access.node().map(Locks::time).orElse(Time.system()).instant();
     }
 
     private NamespaceReader(Access access, boolean quickly) throws InterruptedException {
@@ -91,32 +99,38 @@ public final class NamespaceReader {
             // The history has this as a gap, unless the nodes answer that they have no job.
         }
         attempt(Gap.Part.NODES, "The nodes can't be asked.", this::askNodes);
-        attempt(
-                Gap.Part.TERMS,
-                "The last holders can't be read.",
-                () -> departures = Departures.read(access, snapshot, nodes.living()));
+        attempt(Gap.Part.TERMS, "The last holders can't be read.", this::readKeyRecords);
+        Reservations reservations = new Reservations(keyRecords, now(access), heard);
+        List<Entry> keys = reservations.correct(snapshot.keys(), access.keys()::isListedAs);
         History history = jobs.history(ownJobs);
         add(Gap.Part.JOBS, history.gaps());
         add(Gap.Part.REQUESTS, status.status().gaps());
-        Set<Key> held = snapshot.keys().stream()
+        Set<Key> held = keys.stream()
                 .filter(entry -> entry.holder().isPresent())
                 .map(entry -> entry.key().normal())
                 .collect(Collectors.toSet());
         return new Reading(
                 at,
-                snapshot.keys(),
+                keys,
                 access.keys()::isListedAs,
                 status.status().standstills(),
                 history.jobs(),
                 jobs.pendingRetries(at),
                 history.stored(),
-                terms,
+                terms.map(reservations::correct),
                 departures,
+                reservations,
                 nodes,
-                claims,
+                ClaimsMessage.in(heard),
                 JobFiles.of(listings, held),
                 own.map(Reading.Own::of),
                 gaps);
+    }
+
+    private void readKeyRecords() throws InterruptedException {
+        Optional<KeyRecords> records = access.withJobRecords(KeyRecords::read);
+        keyRecords = records.map(KeyRecords::texts).orElse(Map.of());
+        departures = Departures.read(access, snapshot, records, nodes.living());
     }
 
     private void askNodes() throws InterruptedException {
@@ -153,7 +167,7 @@ public final class NamespaceReader {
                     List.of("The jobs of an agent have arrived only in part, and are left out. Ask again."));
         }
         listings = answers.listings();
-        claims = ClaimsMessage.in(poll.texts());
+        heard = poll.texts();
         add(Gap.Part.REQUESTS, Sentences.troubles(poll.answers().nodes()));
         add(Gap.Part.OBEDIENCE, status.hear(poll.answers(), snapshot));
         LivingNodes all = withIdle(poll);

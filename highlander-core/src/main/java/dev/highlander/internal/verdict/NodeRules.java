@@ -77,6 +77,7 @@ final class NodeRules {
                             ? NOTE.of("A request has not had its effect yet.", gap.why())
                             : Concern.incomplete(gap.why()));
         }
+        ReservationRules.ofNamespace(reading).ifPresent(all::add);
         String drained = Sentences.list(reading.drains().map(Standstill::name).toList());
         if (!drained.isEmpty()) {
             all.add(NOTE.of(

@@ -5,6 +5,7 @@ import dev.highlander.internal.job.request.Departures;
 import dev.highlander.internal.request.ClaimsMessage;
 import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.LivingNodes;
+import dev.highlander.internal.status.Reservations;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
  * All that could be read about a namespace at one time.
  *
  * @param at when the reading began
+ * @param keys the list of the lock service, as the {@code reservations} have corrected it
  * @param isListedAs see {@code KeyDirectory.isListedAs}
  * @param jobs includes the jobs that have left their job file
  * @param pendingRetries the ids of the records of the jobs that wait for a retry
@@ -39,6 +41,7 @@ public record Reading(
         boolean storesRuns,
         Optional<List<Recorded>> terms,
         Departures departures,
+        Reservations reservations,
         LivingNodes nodes,
         List<ClaimsMessage> claims,
         JobFiles files,

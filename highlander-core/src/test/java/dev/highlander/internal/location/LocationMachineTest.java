@@ -188,6 +188,35 @@ class LocationMachineTest {
     }
 
     @Test
+    void a_run_without_its_lock_is_found_beside_a_settling_successor_until_it_falls_silent() {
+        a.has(true, 1);
+        b.has(false, 2);
+        c.seeks();
+        pass(2 * SECOND);
+        for (int i = 0; i < 20; i++) {
+            assertThat(c.sees()).isEqualTo("relay runs on a at http://a");
+            pass(SECOND);
+        }
+
+        nodes.remove("a");
+        pass(10 * SECOND);
+        assertThat(c.sees()).startsWith("relay is held by b");
+    }
+
+    @Test
+    void a_run_without_its_lock_is_found_after_the_lock_service_has_named_its_successor() {
+        holder = Optional.of(new Holder("b", Optional.empty(), OptionalLong.of(2), Optional.empty()));
+        c.seeks();
+        pass(2 * SECOND);
+        assertThat(c.sees()).isEqualTo("relay is held by b");
+
+        a.on(new Event.Here(a.where(true, 1)));
+        deliver();
+        pass(10 * SECOND);
+        assertThat(c.sees()).isEqualTo("relay runs on a at http://a");
+    }
+
+    @Test
     void the_lock_service_is_asked_when_nobody_answers() {
         c.seeks();
         assertThat(c.sees()).isEqualTo("relay is at an unknown place");

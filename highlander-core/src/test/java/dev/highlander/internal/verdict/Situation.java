@@ -9,6 +9,10 @@ import dev.highlander.internal.request.ClaimsMessage;
 import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.LivingNodes;
 import dev.highlander.internal.request.MoveMessage.Share;
+import dev.highlander.internal.reservation.Reservation;
+import dev.highlander.internal.reservation.ReservationReport;
+import dev.highlander.internal.reservation.ReservationStatus;
+import dev.highlander.internal.status.Reservations;
 import dev.highlander.internal.verdict.Listing.Kind;
 import dev.highlander.internal.verdict.Reading.Gap;
 import dev.highlander.job.JobStatus;
@@ -48,6 +52,8 @@ final class Situation {
     private final Map<Key, LastTerm> vacant = new HashMap<>();
     private final Map<Key, List<String>> deadAgents = new HashMap<>();
     private final List<Key> recordedKeys = new ArrayList<>();
+    private final Map<String, String> keyRecords = new HashMap<>();
+    private final List<String> answers = new ArrayList<>();
     private Set<String> pendingRetries = Set.of();
     private Departures.Scope stored = Departures.Scope.ALL_KEYS;
     private Duration lasted = Duration.ZERO;
@@ -114,6 +120,40 @@ final class Situation {
     Situation reports(String node, String code) {
         String text = ClaimsMessage.write(node, node, Stream.empty(), List.of(new Problem(code, "what", "how")));
         return with(claims, ClaimsMessage.in(List.of(text)).get(0));
+    }
+
+    /** The term 1 on "a" has reserved the key, and has written that so long ago. */
+    Situation reserved(Key key, boolean hasLock, int secondsAgo) {
+        return record(
+                key,
+                new Reservation(
+                                key,
+                                1,
+                                "a",
+                                Reservation.USUAL,
+                                "",
+                                hasLock,
+                                NOW.minusSeconds(secondsAgo).toEpochMilli(),
+                                1,
+                                "w")
+                        .text());
+    }
+
+    Situation record(Key key, String text) {
+        keyRecords.put(Reservation.idOf(key), text);
+        return this;
+    }
+
+    Situation answers(String node, Key key, ReservationStatus.Kind kind, String detail, int waitSeconds) {
+        answers.addAll(ReservationReport.write(
+                node,
+                Stream.of(new ReservationReport(key, node, kind, detail, Duration.ofSeconds(waitSeconds), 1, NOW))));
+        return older(node);
+    }
+
+    /** Answers without a word on reservations. */
+    Situation older(String node) {
+        return says(node, true).with(answers, ClaimsMessage.write(node, node, Stream.empty(), List.of()));
     }
 
     Situation standby(String node) {
@@ -236,9 +276,10 @@ final class Situation {
                         entries.stream().flatMap(DirectorySnapshot::claimants),
                         claims.stream().map(ClaimsMessage::node))
                 .toList();
+        Reservations reservations = new Reservations(keyRecords, at, answers);
         return new Reading(
                 at,
-                entries,
+                reservations.correct(entries, Key::equals),
                 (key, listed) -> key.equals(listed) || (key.equals(RELAY) && listed.equals(NUMBER_OF_RELAY)),
                 standstills,
                 jobs,
@@ -246,6 +287,7 @@ final class Situation {
                 true,
                 Optional.of(terms),
                 new Departures(scope, vacant, deadAgents, recordedKeys),
+                reservations,
                 new LivingNodes(living, silent, Map.of()),
                 claims,
                 JobFiles.of(listings, entries.isEmpty() ? Set.of() : Set.of(RELAY)),

@@ -124,7 +124,7 @@ class VerdictTest {
     }
 
     /** {@code expected} has the overall verdict, the state of the key if it is shown, and its level if it has a concern. */
-    private static DynamicTest row(String name, Situation situation, String expected) {
+    static DynamicTest row(String name, Situation situation, String expected) {
         return DynamicTest.dynamicTest(name, () -> {
             Verdict verdict = situation.verdict();
             List<String> words = new ArrayList<>(List.of(verdict.overall().name()));

@@ -6,6 +6,7 @@ import dev.highlander.Standstill;
 import dev.highlander.internal.job.request.Departures;
 import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.LivingNodes;
+import dev.highlander.internal.status.Reservations;
 import dev.highlander.internal.verdict.JobFiles;
 import dev.highlander.internal.verdict.NodeVerdict;
 import dev.highlander.internal.verdict.NodeVerdict.Presence;
@@ -121,6 +122,7 @@ class MemoryTest {
                 true,
                 ledger,
                 Departures.NONE,
+                Reservations.NONE,
                 new LivingNodes(living, List.of(), Map.of()),
                 List.of(),
                 JobFiles.NONE,

@@ -4,6 +4,7 @@ import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.Standstill;
 import dev.highlander.State;
+import dev.highlander.internal.health.NodeHealth;
 import dev.highlander.internal.health.Reachability;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Locks;
@@ -15,7 +16,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Judges the health of this instance: it is up if its lock service is reachable and no child is stuck. A standby is up too, and
+ * Judges the health of this instance: it is up if its lock service is reachable and no child is stuck. It stays up through an outage
+ * while a run has reserved its key. A standby is up too, and
  * so is an instance with an overdue job: its other work must not be taken out of service. The health indicators of Boot 3 and Boot 4 use this class.
  */
 public final class LocksHealth {
@@ -50,6 +52,7 @@ public final class LocksHealth {
             details.put("remedy", problem.remedy());
         });
         details.put("problems", watch.problems(singletons));
+        details.put("reservations", NodeHealth.reservations(singletons));
         details.put("stuck", SingletonReports.keys(highlander, state -> state == State.STUCK));
         Stream<Standstill> obeyed = singletons.stream().flatMap(singleton -> singleton.standstill().stream());
         details.put(

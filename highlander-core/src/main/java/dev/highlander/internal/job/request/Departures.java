@@ -42,13 +42,20 @@ public record Departures(
      */
     public static Departures read(Access access, DirectorySnapshot snapshot, Collection<String> living)
             throws InterruptedException {
-        Departures first = read(access, snapshot.keys(), living);
+        return read(access, snapshot, access.withJobRecords(KeyRecords::read), living);
+    }
+
+    /** For a caller that has just read the {@code records}. */
+    public static Departures read(
+            Access access, DirectorySnapshot snapshot, Optional<KeyRecords> records, Collection<String> living)
+            throws InterruptedException {
+        Departures first = read(access, snapshot.keys(), records, living);
         if (first.vacant.values().stream().noneMatch(term -> term.end() == End.OPEN)) {
             return first;
         }
         // A term that began after the snapshot looks like a death. A real one is open both before and after a list
         // without its holder.
-        Departures second = read(access, access.keys().glance(), living);
+        Departures second = read(access, access.keys().glance(), access.withJobRecords(KeyRecords::read), living);
         second.vacant
                 .entrySet()
                 .removeIf(each -> each.getValue().end() == End.OPEN
@@ -59,11 +66,12 @@ public record Departures(
         return second;
     }
 
-    private static Departures read(Access access, List<Entry> keys, Collection<String> living)
+    private static Departures read(
+            Access access, List<Entry> keys, Optional<KeyRecords> records, Collection<String> living)
             throws InterruptedException {
         Departures all = of(
                 access.keys() instanceof LastTerm.Source source ? source.lastTerms() : Optional.empty(),
-                access.withJobRecords(KeyRecords::read).map(KeyRecords::terms).orElse(List.of()),
+                records.map(KeyRecords::terms).orElse(List.of()),
                 living);
         List<Key> held = keys.stream()
                 .filter(entry -> entry.holder().isPresent())

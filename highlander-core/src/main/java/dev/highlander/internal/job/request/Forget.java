@@ -17,6 +17,8 @@ import dev.highlander.internal.job.record.KeyRecords;
 import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.Requester;
 import dev.highlander.internal.request.Sentences;
+import dev.highlander.internal.reservation.Reservation;
+import dev.highlander.internal.shared.KeyShelf;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
@@ -80,11 +82,15 @@ public final class Forget {
                     silent);
         }
         List<String> done = name.isEmpty() ? retire(snapshot) : new ArrayList<>();
+        List<String> kept = new ArrayList<>();
+        if (name.isEmpty() && users.isEmpty() && livingEntries(snapshot).isEmpty()) {
+            forgetReservation(done, kept);
+        }
         if (named.isEmpty() && done.isEmpty()) {
-            return unknown(key.toString(), ofKey);
+            return kept.isEmpty() ? unknown(key.toString(), ofKey) : failure(Outcome.NOT_DONE, kept.get(0), List.of());
         }
         List<JobRecord> removed = new ArrayList<>();
-        List<String> kept = new ArrayList<>();
+
         for (JobRecord record : named) {
             String id = record.id();
             if (!users.containsKey(id)
@@ -101,6 +107,22 @@ public final class Forget {
         return done.isEmpty()
                 ? failure(Outcome.NOT_DONE, String.join(" ", kept) + " Remove the job from all nodes first.", List.of())
                 : new Receipt(Outcome.DONE, String.join(" ", done), kept, List.of(), List.of(), List.of(), true);
+    }
+
+    /** Removes only a free record, because the node of any other may be cut off and still run. */
+    private void forgetReservation(List<String> done, List<String> kept) throws InterruptedException {
+        String id = Reservation.idOf(key);
+        String text = access.withJobRecords(KeyRecords::read)
+                .map(all -> all.texts().get(id))
+                .orElse("");
+        if (!Reservation.stored(key, text).isFree()) {
+            kept.add(
+                    key
+                            + " stays reserved, so its next holder waits. If you know that the run is dead, use highlander unreserve.");
+        } else if (!text.isEmpty()
+                && access.withJobRecords(store -> ((KeyShelf) store).replaceKeyRecord(id, text, ""))) {
+            done.add("Removed the record of its last reservation.");
+        }
     }
 
     private Receipt unknown(String job, List<JobRecord> ofKey) {
@@ -151,11 +173,7 @@ public final class Forget {
         if (snapshot.gap().isPresent()) {
             throw new LocksUnavailableException(snapshot.gap().get(), null);
         }
-        // A lock service without connections goes on listing a dead holder.
-        List<Entry> entries = snapshot.entries(key)
-                .filter(entry -> entry.state() != KeyDirectory.State.SILENT
-                        || snapshot.roster().connected().isPresent())
-                .toList();
+        List<Entry> entries = livingEntries(snapshot);
         // A command of "highlander run" offers no job, but its term has written the record.
         entries.stream()
                 .flatMap(entry -> entry.holder().stream())
@@ -171,6 +189,14 @@ public final class Forget {
         return entries.stream()
                 .flatMap(DirectorySnapshot::claimants)
                 .filter(poll.nodes().silent()::contains)
+                .toList();
+    }
+
+    /** A lock service without connections goes on listing a dead holder. */
+    private List<Entry> livingEntries(DirectorySnapshot snapshot) {
+        return snapshot.entries(key)
+                .filter(entry -> entry.state() != KeyDirectory.State.SILENT
+                        || snapshot.roster().connected().isPresent())
                 .toList();
     }
 

@@ -6,6 +6,7 @@ import dev.highlander.Singleton;
 import dev.highlander.State;
 import dev.highlander.Term;
 import dev.highlander.Transition;
+import dev.highlander.internal.health.NodeHealth;
 import dev.highlander.internal.health.Reachability;
 import dev.highlander.lock.Holder;
 import dev.highlander.spring.JobReport;
@@ -58,13 +59,16 @@ public final class SingletonReports {
                                 singleton.isHoldInterrupted()
                                         ? " The connection to the lock service is interrupted."
                                         : "")
+                        .concat(NodeHealth.reservationTextOf(singleton)
+                                .map(text -> " " + Character.toUpperCase(text.charAt(0)) + text.substring(1))
+                                .orElse(""))
                         .concat(singleton
                                 .labelProblem()
                                 .map(problem -> " " + problem)
                                 .orElse("")),
                 term.map(Term::token).orElse(null),
                 term.map(present -> present.since().toString()).orElse(null),
-                holder(state, term, facts),
+                holder(singleton, state, term, facts),
                 facts.last.map(SingletonReports::report).orElse(null),
                 jobs);
     }
@@ -80,13 +84,13 @@ public final class SingletonReports {
                 : holder;
     }
 
-    private static @Nullable HolderReport holder(State state, Optional<Term> term, Facts facts) {
+    private static @Nullable HolderReport holder(Singleton singleton, State state, Optional<Term> term, Facts facts) {
         if (term.filter(Term::isHeld).isPresent()) {
             return new HolderReport(
                     facts.node, null, term.get().token(), term.get().since().toString());
         }
         return state == State.SETTLING
-                ? new HolderReport(facts.node, null, null, null)
+                ? new HolderReport(NodeHealth.awaitedBy(singleton).orElse(facts.node), null, null, null)
                 : facts.holder.map(SingletonReports::report).orElse(null);
     }
 

@@ -1,0 +1,113 @@
+package dev.highlander.internal.verdict;
+
+import static dev.highlander.internal.verdict.Concern.Level.NOTE;
+import static dev.highlander.internal.verdict.Concern.Level.WARNING;
+
+import dev.highlander.internal.request.Sentences;
+import dev.highlander.internal.reservation.Reservation;
+import dev.highlander.internal.reservation.ReservationReport;
+import dev.highlander.internal.reservation.ReservationStatus.Kind;
+import dev.highlander.internal.status.Reservations;
+import dev.highlander.job.JobStatus;
+import dev.highlander.lock.Holder;
+import dev.highlander.time.DurationText;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides the concerns about the reservation of one key. */
+final class ReservationRules {
+    /** A longer wait comes from the setting {@code outlast}, and is worth a person's time. HighlanderNobodyRuns is as patient. */
+    private static final Duration USUAL_WAIT = Duration.ofMinutes(4);
+
+    private static final String UNRESERVE = " If you know that the run is dead, use highlander unreserve KEY --force.";
+
+    private final Reservation record;
+    private final List<ReservationReport> reports;
+    private final Optional<Holder> withoutLock;
+    private final Optional<ReservationReport> successor;
+    private final boolean hasTerm;
+
+    ReservationRules(KeyFacts facts, Reservations all) {
+        // Nobody claims the jobs of a same-machine while their shared key waits.
+        KeyFacts awaited = facts.shared
+                .filter(shared -> !shared.hasTerm() && !all.recordOf(shared.key).isFree())
+                .orElse(facts);
+        record = all.recordOf(awaited.key);
+        reports = all.reportsOn(awaited.key);
+        withoutLock = all.runWithoutLock(facts.key);
+        successor = reports.stream().filter(each -> each.kind() == Kind.WAITS).findFirst();
+        hasTerm = awaited.hasTerm();
+    }
+
+    /** This is only a note, because it is normal during an upgrade. */
+    static Optional<Concern> ofNamespace(Reading reading) {
+        List<String> nodes = reading.reservations().preventers();
+        return nodes.isEmpty() || reading.jobs().stream().noneMatch(JobStatus::stored)
+                ? Optional.empty()
+                : Optional.of(NOTE.of(
+                        "These nodes prevent reservations: " + Sentences.list(nodes) + ".",
+                        "So a long outage of the lock service would stop the runs of all nodes."
+                                + " Upgrade these nodes to 0.5.0, and let them use the records of jobs."));
+    }
+
+    /** Whether a successor waits for a known time, so that its takeover is not late. */
+    boolean isAwaited() {
+        return successor.isPresent();
+    }
+
+    /** Whether the node with the lock has not started, even if an earlier process of the same name has left a run open. */
+    boolean holdsUpStart() {
+        return !hasTerm && (!record.isFree() || reports.stream().anyMatch(ReservationReport::isHeldUp));
+    }
+
+    List<Concern> concerns() {
+        List<Concern> all = new ArrayList<>();
+        ofRecord().ifPresent(all::add);
+        for (ReservationReport report : reports) {
+            if (report.kind() == Kind.UNKNOWN) {
+                all.add(WARNING.of(
+                        report.node() + " can't start it, because it can't tell whether a run has reserved the key.",
+                        report.detail()));
+            } else if (report.kind() == Kind.FAILED) {
+                all.add(WARNING.of(
+                        report.node()
+                                + " can't reserve the key, so a long outage of the lock service would stop its run.",
+                        report.detail()));
+            }
+        }
+        return all;
+    }
+
+    private Optional<Concern> ofRecord() {
+        if (withoutLock.isPresent()) {
+            return Optional.of(NOTE.of(
+                    "A run goes on without its lock on " + withoutLock.get().node() + ".",
+                    "It has reserved the key, so "
+                            + successor.map(next -> next.node() + " waits").orElse("other nodes wait")
+                            + " until it ends."));
+        }
+        Duration remaining = successor.map(ReservationReport::remaining).orElse(record.waitingTime());
+        String wait = successor.map(ReservationReport::node).orElse("The next holder") + " waits for up to "
+                + roughly(remaining);
+        if (record.isDamaged() || successor.filter(ReservationReport::isDamaged).isPresent()) {
+            return Optional.of(WARNING.of(
+                    "The record of its reservation is damaged.",
+                    wait + ", and then replaces it. If no run is open, use highlander unreserve KEY --force."));
+        }
+        if (successor.isEmpty() && (record.isFree() || hasTerm)) {
+            return Optional.empty();
+        }
+        String node = successor.map(ReservationReport::detail).orElse(record.node());
+        Concern.Level level = isAwaited() && remaining.compareTo(USUAL_WAIT) > 0 ? WARNING : NOTE;
+        return Optional.of(level.of(
+                "A run on " + node + " has reserved the key, and its process has died or is cut off.",
+                wait + "." + UNRESERVE));
+    }
+
+    /** Rounds up to 15 s, so that the keys of one dead node share a concern, and a watch does not print it at each reading. */
+    private static String roughly(Duration time) {
+        return DurationText.of(Duration.ofSeconds(Math.max(1, (time.toSeconds() + 14) / 15) * 15));
+    }
+}
