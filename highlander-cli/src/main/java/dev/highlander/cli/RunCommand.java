@@ -74,7 +74,7 @@ import picocli.CommandLine.Parameters;
             "70:a bug in highlander",
             "71:the system refused a resource that highlander needs, such as a guard for the command or"
                     + " the port of --http or --bind",
-            "75:with --if-free or --once-per: another node holds the key, or the key is paused or this node drained",
+            "75:with --if-free or --once-per: another node holds or has reserved the key, or the key is paused or this node drained",
             "78:the lock service refused this node when it first connected, and retrying won't help; or --once-per has no place for records",
             "124:the command was not ready within --ready-timeout, or has reached --time-limit",
             "126:the command is not executable",

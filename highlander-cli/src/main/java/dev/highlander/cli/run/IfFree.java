@@ -4,6 +4,8 @@ import dev.highlander.Singleton;
 import dev.highlander.Standstill;
 import dev.highlander.State;
 import dev.highlander.TermStart;
+import dev.highlander.internal.reservation.ReservationStatus;
+import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
@@ -20,7 +22,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Ends the wait of a job with {@code --if-free} or {@code --once-per}: finds out whether a standstill forbids the run, or another
- * node still holds the key after the longest wait.
+ * node still holds or reserves the key after the longest wait.
  */
 final class IfFree {
     private enum Found {
@@ -66,7 +68,7 @@ final class IfFree {
         int sameName = 0;
         try {
             while (!run.closed().toCompletableFuture().isDone()) {
-                if (run.state() == State.STANDBY && locks.condition().isReached()) {
+                if (waitsForOthers(run) && locks.condition().isReached()) {
                     found.compareAndSet(Found.FREE, Found.NOTHING); // the key was lost
                     Optional<Standstill> standstill = run.standstill();
                     if (standstill.isPresent() && giveUp(run, standstill.get().toString())) {
@@ -74,6 +76,10 @@ final class IfFree {
                     }
                     boolean isPatient =
                             Duration.ofNanos(System.nanoTime() - startNanos).compareTo(longestWait) < 0;
+                    Optional<String> reserved = reservation(run);
+                    if (!isPatient && reserved.isPresent() && giveUp(run, reserved.get())) {
+                        return;
+                    }
                     Holder holder = isPatient ? null : holder(locks, key).orElse(null);
                     boolean same =
                             holder != null && holder.node().equals(locks.node().name());
@@ -92,9 +98,23 @@ final class IfFree {
         }
     }
 
+    private static boolean waitsForOthers(Singleton run) {
+        return run.state() == State.STANDBY || reservation(run).isPresent();
+    }
+
+    /** Describes the reservation for which {@code run} waits. A damaged record names no node, and only waiting for it repairs it. */
+    private static Optional<String> reservation(Singleton run) {
+        ReservationStatus status = ((OpenSingleton) run).runner().reservation();
+        return run.state() == State.SETTLING
+                        && status.kind() == ReservationStatus.Kind.WAITS
+                        && !status.detail().isEmpty()
+                ? Optional.of("a run on " + status.detail() + " has reserved the key")
+                : Optional.empty();
+    }
+
     /** Returns false if the key was granted meanwhile. */
     private boolean giveUp(Singleton run, String why) {
-        return run.state() == State.STANDBY && found.compareAndSet(Found.NOTHING, Found.TAKEN) && taken.complete(why);
+        return waitsForOthers(run) && found.compareAndSet(Found.NOTHING, Found.TAKEN) && taken.complete(why);
     }
 
     /**

@@ -25,9 +25,10 @@ public final class JobOptions {
     @Option(
             names = "--if-free",
             order = 24,
-            description = "Do not stand by: end with status 75 if another node holds the key, or if the key is paused"
-                    + " or this node drained. If the key is free but an earlier copy may still run, wait until that"
-                    + " copy must have stopped.")
+            description =
+                    "Do not stand by: end with status 75 if another node holds or has reserved the key, or if the key is paused"
+                            + " or this node drained. If the key is free but an earlier copy may still run, wait until that"
+                            + " copy must have stopped.")
     private boolean ifFree;
 
     @Option(
