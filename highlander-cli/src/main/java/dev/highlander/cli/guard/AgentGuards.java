@@ -7,12 +7,15 @@ import dev.highlander.lock.Lease;
 import dev.highlander.spi.Listen;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Guards all commands of an agent with one process. A guard that has died or has killed is replaced at the next start. */
+/**
+ * Guards the commands of an agent with two processes. A guard can only kill all its commands, so the runs that begin with a reservation
+ * have their own. A guard that has died or has killed is replaced at the next start.
+ */
 public final class AgentGuards {
     @Option(
             names = "--guard-by",
@@ -33,7 +36,12 @@ public final class AgentGuards {
     private Duration margin = Duration.ZERO;
     private volatile Enclosures kind = cookie -> Enclosure.NONE;
     private Consumer<String> warnings = text -> {};
-    private @Nullable SharedGuard present;
+    private final Map<Trust, SharedGuard> present = new EnumMap<>(Trust.class);
+
+    private enum Trust {
+        LEASE,
+        RESERVATION
+    }
 
     /** Notes the setting {@code listen} of a URL for the warning of {@link #start}, and turns it off. */
     public Listen ignore(Listen configured) {
@@ -64,7 +72,7 @@ public final class AgentGuards {
             if (!MarkedProcesses.canBeFound()) {
                 throw new IOException("this system has no /proc");
             }
-            present = made();
+            present.put(Trust.LEASE, made());
         } catch (IOException e) {
             throw new FailedException(
                     ExitStatus.SYSTEM,
@@ -88,11 +96,13 @@ public final class AgentGuards {
         }
     }
 
-    private synchronized Guard share() throws IOException, InterruptedException {
-        Guard share = present == null ? null : present.share();
+    private synchronized Guard share(Trust trust) throws IOException, InterruptedException {
+        SharedGuard guard = present.get(trust);
+        Guard share = guard == null ? null : guard.share();
         if (share == null) {
-            present = made();
-            share = present.share();
+            guard = made();
+            present.put(trust, guard);
+            share = guard.share();
         }
         if (share == null) {
             throw new IOException("its guard has ended at once");
@@ -105,7 +115,12 @@ public final class AgentGuards {
         GuardSupply supply = new GuardSupply() {
             @Override
             public Guard next() throws IOException, InterruptedException {
-                return share();
+                return share(Trust.LEASE);
+            }
+
+            @Override
+            public Guard nextForReserved() throws IOException, InterruptedException {
+                return share(Trust.RESERVATION);
             }
 
             @Override
@@ -116,10 +131,8 @@ public final class AgentGuards {
         return new GuardedCommand(task, killsOnLoss ? OnLoss.KILL : OnLoss.TERM, supply, news);
     }
 
-    /** Ends the guard if all commands have ended. Otherwise it kills them when this process ends. */
+    /** Ends each guard if all its commands have ended. Otherwise it kills them when this process ends. */
     public synchronized void close() {
-        if (present != null) {
-            present.close();
-        }
+        present.values().forEach(SharedGuard::close);
     }
 }

@@ -13,6 +13,9 @@ interface Guard {
     /** The guard itself was killed. */
     String KILLED = "killed";
 
+    /** The command has to die ahead of its deadline, at which its shared guard would also kill commands that have more time. */
+    String EVICTED = "evicted";
+
     /** Does nothing. Used where no guard is available. */
     Guard NOBODY = new Guard() {};
 
@@ -20,7 +23,7 @@ interface Guard {
         return true;
     }
 
-    /** Completes with {@link #EXPIRED} or {@link #KILLED} if either happens before {@link #done}. */
+    /** Completes with {@link #EXPIRED}, {@link #KILLED} or {@link #EVICTED} if that happens before {@link #done}. */
     default CompletionStage<String> failed() {
         return new CompletableFuture<>();
     }

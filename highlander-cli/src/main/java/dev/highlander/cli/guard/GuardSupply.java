@@ -6,5 +6,10 @@ import java.io.IOException;
 interface GuardSupply {
     Guard next() throws IOException, InterruptedException;
 
+    /** The guard for a run that has reserved its key. */
+    default Guard nextForReserved() throws IOException, InterruptedException {
+        return next();
+    }
+
     Enclosures enclosures();
 }

@@ -42,7 +42,7 @@ final class GuardedChild implements Child, SignalForwarder.Target {
     private final CompletableFuture<Void> stopping = new CompletableFuture<>();
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
     private volatile StopSignal stopSignal = StopSignal.TERM;
-    /** Completes with {@link Guard#EXPIRED} or {@link Guard#KILLED}, so the alarm is raised only once. */
+    /** Completes like {@link Guard#failed}, so the alarm is raised only once. */
     private final CompletableFuture<String> failure = new CompletableFuture<>();
 
     private volatile boolean killed;
@@ -87,7 +87,7 @@ final class GuardedChild implements Child, SignalForwarder.Target {
     private void raise(String what) {
         Runnable work = () -> {
             boolean stops = stopping.isDone();
-            if (guard.isWatched() || (guard.isShared() && what.equals(Guard.EXPIRED))) {
+            if (guard.isWatched() || (guard.isShared() && !what.equals(Guard.KILLED))) {
                 killAll(); // other nodes may already assume that the command is dead
             }
             alarm.raise(what, stops);
@@ -202,7 +202,9 @@ final class GuardedChild implements Child, SignalForwarder.Target {
 
     private boolean endedWithItsGuard() {
         String how = failure.getNow("");
-        return how.equals(Guard.EXPIRED) || (how.equals(Guard.KILLED) && guard.isWatched());
+        return how.equals(Guard.EXPIRED)
+                || how.equals(Guard.EVICTED)
+                || (how.equals(Guard.KILLED) && guard.isWatched());
     }
 
     private static String pids(Set<ProcessHandle> processes) {

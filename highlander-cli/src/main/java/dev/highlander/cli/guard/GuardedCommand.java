@@ -111,7 +111,7 @@ public final class GuardedCommand implements TermStart {
         }
         String cookie = scope + OWN + UUID.randomUUID();
         ProcessBuilder builder = task.launch.prepare();
-        Guard guard = guards.next();
+        Guard guard = isReserved(term) ? guards.nextForReserved() : guards.next();
         if (guard.isUnheardOf()) {
             callOff();
         }
@@ -137,6 +137,11 @@ public final class GuardedCommand implements TermStart {
         }
     }
 
+    /** Only a reservation makes a key with a lease certain for longer than that lease. */
+    private boolean isReserved(Term term) {
+        return !task.sameMachine && term.remaining().compareTo(task.lease.length()) > 0;
+    }
+
     /** Gives up this term without counting a failed start. The command can start in the next term. */
     private void callOff() throws InterruptedException {
         guardFailed(Guard.KILLED, false);
@@ -148,9 +153,13 @@ public final class GuardedCommand implements TermStart {
     private void guardFailed(String how, boolean stopping) {
         String program = task.launch.program();
         news.accept(
-                how.equals(Guard.EXPIRED)
-                        ? "the guard has killed " + program + " at the end of its lease, since this process was late"
-                        : "the guard of " + program + " was killed; stopping " + program + " until it has another");
+                switch (how) {
+                    case Guard.EXPIRED ->
+                        "the guard has killed " + program + " at the end of its lease, since this process was late";
+                    case Guard.EVICTED ->
+                        program + " did not end within the time that is left when a key is lost: killing it";
+                    default -> "the guard of " + program + " was killed; stopping " + program + " until it has another";
+                });
         if (!stopping) {
             Highlander.find(task.key).ifPresent(run -> run.stepDown(Duration.ZERO));
             whenUnguarded.run();

@@ -6,6 +6,7 @@ import dev.highlander.lock.Subscription;
 import dev.highlander.time.Time;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -13,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One {@code guard.sh} for all commands of an agent. It sees them as a single command: they share a cookie, the first digits of
+ * One {@code guard.sh} for many commands of an agent. It sees them as a single command: they share a cookie, the first digits of
  * their marks, and a parent control group. Its deadline is the earliest of theirs. These differ only if some runs have reserved their keys.
  */
 final class SharedGuard {
@@ -25,6 +26,7 @@ final class SharedGuard {
     private final NestedEnclosures enclosures;
     private final Deadline deadline;
     private final OpenRuns runs;
+    private final Duration margin;
     private final Set<Share> shares = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
 
@@ -34,6 +36,7 @@ final class SharedGuard {
     SharedGuard(Guard guard, NestedEnclosures enclosures, Duration margin) {
         this.guard = guard;
         this.enclosures = enclosures;
+        this.margin = margin;
         this.deadline = new Deadline(this::remaining, margin, guard);
         this.runs = new OpenRuns(guard);
         guard.order(enclosures.orders());
@@ -44,12 +47,29 @@ final class SharedGuard {
                         "highlander-deadline",
                         () -> deadline.tellUntil(() -> isClosed, () -> {
                             failIfLate();
+                            evictExpiring();
                             runs.tellEnds();
                         }));
     }
 
     private Duration remaining() {
         return shares.stream().map(Share::remaining).min(Duration::compareTo).orElse(NO_END);
+    }
+
+    /**
+     * Kills each command whose deadline is near, if another has more time. Its stop began four margins before the end of its hold, and the
+     * guard kills all commands one margin before that end. This runs every half margin, so it leaves at least a margin for the kill.
+     */
+    private void evictExpiring() {
+        Duration near = margin.multipliedBy(5).dividedBy(2);
+        Duration stopBegins = margin.multipliedBy(4);
+        List<Share> expiring = shares.stream()
+                .filter(share -> share.remaining().compareTo(near) < 0)
+                .toList();
+        if (!expiring.isEmpty()
+                && shares.stream().anyMatch(share -> share.remaining().compareTo(stopBegins) > 0)) {
+            expiring.forEach(share -> share.failed.complete(Guard.EVICTED));
+        }
     }
 
     /** Any order after the deadline makes the guard kill again. So it also finds a command that was started after a freeze. */

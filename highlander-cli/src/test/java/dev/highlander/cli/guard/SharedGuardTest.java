@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.cli.Wrapper;
 import dev.highlander.cli.agent.Agents;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -13,7 +15,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The one guard of an agent, with commands that are hard to kill. */
+/** The guards of an agent, with commands that are hard to kill. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("thorough")
 class SharedGuardTest extends Agents {
@@ -61,6 +63,38 @@ class SharedGuardTest extends Agents {
         Tree again = Tree.await(agent, "two: ", 2).isWhole();
         agent.kill();
         again.awaitDeath(System.nanoTime());
+    }
+
+    @Test
+    void a_reserved_run_survives_the_kill_of_a_daemon_and_keeps_others_from_its_key() throws Exception {
+        usePostgres("8s");
+        write("""
+                daemon: {restart: always, shell: 'echo pid $$; exec sleep 600'}
+                plain: {every: 1h, shell: 'echo pid $$; exec sleep 600'}
+                backup: {every: 1h, outlast: 10m, shell: 'echo pid $$; until [ -e DIR/go ]; do sleep 1; done'}
+                """);
+        Wrapper agent = agent("a", "--outlast", "0", "--listen", "127.0.0.1:7000");
+        ProcessHandle daemon = processOf(agent.awaitOut("daemon: pid"));
+        ProcessHandle plain = processOf(agent.awaitOut("plain: pid"));
+        ProcessHandle backup = processOf(agent.awaitOut("backup: pid"));
+
+        Wrapper.freeze(agent.pid());
+        eventually(() -> assertThat(List.of(daemon, plain)).noneMatch(SharedGuardTest::runs));
+        eventually(() -> {
+            assertThat(runs(backup)).isTrue();
+            Wrapper byHand = highlander("run", "--key", "backup", "--if-free", "-v", "--", "true");
+            assertThat(byHand.await()).isEqualTo(75);
+            assertThat(byHand.toString()).contains("reserved"); // at first, the frozen agent still has the lock
+        });
+
+        agent.signal("CONT");
+        Files.createFile(directory.resolve("go"));
+        awaitHistory("backup", "succeeded");
+    }
+
+    /** A frozen agent does not collect its dead children, but these have no program any more. */
+    private static boolean runs(ProcessHandle process) {
+        return process.info().command().isPresent();
     }
 
     @Test
