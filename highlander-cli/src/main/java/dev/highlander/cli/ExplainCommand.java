@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
         customSynopsis = "highlander explain [--locks URL] [--lease TIME] [--grace TIME] [OPTIONS]%n",
         header = "Prints what a configuration guarantees and costs.",
         description = {
-            "Takes the options of run. Shows what happens to the command when its node is stopped,"
+            "Takes the options of run, and the agent's --outlast. Shows what happens to the command when its node is stopped,"
                     + " killed, frozen or cut off, and how long a takeover can take. The figures are computed"
                     + " without a database. --connect also tries the connection.",
             "",
@@ -62,6 +62,9 @@ final class ExplainCommand extends PlaceCommand {
 
     @Mixin
     private final ChildOptions child = new ChildOptions();
+
+    @Mixin
+    private final OutlastOption outlast = new OutlastOption();
 
     @Mixin
     private final GuardOptions guard = new GuardOptions();
@@ -104,6 +107,7 @@ final class ExplainCommand extends PlaceCommand {
         }
         Node node = how.node();
         Lease lease = place.lease(how);
+        Optional<Duration> outage = outlast.checked(lease);
         String name = isGiven ? place.toString() : "A Postgres that is not given yet";
         ExplainReport explanation = report(name, place, node, Optional.empty());
         refuse(explanation);
@@ -111,7 +115,7 @@ final class ExplainCommand extends PlaceCommand {
             explanation = ask(place, node, lease);
             refuse(explanation);
         }
-        out.println(json ? explanation.json() : explanation.text());
+        out.println(json ? explanation.json() : explanation.text(outage));
         return ExitStatus.OK;
     }
 

@@ -53,6 +53,14 @@ class ExplainTest {
         return err.toString(StandardCharsets.UTF_8);
     }
 
+    @ParameterizedTest
+    @CsvSource({"--lease=10s, 3 min 45 s", "--outlast=40s, 50 s", "--outlast=0, reserve nothing"})
+    void names_the_price_of_a_reservation(String option, String price) {
+        assertThat(run(option)).isZero();
+
+        assertThat(out()).contains(price).doesNotContain("--lease 200s");
+    }
+
     @Test
     void prints_each_bound_from_the_actual_numbers_without_a_database() {
         environment.put("DATABASE_URL", "postgres://u:s3cret@db.example/app");

@@ -2,6 +2,7 @@ package dev.highlander.cli.report;
 
 import static dev.highlander.spi.Explanation.atMost;
 
+import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Lease;
 import dev.highlander.spi.Explanation;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,7 +115,29 @@ public record ExplainReport(
         return broken;
     }
 
-    public String text() {
+    /** The gain and the price of reservations. */
+    private static List<String> jobs(Optional<Duration> outlast) {
+        Duration length = outlast.orElse(Reservation.USUAL);
+        if (length.isZero()) {
+            return List.of(
+                    "With --outlast 0, runs reserve nothing, and an outage stops them as above. This node still waits for the reservations of others.");
+        }
+        return List.of(
+                "A run reserves its key, and goes on through an outage of up to " + DurationText.of(length)
+                        + (outlast.isPresent()
+                                ? "."
+                                : ", or of its job's period if that is shorter. With a period below 30 s or the lease, only a run that has lasted 30 s reserves. --outlast sets another time."),
+                "The price: after a crash, a freeze or a cut during a run, all jobs of the key wait up to "
+                        + DurationText.of(Reservation.waitingTime(length))
+                        + " longer than above, unless fast takeover proves the death. --takeover-within does not count that wait.",
+                "This needs stored records on Postgres, SQL tables, Kubernetes or "
+                        + (outlast.isPresent() ? "Redis" : "a durable Redis")
+                        + ", and 0.5.0 or newer on all nodes of the namespace.",
+                "While a run goes on without its lock, two copies can run if an older node starts, if the lock service loses the reservation, or if somebody ends it with 'highlander unreserve'.");
+    }
+
+    /** {@code outlast} is the setting of that name. */
+    public String text(Optional<Duration> outlast) {
         List<String> lines = new ArrayList<>();
         Duration lease = lease();
         lines.add(place + ", namespace " + namespace + ", node " + node);
@@ -123,11 +147,9 @@ public record ExplainReport(
         lines.add("What is guaranteed");
         lines.add("  One copy of the command while all is well" + texts.afterOneCopy() + ".");
         texts.harmlessOutage()
-                .ifPresent(
-                        limit -> lines.add(
-                                "  An outage of up to " + DurationText.of(limit)
-                                        + " (0.3 leases) stops nothing, unless the key is shared with other"
-                                        + " programs. A failover of a minute needs --lease 200s, and a takeover after a kill then takes 250 s without --listen."));
+                .ifPresent(limit -> lines.add("  An outage of up to " + DurationText.of(limit)
+                        + " (0.3 leases) stops nothing, unless the key is shared with other"
+                        + " programs. A longer one stops the command, but a job can outlast it: see below."));
         lines.add("  " + (guarantee().neverTwo() ? "Never two" : "Two copies are possible") + "; worst overlap "
                 + guarantee()
                         .bounds()
@@ -151,6 +173,12 @@ public record ExplainReport(
                         + "\n      the next one: " + each.next()));
         lines.add("  Add about " + atMost(START) + " for the start of the command, and more on a busy machine.");
         lines.add("");
+        if (texts.harmlessOutage().isPresent()) {
+            lines.add(
+                    "What differs for scheduled jobs of an agent or an application, but not for daemons or 'highlander run'");
+            jobs(outlast).forEach(each -> lines.add("  " + each));
+            lines.add("");
+        }
         lines.add("What it costs");
         texts.costs().forEach(each -> lines.add("  " + each));
         if (stop.listen.isOn()) {

@@ -14,6 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Execution(ExecutionMode.CONCURRENT)
 class DaemonsTest extends Agents {
@@ -123,6 +125,14 @@ class DaemonsTest extends Agents {
         Files.setPosixFilePermissions(Path.of(jobFile()), PosixFilePermissions.fromString("rw-rw-rw-"));
         Wrapper text = startBy(List.of("sh", "-c", "exec \"$@\" <\"$0\"", jobFile()), "agent", "--check", "-");
         assertThat(text.await()).as("%s", text).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0s, 0", "10s, 1d, 0", "9s, 0, 64", "2d, 0, 64", "60, 0, 64", "0, 9s, 64", "0, 2d, 64"})
+    void the_check_compares_each_outlast_with_the_lease(String ofJob, String ofNode, int status) throws Exception {
+        write("backup: {shell: 'true', every: 1h, outlast: " + ofJob + "}");
+
+        askHere(status, "agent", "--check", "--outlast", ofNode, jobFile());
     }
 
     @Test

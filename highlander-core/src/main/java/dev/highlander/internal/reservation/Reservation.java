@@ -126,6 +126,10 @@ public record Reservation(
 
     /** How long a successor waits for one text. As in a settle, the extra quarter covers clocks that are 10 % slow or fast. */
     public Duration waitingTime() {
+        return waitingTime(length);
+    }
+
+    public static Duration waitingTime(Duration length) {
         return length.multipliedBy(5).dividedBy(4);
     }
 
