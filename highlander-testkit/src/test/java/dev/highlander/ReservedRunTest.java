@@ -12,6 +12,7 @@ import dev.highlander.internal.placement.Mobility;
 import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.reservation.ReservationStatus.Kind;
 import dev.highlander.internal.reservation.Reserver;
+import dev.highlander.internal.reservation.Shortfall;
 import dev.highlander.internal.singleton.OfAgent;
 import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.internal.singleton.SameMachineGroup;
@@ -27,15 +28,22 @@ import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.StopReason;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.testkit.ManualTime;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.Charset;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import java.util.logging.StreamHandler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Reservations on one whole node, in virtual time. Background work stands for a long run, because it needs no thread. */
 class ReservedRunTest {
@@ -54,6 +62,7 @@ class ReservedRunTest {
     private static final class Work implements Child {
         final CompletableFuture<Exit> ended = new CompletableFuture<>();
         final List<StopReason> stops = new ArrayList<>();
+        boolean ignoresKill;
 
         @Override
         public CompletableFuture<Exit> ended() {
@@ -67,7 +76,9 @@ class ReservedRunTest {
 
         @Override
         public void kill(StopReason why) {
-            ended.complete(Exit.stopped());
+            if (!ignoresKill) {
+                ended.complete(Exit.stopped());
+            }
         }
     }
 
@@ -383,6 +394,57 @@ class ReservedRunTest {
             time.advance(ofSeconds(20));
             assertThat(outages).hasSize(round + 1);
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @ResourceLock("the log of singletons")
+    void the_report_of_a_stuck_child_says_what_would_have_kept_its_key(Shortfall why) {
+        work.ignoresKill = true;
+        locks.storeJobRecords(why != Shortfall.NO_RECORDS);
+        shelf.stopsOnOutage = why == Shortfall.STOP_ON_OUTAGE;
+        shelf.isVolatile = why == Shortfall.VOLATILE_STORE;
+        shelf.unmarked = why == Shortfall.OLDER_NODE ? List.of("old") : List.of();
+        Singleton singleton = switch (why) {
+            case NO_JOB -> node.start(ChildSpec.of("export", () -> work));
+            case UNSUPPORTED ->
+                start(Highlander.with(locks).withoutShutdownHook().whenStuck(WhenStuck.REPORT), HOURLY);
+            case SWITCHED_OFF -> start(node.outlast(ZERO), HOURLY);
+            case SHORT_PERIOD, NOT_STORED -> start(node, Schedule.fixedDelay(ofSeconds(29)));
+            default -> start(node, HOURLY);
+        };
+        time.advance(ofSeconds(2));
+        switch (why) {
+            case SHUTDOWN -> ((OpenSingleton) singleton).beginToClose();
+            case NOT_STORED -> {
+                shelf.isAway = true;
+                time.advance(ofSeconds(30));
+            }
+            case ENDED -> {
+                outage(ofSeconds(20));
+                shelf.records.put(ID, record().freed("operator").text());
+            }
+            default -> {}
+        }
+        time.advance(ofSeconds(2));
+
+        assertThat(loggedIn(() -> away(ofMinutes(4))))
+                .contains(why.advice(why == Shortfall.OLDER_NODE ? "old" : "3 min"));
+        ((OpenSingleton) singleton).beginToClose();
+    }
+
+    private static String loggedIn(Runnable action) {
+        Logger log = Logger.getLogger("dev.highlander");
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        StreamHandler handler = new StreamHandler(text, new SimpleFormatter());
+        log.addHandler(handler);
+        try {
+            action.run();
+        } finally {
+            log.removeHandler(handler);
+            handler.close();
+        }
+        return text.toString(Charset.defaultCharset());
     }
 
     private void startOnSameMachine() {

@@ -20,6 +20,8 @@ final class ReservingLocks implements ReservationShelf {
     volatile boolean isAway;
     volatile boolean isUrgent;
     volatile boolean refusesWrites;
+    volatile boolean stopsOnOutage;
+    volatile boolean isVolatile;
 
     Locks around(FakeLocks fake) {
         return (Locks) Proxy.newProxyInstance(
@@ -42,7 +44,7 @@ final class ReservingLocks implements ReservationShelf {
 
     @Override
     public boolean reserves(boolean isSet) {
-        return true;
+        return !stopsOnOutage && (isSet || !isVolatile);
     }
 
     @Override

@@ -194,7 +194,11 @@ public final class OpenJob {
         return Math.max(LEAST_LATE_MILLIS, TimeUnit.NANOSECONDS.toMillis(graceNanos) + settings.takeovers * takeover);
     }
 
-    Outlast outlast() {
+    public boolean storesRecords() {
+        return !storage.isAbsent();
+    }
+
+    public Outlast outlast() {
         return new Outlast(settings.outlast, storage.locks().guarantee().lease().orElse(Lease.DEFAULT));
     }
 

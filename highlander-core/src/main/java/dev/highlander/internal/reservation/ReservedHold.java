@@ -8,6 +8,7 @@ import dev.highlander.lock.Listeners;
 import dev.highlander.lock.Loss;
 import dev.highlander.lock.Subscription;
 import dev.highlander.time.Agenda;
+import dev.highlander.time.DurationText;
 import dev.highlander.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +58,8 @@ public final class ReservedHold implements Hold, Reserver {
     private @Nullable String firstText;
 
     private boolean isEnded;
+    private boolean shutsDown;
+    private boolean isRevoked;
 
     /** {@code id} is that of the key's record. */
     ReservedHold(Hold lock, String id, ReservingClaimant claimant, NodeReservations node) {
@@ -122,7 +126,41 @@ public final class ReservedHold implements Hold, Reserver {
 
     // Calls from the singleton, on the decisions thread.
 
+    /** Says why the runs have lost their key, and what would have prevented that. {@code outlast} is the setting. */
+    public String advice(Optional<Duration> outlast, boolean storesRecords) {
+        Shortfall why = shortfallOfSettings(outlast, storesRecords).orElseGet(this::shortfallOfTerm);
+        return why.advice(
+                why == Shortfall.TOO_SHORT ? DurationText.of(Duration.ofNanos(deadline.extra())) : status.detail());
+    }
+
+    private Optional<Shortfall> shortfallOfSettings(Optional<Duration> outlast, boolean storesRecords) {
+        if (outlast.filter(Duration::isZero).isPresent()) {
+            return Optional.of(Shortfall.SWITCHED_OFF);
+        }
+        if (!storesRecords) {
+            return Optional.of(Shortfall.NO_RECORDS);
+        }
+        if (deadline.extra() > 0 || node.shelf.reserves(outlast.isPresent())) {
+            return Optional.empty();
+        }
+        return Optional.of(node.shelf.reserves(true) ? Shortfall.VOLATILE_STORE : Shortfall.STOP_ON_OUTAGE);
+    }
+
+    private Shortfall shortfallOfTerm() {
+        if (status.kind() == ReservationStatus.Kind.PREVENTED) {
+            return Shortfall.OLDER_NODE;
+        }
+        if (deadline.extra() > 0) {
+            return isRevoked ? Shortfall.ENDED : Shortfall.TOO_SHORT;
+        }
+        if (runs.values().stream().allMatch(Duration::isZero)) {
+            return Shortfall.SHORT_PERIOD;
+        }
+        return shutsDown ? Shortfall.SHUTDOWN : Shortfall.NOT_STORED;
+    }
+
     public void shutsDown() {
+        shutsDown = true;
         firstText = null;
         tell(ReservationMachine::shutsDown);
     }
@@ -253,6 +291,16 @@ public final class ReservedHold implements Hold, Reserver {
         return outageListeners.listen(listener);
     }
 
+    @Override
+    public Optional<String> jdbcUrl() {
+        return node.shelf.jdbcUrl();
+    }
+
+    @Override
+    public Duration withinLease(Duration remaining) {
+        return remaining.compareTo(node.lease.length()) < 0 ? remaining : node.lease.length();
+    }
+
     // The runner.
 
     private void tell(Consumer<ReservationMachine> event) {
@@ -325,6 +373,7 @@ public final class ReservedHold implements Hold, Reserver {
             firstText = start.stored();
             claimant.startable(this);
         } else if (action instanceof ReservationAction.Lose lose) {
+            isRevoked = lose.why() == Loss.REVOKED;
             claimant.lost(this, lose.why());
         } else if (action instanceof ReservationAction.EndTerm) {
             claimant.outlived(this);

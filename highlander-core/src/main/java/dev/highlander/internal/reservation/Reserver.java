@@ -2,6 +2,7 @@ package dev.highlander.internal.reservation;
 
 import dev.highlander.lock.Subscription;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -51,5 +52,15 @@ public interface Reserver {
      */
     default Subscription afterOutage(Consumer<Duration> listener) {
         return () -> {};
+    }
+
+    /** The JDBC URL of the locks, without secrets. Empty if they are not in a database. */
+    default Optional<String> jdbcUrl() {
+        return Optional.empty();
+    }
+
+    /** Limits the remaining time of a term to the lease, because a reservation can end at any moment. */
+    default Duration withinLease(Duration remaining) {
+        return remaining;
     }
 }

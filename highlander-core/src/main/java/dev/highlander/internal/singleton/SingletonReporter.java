@@ -159,7 +159,7 @@ final class SingletonReporter {
         return Optional.ofNullable(lastFailure);
     }
 
-    /** {@code cause} names the clock step or pause that lost the key or shortened the child's stop; empty if there was none. */
+    /** {@code cause} says why the key was lost or the child's stop was short; empty if the key is not lost. */
     void stuck(boolean lost, boolean halting, String cause) {
         String then = !lost
                 ? "This node keeps the key, so no other node runs it before the child or this process ends."
@@ -167,7 +167,7 @@ final class SingletonReporter {
                         ? "The key is lost, so this JVM halts before another node may start it, unless the child ends first."
                         : "The key is lost, so another node may start it meanwhile.";
         String text = key + ": the child " + child + " ignored its kill. " + then + cause
-                + " Make it end when interrupted, or close what it waits for in a Term.onStop hook.";
+                + " Make the child end when interrupted, or close what it waits for in a Term.onStop hook.";
         events.execute(() -> TypedLog.log(log, Level.ERROR, new TypedLog.IgnoredKill(text), null));
     }
 

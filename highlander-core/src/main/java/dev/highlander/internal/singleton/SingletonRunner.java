@@ -12,6 +12,7 @@ import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.internal.reservation.ReservedHold;
 import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.reservation.ReservingClaimant;
+import dev.highlander.internal.reservation.Shortfall;
 import dev.highlander.internal.singleton.SingletonMachine.Action;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
 import dev.highlander.lock.Claim;
@@ -525,12 +526,23 @@ public final class SingletonRunner implements Child {
     }
 
     private void stuck(boolean lost, boolean halting) {
-        String cause = lost ? LogLines.disturbed(disturbances) : "";
+        String cause = lost ? LogLines.disturbed(disturbances) + " " + advice() : "";
         reporter.stuck(lost, halting, cause);
         if (halting) {
             halt.prepare("the child " + spec.id() + " of singleton " + key
                     + " still runs while its key is lost, and must not meet its successor." + cause);
         }
+    }
+
+    /** Says what would have let the child keep its key. The jobs of a key share their settings. */
+    private String advice() {
+        if (jobs().isEmpty()) {
+            return Shortfall.NO_JOB.advice("");
+        }
+        OpenJob job = jobs().get(0);
+        return tenure.hold instanceof ReservedHold hold
+                ? hold.advice(job.outlast().setting(), job.storesRecords())
+                : Shortfall.UNSUPPORTED.advice("");
     }
 
     private void changed(Action.Changed changed) {

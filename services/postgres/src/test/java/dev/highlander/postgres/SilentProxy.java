@@ -24,6 +24,7 @@ public final class SilentProxy implements Closeable {
     private final CountDownLatch halved = new CountDownLatch(1);
     private final CountDownLatch rest = new CountDownLatch(1);
     private volatile boolean silent;
+    private volatile int generation;
     private volatile String halve;
 
     public SilentProxy(int server) throws IOException {
@@ -37,6 +38,12 @@ public final class SilentProxy implements Closeable {
 
     public void fallSilent() {
         silent = true;
+    }
+
+    /** Lets new connections pass, as after a failover. The earlier ones stay silent. */
+    synchronized void admitNew() {
+        generation++;
+        silent = false;
     }
 
     /** Closes the connections of the present clients. The server does not notice. */
@@ -94,9 +101,10 @@ public final class SilentProxy implements Closeable {
     }
 
     private void pass(InputStream from, OutputStream to) throws IOException {
+        int own = generation;
         byte[] some = new byte[8192];
         for (int count = from.read(some); count >= 0; count = from.read(some)) {
-            if (!silent) {
+            if (!silent && own == generation) {
                 to.write(some, 0, count);
             }
         }

@@ -3,9 +3,11 @@ package dev.highlander.jdbc.datasource;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import dev.highlander.Term;
+import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.thread.ConnectionHook;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.jdbc.datasource.DetachedCall.Work;
+import dev.highlander.jdbc.internal.connection.PublicUrl;
 import dev.highlander.lock.Subscription;
 import dev.highlander.supervisor.StopReason;
 import java.lang.System.Logger.Level;
@@ -15,6 +17,7 @@ import java.sql.SQLNonTransientConnectionException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>The connection is aborted.
  *   <li>The child stops waiting for a {@link DetachedCall} that has survived these steps.
  * </ol>
+ *
+ * <p>A reserved run keeps its term through a failover, so it could wait for the old server for ever. Its connection is therefore also
+ * cut if it has the URL of the locks, and still waits in a call from before the node has reconnected.
  */
 final class TermConnection {
     /** This logger keeps the name of earlier releases, because users have configured that name. */
@@ -81,6 +87,7 @@ final class TermConnection {
     private static final class Call {
         final Object target;
         final String method;
+        final long beganNanos = System.nanoTime();
         final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
         Call(Object target, String method) {
@@ -92,6 +99,7 @@ final class TermConnection {
     private final Connection connection;
     private final Connection proxy;
     private final Term term;
+    private final Reserver reserver;
     private final boolean detached;
     private final Set<Call> calls = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean killSeen = new AtomicBoolean();
@@ -115,9 +123,13 @@ final class TermConnection {
      */
     private volatile long certainUntilMillis;
 
+    private volatile @Nullable String url;
+    private volatile boolean isCutByOutage;
+
     private TermConnection(Connection connection, Term term, boolean detached) {
         this.connection = connection;
         this.term = term;
+        this.reserver = Reserver.of(term);
         this.detached = detached;
         this.proxy = JdbcProxy.of(this, connection);
     }
@@ -129,6 +141,7 @@ final class TermConnection {
             Future<?> looks = WATCH.scheduleWithFixedDelay(tied::look, LOOK_MILLIS, LOOK_MILLIS, MILLISECONDS);
             tied.watches.add(() -> looks.cancel(false));
             tied.watches.add(term.onStop((ConnectionHook<StopReason>) why -> tied.look()));
+            tied.watches.add(tied.reserver.afterOutage(tied::reconnected));
         }
         tied.look();
         return tied;
@@ -163,6 +176,13 @@ final class TermConnection {
             try {
                 if (isCut()) { // after begin, so that a cut sees each call that gets past here
                     throw ended(null);
+                }
+                if (url == null
+                        && target instanceof Statement
+                        && reserver.jdbcUrl().isPresent()) {
+                    // Not later, because a waiting call may hold the driver's locks.
+                    // Not earlier, because that would make a lazy data source connect.
+                    url = readUrl();
                 }
                 return work.run();
             } finally {
@@ -249,19 +269,22 @@ final class TermConnection {
     }
 
     SQLException ended(@Nullable SQLException cause) {
-        return new Ended(term, cause);
+        String why = isCutByOutage
+                ? "its call has had no answer through an outage of the database. The run under the key " + term.key()
+                        + " goes on, and may take a new connection."
+                : term.isHeld()
+                        ? "the work under the key " + term.key() + " was stopped."
+                        : "the term of the key " + term.key() + " is over and another node may run its child.";
+        return new Ended(why, cause);
     }
 
     private static final class Ended extends SQLNonTransientConnectionException {
         private static final long serialVersionUID = 1;
 
-        Ended(Term term, @Nullable SQLException cause) {
+        Ended(String why, @Nullable SQLException cause) {
             super(
                     "This connection is aborted, because "
-                            + (term.isHeld()
-                                    ? "the work under the key " + term.key() + " was stopped."
-                                    : "the term of the key " + term.key()
-                                            + " is over and another node may run its child.")
+                            + why
                             + " A statement or commit that was under way may still take effect.",
                     "08003",
                     cause);
@@ -273,10 +296,46 @@ final class TermConnection {
         if (remaining.isZero() && !term.isHeld()) {
             cut();
         } else {
-            certainUntilMillis = System.currentTimeMillis() + remaining.toMillis();
+            certainUntilMillis =
+                    System.currentTimeMillis() + reserver.withinLease(remaining).toMillis();
         }
         // A kill cuts only if a call is in progress. The child still has its key, so it may clean up.
         if (term.isKilled() && !killSeen.getAndSet(true) && !calls.isEmpty()) {
+            cut();
+        }
+    }
+
+    private void reconnected(Duration ago) {
+        long atNanos = System.nanoTime() - ago.toNanos();
+        DetachedCall.THREADS.execute(() -> {
+            if (waitsSince(atNanos) && hasUrlOfLocks()) {
+                cutByOutage(atNanos);
+            }
+        });
+    }
+
+    private boolean waitsSince(long nanos) {
+        return calls.stream().anyMatch(call -> call.beganNanos - nanos < 0);
+    }
+
+    private boolean hasUrlOfLocks() {
+        return reserver.jdbcUrl()
+                .filter(ofLocks -> PublicUrl.isSame(ofLocks, Objects.requireNonNullElseGet(url, this::readUrl)))
+                .isPresent();
+    }
+
+    private String readUrl() {
+        try {
+            return Objects.requireNonNullElse(connection.getMetaData().getURL(), "");
+        } catch (SQLException | RuntimeException e) {
+            LOG.log(Level.DEBUG, "A connection does not tell its URL, so it is not aborted after an outage.", e);
+            return "";
+        }
+    }
+
+    private synchronized void cutByOutage(long reconnectedNanos) {
+        if (!isCut() && waitsSince(reconnectedNanos)) {
+            isCutByOutage = true;
             cut();
         }
     }
@@ -318,13 +377,16 @@ final class TermConnection {
                 if (connection.isClosed()) {
                     break; // the connection is back in its pool by another route, and may have a new user
                 }
+                // MySQL cancels by the number of a session, which on a new server may be somebody else's.
                 Cancel.send(
                         connection,
-                        calls.stream()
-                                .map(call -> call.target)
-                                .filter(Statement.class::isInstance)
-                                .map(Statement.class::cast)
-                                .toList());
+                        isCutByOutage
+                                ? List.of()
+                                : calls.stream()
+                                        .map(call -> call.target)
+                                        .filter(Statement.class::isInstance)
+                                        .map(Statement.class::cast)
+                                        .toList());
                 callsEnded().completeOnTimeout(null, LOOK_MILLIS, MILLISECONDS).join();
             } while (!calls.isEmpty() && !cancelled.isDone());
         } catch (SQLException | RuntimeException e) {
@@ -345,8 +407,12 @@ final class TermConnection {
             if (isCut() && !connection.isClosed()) {
                 LOG.log(
                         Level.WARNING,
-                        (term.isHeld() ? "The time for the work under the key " : "The term of the key ") + term.key()
-                                + " is over: aborting a database connection that its child still uses.");
+                        isCutByOutage
+                                ? "The database is back, but a call under the key " + term.key()
+                                        + " still has no answer: aborting its connection, because that server may be gone."
+                                : (term.isHeld() ? "The time for the work under the key " : "The term of the key ")
+                                        + term.key()
+                                        + " is over: aborting a database connection that its child still uses.");
                 connection.abort(Runnable::run);
             }
         } catch (SQLException | RuntimeException e) {

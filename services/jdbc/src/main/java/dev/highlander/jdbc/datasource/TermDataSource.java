@@ -30,6 +30,9 @@ import javax.sql.DataSource;
  * highlander.run("relay", term -> relay(database, term));
  * }</pre>
  *
+ * <p>A job's run can {@linkplain dev.highlander.Highlander#outlast outlast} a failover. If the locks have the same URL, a call that still
+ * waits when the node has reconnected is aborted too. That run may take a new connection.
+ *
  * <p>The wrapper affects only connections that the {@linkplain Term#current() child's own threads} take. No connection needs a
  * {@code socketTimeout}.
  */

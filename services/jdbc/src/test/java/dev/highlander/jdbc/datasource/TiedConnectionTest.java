@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.embedded.PostgresServer;
+import dev.highlander.jdbc.internal.connection.PublicUrl;
 import dev.highlander.lock.Lease;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
@@ -13,6 +14,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
@@ -94,6 +96,15 @@ class TiedConnectionTest {
         } finally {
             pool.close();
         }
+    }
+
+    @Test
+    void the_url_of_a_pool_is_that_of_the_locks_whatever_its_parameters_and_default_ports() {
+        String locks = "jdbc:postgresql://a:5432,b:5432/app";
+
+        assertThat(List.of("a,b/app?password=x", "a:5432,b/app", "b/app", "a,b:54321/app", "a,b/other"))
+                .filteredOn(pool -> PublicUrl.isSame(locks, "jdbc:postgresql://" + pool))
+                .containsExactly("a,b/app?password=x", "a:5432,b/app");
     }
 
     static <T> T inOneTerm(Callable<T> work) throws Exception {

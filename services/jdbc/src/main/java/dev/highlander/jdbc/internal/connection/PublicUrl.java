@@ -23,6 +23,8 @@ public final class PublicUrl {
     private static final Pattern HOST = Pattern.compile(
             "[(,]\\s*host\\s*=([^(),]*)(\\)?\\s*[(,]\\s*port\\s*=([^(),]*))?", Pattern.CASE_INSENSITIVE);
 
+    private static final Pattern POSTGRES_PORT = Pattern.compile(":5432(?=[,/])");
+
     /** Shorter parts of a password occur in any message by chance. */
     private static final int SHORTEST_HIDDEN = 3;
 
@@ -41,6 +43,15 @@ public final class PublicUrl {
             return driver + (login < 0 ? "" : address.substring(login));
         }
         return login < 0 ? address : driver + address.substring(login + 1);
+    }
+
+    /** Whether two URLs name the same hosts and database. Highlander adds the default port to a URL of Postgres, and a pool does not. */
+    public static boolean isSame(String one, String other) {
+        return comparable(one).equals(comparable(other));
+    }
+
+    private static String comparable(String url) {
+        return POSTGRES_PORT.matcher(of(url)).replaceAll("");
     }
 
     /** Removes {@code url} and its password from the message of a driver. */

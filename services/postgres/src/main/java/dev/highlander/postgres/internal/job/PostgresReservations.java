@@ -123,4 +123,9 @@ public final class PostgresReservations implements ReservationShelf {
     public void reconnectUrgently(boolean isUrgent) {
         session.reconnectUrgently(isUrgent);
     }
+
+    @Override
+    public Optional<String> jdbcUrl() {
+        return session.jdbcUrl();
+    }
 }

@@ -4,6 +4,7 @@ import dev.highlander.internal.lifeline.Announcement;
 import dev.highlander.internal.lifeline.AnnouncementFormat;
 import dev.highlander.internal.lifeline.RunId;
 import dev.highlander.internal.thread.Daemons;
+import dev.highlander.jdbc.internal.connection.PublicUrl;
 import dev.highlander.lock.Check;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
@@ -97,6 +98,7 @@ public final class PostgresSession implements Runnable {
     private volatile boolean closing;
     private volatile Supplier<Subscription> room = () -> () -> {};
     private volatile boolean hasReservedRun;
+    private volatile Optional<String> jdbcUrl = Optional.empty();
     private int readsToWarmUp;
     private long retry = Intervals.FIRST_RETRY_NANOS;
     private volatile long connectedAt;
@@ -371,6 +373,10 @@ public final class PostgresSession implements Runnable {
         hasReservedRun = isUrgent;
     }
 
+    public Optional<String> jdbcUrl() {
+        return jdbcUrl;
+    }
+
     private boolean isUrgent() {
         return conversation.takesBack() || (hasReservedRun && !closing);
     }
@@ -505,9 +511,11 @@ public final class PostgresSession implements Runnable {
                     new Admission(link.connection(), settings, poolerCheck).admit(mark, conversation::sawOtherLease);
             SessionConnection made =
                     new SessionConnection(link, settings, admitted.timeline(), admitted.ledger(), conversation);
+            String url =
+                    Objects.requireNonNullElse(link.connection().getMetaData().getURL(), "");
+            jdbcUrl = Optional.of(PublicUrl.of(url));
             if (listens) {
-                lifelines.connected(Objects.requireNonNullElse(
-                        link.connection().getMetaData().getURL(), ""));
+                lifelines.connected(url);
             }
             if (!conversation.takesBack()) {
                 made.requests().warmUp();

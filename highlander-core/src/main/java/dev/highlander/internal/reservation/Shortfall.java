@@ -1,0 +1,39 @@
+package dev.highlander.internal.reservation;
+
+/** The reason why no reservation has kept a child from losing its key. The message of a halt names it. */
+public enum Shortfall {
+    NO_JOB(
+            "Only the run of a job can outlast an outage of the lock service, so make this loop or service a job if it can't end in time."),
+    UNSUPPORTED(
+            "The run could not reserve its key. That needs Postgres, SQL tables, Kubernetes or Redis, and a key that no other library shares."),
+    SWITCHED_OFF(
+            "The run has not reserved its key, because outlast is 0. Remove that setting, so that runs outlast an outage."),
+    NO_RECORDS(
+            "The run could not reserve its key, because this node stores no records of jobs. Let it store them, so that runs outlast an outage."),
+    STOP_ON_OUTAGE(
+            "The run has not reserved its key, because stop-on-outage is set. Remove that setting, so that runs outlast an outage."),
+    VOLATILE_STORE(
+            "The run has not reserved its key, because this Redis may lose records. Give it an append-only file and no eviction, or set outlast."),
+    OLDER_NODE(
+            "The run had no reservation, because these nodes would ignore it: %s. Upgrade them to 0.5.0, and let them use the records of jobs."),
+    SHORT_PERIOD(
+            "The run has not reserved its key, because the job's period is below 30 s or the lease. Set outlast, so that its runs outlast an outage."),
+    SHUTDOWN(
+            "The run gave up its reservation when this node began to shut down. Drain the node first, so that its runs end before that."),
+    NOT_STORED(
+            "The run's reservation was not stored before the key was lost. Look for an earlier warning; if the job's period is below 30 s, set outlast."),
+    ENDED(
+            "Another node or \"highlander unreserve\" has ended the run's reservation. Use that command only for a dead node, and keep the records durable."),
+    TOO_SHORT("The outage has lasted longer than the run's reservation of %s. Set a longer outlast.");
+
+    private final String advice;
+
+    Shortfall(String advice) {
+        this.advice = advice;
+    }
+
+    /** {@code detail} is the older nodes, or the length of the reservation. The other reasons ignore it. */
+    public String advice(String detail) {
+        return advice.replace("%s", detail);
+    }
+}

@@ -1,0 +1,120 @@
+package dev.highlander.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.highlander.Highlander;
+import dev.highlander.Singleton;
+import dev.highlander.WhenStuck;
+import dev.highlander.internal.reservation.ReservationStatus.Kind;
+import dev.highlander.internal.singleton.OpenSingleton;
+import dev.highlander.jdbc.datasource.TermDataSource;
+import dev.highlander.job.JobSpec;
+import dev.highlander.job.Schedule;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/** A reserved run keeps its key, so no loss ends its wait for a server that has gone silent. */
+@Execution(ExecutionMode.CONCURRENT)
+@Tag("thorough")
+final class GoneServerTest {
+    private static final String BLOCKS = "select pg_advisory_xact_lock(6701)";
+
+    @Test
+    void the_reconnect_aborts_only_the_calls_that_wait_at_the_url_of_the_locks() throws Exception {
+        CompletableFuture<String> aborted = new CompletableFuture<>();
+        CompletableFuture<String> next = new CompletableFuture<>();
+        CompletableFuture<String> elsewhere = new CompletableFuture<>();
+        CompletableFuture<Boolean> idleIsClosed = new CompletableFuture<>();
+        try (Nodes nodes = new Nodes();
+                HikariDataSource pool = new HikariDataSource();
+                SilentProxy way = new SilentProxy(nodes.server.port());
+                Connection blocker = nodes.server.connect("postgres")) {
+            blocker.setAutoCommit(false);
+            blocker.createStatement().execute(BLOCKS);
+            String url = nodes.server.url(way.port());
+            pool.setJdbcUrl(url);
+            pool.setMaximumPoolSize(1);
+            Highlander node = Highlander.with(nodes.open(nodes.builder("holder").url(url)))
+                    .whenStuck(WhenStuck.REPORT);
+            JobSpec same = JobSpec.of("same", Schedule.oncePerTerm(), run -> {
+                try (Connection idle = guarded(url).getConnection()) {
+                    aborted.complete(stateOf(TermDataSource.of(pool), BLOCKS));
+                    next.complete(stateOf(TermDataSource.of(pool), "select 1"));
+                    idleIsClosed.complete(idle.isClosed());
+                }
+            });
+            JobSpec other = JobSpec.of(
+                    "other",
+                    Schedule.oncePerTerm(),
+                    run -> elsewhere.complete(stateOf(guarded(nodes.server.url()), BLOCKS)));
+            try (OpenSingleton jobs = (OpenSingleton) node.start(node.jobs("export", same, other))) {
+                eventually(() -> nodes.ask("select count(*) from pg_locks where objid = 6701 and not granted")
+                        .equals("2"));
+                eventually(() -> jobs.runner().reservation().kind() == Kind.RESERVED);
+
+                way.fallSilent();
+                eventually(() -> jobs.runner().reservation().kind() == Kind.WITHOUT_LOCK);
+                assertThat(aborted).isNotDone();
+                way.admitNew();
+
+                assertThat(aborted).succeedsWithin(Nodes.PATIENCE).isEqualTo("08003");
+                assertThat(next).succeedsWithin(Nodes.PATIENCE).isEqualTo("ok");
+                assertThat(idleIsClosed).succeedsWithin(Nodes.PATIENCE).isEqualTo(false);
+                blocker.rollback();
+                assertThat(elsewhere).succeedsWithin(Nodes.PATIENCE).isEqualTo("ok");
+            }
+        }
+    }
+
+    @Test
+    void a_time_limit_aborts_a_statement_that_its_cancel_does_not_reach() throws Exception {
+        CompletableFuture<String> state = new CompletableFuture<>();
+        try (Nodes nodes = new Nodes();
+                SilentProxy way = new SilentProxy(nodes.server.port());
+                Connection plain = guarded(nodes.server.url(way.port())).getConnection()) {
+            way.fallSilent();
+            Highlander node = Highlander.with(nodes.open("limited")).whenStuck(WhenStuck.REPORT);
+            JobSpec job = JobSpec.of("limited", Schedule.oncePerTerm(), run -> {
+                try {
+                    TermDataSource.tie(plain).createStatement().execute("select 1");
+                } catch (SQLException e) {
+                    state.complete(e.getSQLState());
+                }
+            });
+            try (Singleton jobs = node.start(node.jobs("limited", job.timeLimit(Duration.ofSeconds(5))))) {
+                assertThat(state).succeedsWithin(Nodes.PATIENCE).isEqualTo("08003");
+                assertThat(jobs.term().orElseThrow().isHeld()).isTrue();
+            }
+        }
+    }
+
+    private static DataSource guarded(String url) {
+        PGSimpleDataSource driver = new PGSimpleDataSource();
+        driver.setUrl(url);
+        return TermDataSource.of(driver);
+    }
+
+    private static String stateOf(DataSource database, String statement) {
+        try (Connection connection = database.getConnection()) {
+            connection.createStatement().execute(statement);
+            return "ok";
+        } catch (SQLException e) {
+            return e.getSQLState();
+        }
+    }
+
+    private static void eventually(Callable<Boolean> condition) {
+        await().atMost(Nodes.PATIENCE).until(condition);
+    }
+}
