@@ -7,11 +7,14 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.WhenStuck;
+import dev.highlander.embedded.PostgresServer;
 import dev.highlander.internal.reservation.ReservationStatus.Kind;
 import dev.highlander.internal.singleton.OpenSingleton;
+import dev.highlander.jdbc.JdbcLocks;
 import dev.highlander.jdbc.datasource.TermDataSource;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Schedule;
+import dev.highlander.lock.Locks;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -22,16 +25,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** A reserved run keeps its key, so no loss ends its wait for a server that has gone silent. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("thorough")
 final class GoneServerTest {
-    private static final String BLOCKS = "select pg_advisory_xact_lock(6701)";
+    private static final String BLOCKS = "select pg_advisory_xact_lock(1)";
 
-    @Test
-    void the_reconnect_aborts_only_the_calls_that_wait_at_the_url_of_the_locks() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void the_reconnect_aborts_only_the_calls_that_wait_at_the_url_of_the_locks(boolean inTables) throws Exception {
+        String database = PostgresServer.shared(18).newDatabase();
+        String direct = PostgresServer.shared(18).url(database);
         CompletableFuture<String> aborted = new CompletableFuture<>();
         CompletableFuture<String> next = new CompletableFuture<>();
         CompletableFuture<String> elsewhere = new CompletableFuture<>();
@@ -39,14 +47,16 @@ final class GoneServerTest {
         try (Nodes nodes = new Nodes();
                 HikariDataSource pool = new HikariDataSource();
                 SilentProxy way = new SilentProxy(nodes.server.port());
-                Connection blocker = nodes.server.connect("postgres")) {
+                Connection blocker = nodes.server.connect(database)) {
             blocker.setAutoCommit(false);
             blocker.createStatement().execute(BLOCKS);
-            String url = nodes.server.url(way.port());
+            String url = direct.replace(":" + nodes.server.port(), ":" + way.port());
             pool.setJdbcUrl(url);
             pool.setMaximumPoolSize(1);
-            Highlander node = Highlander.with(nodes.open(nodes.builder("holder").url(url)))
-                    .whenStuck(WhenStuck.REPORT);
+            Locks locks = inTables
+                    ? JdbcLocks.builder().url(url).lease(Nodes.LEASE).connect()
+                    : nodes.builder("holder").url(url).connect();
+            Highlander node = Highlander.with(locks).whenStuck(WhenStuck.REPORT);
             JobSpec same = JobSpec.of("same", Schedule.oncePerTerm(), run -> {
                 try (Connection idle = guarded(url).getConnection()) {
                     aborted.complete(stateOf(TermDataSource.of(pool), BLOCKS));
@@ -55,11 +65,11 @@ final class GoneServerTest {
                 }
             });
             JobSpec other = JobSpec.of(
-                    "other",
-                    Schedule.oncePerTerm(),
-                    run -> elsewhere.complete(stateOf(guarded(nodes.server.url()), BLOCKS)));
-            try (OpenSingleton jobs = (OpenSingleton) node.start(node.jobs("export", same, other))) {
-                eventually(() -> nodes.ask("select count(*) from pg_locks where objid = 6701 and not granted")
+                    "other", Schedule.oncePerTerm(), run -> elsewhere.complete(stateOf(guarded(direct), BLOCKS)));
+            try (locks;
+                    OpenSingleton jobs = (OpenSingleton) node.start(node.jobs("export", same, other))) {
+                eventually(() -> nodes.ask("select count(*) from pg_stat_activity where datname = '" + database
+                                + "' and query = '" + BLOCKS + "' and state = 'active'")
                         .equals("2"));
                 eventually(() -> jobs.runner().reservation().kind() == Kind.RESERVED);
 

@@ -2,6 +2,7 @@ package dev.highlander.jdbc.internal.session;
 
 import dev.highlander.jdbc.internal.connection.Connector;
 import dev.highlander.jdbc.internal.connection.LogIns;
+import dev.highlander.jdbc.internal.connection.PublicUrl;
 import dev.highlander.jdbc.internal.protocol.Action;
 import dev.highlander.jdbc.internal.protocol.Event;
 import dev.highlander.jdbc.internal.protocol.Reply;
@@ -77,6 +78,7 @@ public final class JdbcSession {
     private final TableRules rules;
     private final Time time;
     private final Connector connector;
+    private volatile Optional<String> jdbcUrl = Optional.empty();
     private final Identity identity;
     private final LogIns logIns;
     private final TableProtocol protocol;
@@ -199,6 +201,15 @@ public final class JdbcSession {
             throw new LocksUnavailableException(why.toString(), null);
         }
         return known;
+    }
+
+    private void connectedTo(String url) {
+        jdbcUrl = Optional.of(PublicUrl.of(url));
+        lifelines.connected(url);
+    }
+
+    Optional<String> jdbcUrl() {
+        return jdbcUrl;
     }
 
     /** Asks on the connection of the locks. Without an answer, there may be records. */
@@ -325,7 +336,7 @@ public final class JdbcSession {
     private void carryOut(Action action) {
         if (action instanceof Action.Send send) {
             if (link == null || link.isOver()) {
-                link = new TableLink(time, logIns, connector, identity, place == null, lifelines::connected);
+                link = new TableLink(time, logIns, connector, identity, place == null, this::connectedTo);
             }
             link.send(
                     send.request(),

@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -61,6 +62,11 @@ final class TableReservations implements ReservationShelf {
     @Override
     public void reconnectUrgently(boolean isUrgent) {
         session.on(new Event.Urgency(isUrgent));
+    }
+
+    @Override
+    public Optional<String> jdbcUrl() {
+        return session.jdbcUrl();
     }
 
     private Reply ask(LongFunction<Request.Question> question) {
