@@ -50,3 +50,7 @@ jobs:
     schedule: "@hourly"
     environment: ""
     overlap: skip
+  outlasting:
+    command: backup
+    schedule: "@daily"
+    outlast: 5m
