@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * @param spring its module for Spring Boot, which the jar lacks. It is not built for 0.1.0
  * @param options for the JVM of the command
  */
-record Version(String name, Path jar, Path spring, List<String> options) {
+public record Version(String name, Path jar, Path spring, List<String> options) {
     /** The release that tests run beside this version: the latest, unless {@code -Dhighlander.released} names another. */
     static final String TESTED = System.getProperty("highlander.released", "0.4.0");
 
@@ -49,13 +49,13 @@ record Version(String name, Path jar, Path spring, List<String> options) {
     }
 
     /** The version that is being built; this module comes after the command in the build. */
-    static Version present() {
+    public static Version present() {
         return new Version(
                 "new", repository().resolve(JAR), repository().resolve("spring/boot/target/classes"), List.of());
     }
 
     /** A released version. It is built from the history once, and kept in the local Maven repository under its commit. */
-    static Version released(String number) throws IOException, InterruptedException {
+    public static Version released(String number) throws IOException, InterruptedException {
         Path kept = mavenRepository().resolve("dev/highlander/released").resolve(COMMITS.get(number));
         if (Files.notExists(kept)) {
             keep(number, kept);
@@ -154,7 +154,7 @@ record Version(String name, Path jar, Path spring, List<String> options) {
     }
 
     /** Not yet started. */
-    ProcessBuilder command(List<String> arguments) {
+    public ProcessBuilder command(List<String> arguments) {
         return java(
                 Stream.concat(options.stream(), Stream.of("-jar", jar.toString()))
                         .toList(),
@@ -162,7 +162,7 @@ record Version(String name, Path jar, Path spring, List<String> options) {
     }
 
     /** A Spring application of these tests on this version. All other libraries are those of the tests. */
-    ProcessBuilder application(Class<?> main, List<String> arguments) {
+    public ProcessBuilder application(Class<?> main, List<String> arguments) {
         List<String> path = new ArrayList<>(List.of("target/test-classes", spring.toString(), jar.toString()));
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
             if (entry.endsWith(".jar") && !new File(entry).getName().startsWith("highlander")) {

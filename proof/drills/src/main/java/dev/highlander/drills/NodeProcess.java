@@ -79,7 +79,7 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     /** Tells the node, which may not be listening. */
-    void order(String order) {
+    public void order(String order) {
         try {
             process.getOutputStream().write((order + "\n").getBytes(US_ASCII));
             process.getOutputStream().flush();

@@ -39,7 +39,8 @@ public final class Servers implements Site {
         return pair(major, "");
     }
 
-    static Servers pair(int major, String urlPrefix) {
+    /** The same, with a prefix for the URL, such as {@code tables:}. */
+    public static Servers pair(int major, String urlPrefix) {
         PostgresServer primary = PostgresServer.start(major);
         try {
             return new Servers(

@@ -1,0 +1,104 @@
+package dev.highlander.failover;
+
+import java.time.ZoneId;
+import java.time.LocalTime;
+import java.util.List;
+import java.util.ArrayList;
+import java.util.Locale;
+import java.util.Collections;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import dev.highlander.lock.Lease;
+import dev.highlander.drills.fault.SilentProxy;
+import dev.highlander.drills.judge.MachineClock;
+import dev.highlander.embedded.LocalServer;
+import dev.highlander.drills.Servers;
+import dev.highlander.drills.fault.Fault;
+
+/** Without any setting, an hourly job in a blocking call finishes exactly once through a failover, and no JVM is halted. */
+@EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")
+@Timeout(value = 1, unit = TimeUnit.HOURS)
+class FailoverIT {
+    private static final List<Integer> OUTAGE_SECONDS = List.of(5, 30, 120);
+
+    /** Each outage has jobs of its own. They are due this many minutes from now, which leaves time for the start and for earlier outages. */
+    private static final List<Integer> DUE_IN_MINUTES = List.of(3, 4, 6);
+
+    /** Within this time after an outage, a successor that ignores the reservation would have begun. */
+    private static final long TAKEOVER = 3 * Lease.DEFAULT.nanos();
+
+    private interface Outage {
+        void lastUntil(long end) throws InterruptedException;
+    }
+
+    @Test
+    @Execution(ExecutionMode.CONCURRENT)
+    void a_run_outlasts_a_crash_of_the_server() {
+        Drills.sideBySide(Service.wanted(), service -> {
+            try (LocalServer server = service.start()) {
+                String url = service.url(server, server.port());
+                drill(service, "crash", url, url, end -> {
+                    server.crash();
+                    MachineClock.until(end);
+                    server.startAgain();
+                }, () -> {});
+            }
+        });
+    }
+
+    /** The nodes hear nothing from the old primary, not even the end of a connection, until their runs are recorded. */
+    @Test
+    @Execution(ExecutionMode.CONCURRENT)
+    void a_run_outlasts_a_promotion_whose_old_primary_goes_silent() {
+        Drills.sideBySide(Drills.chosen("drills.service", new Service[] {Service.POSTGRES, Service.TABLES}), service -> {
+            try (Servers pair = Servers.pair(18, service.urlPrefix());
+                    SilentProxy one = new SilentProxy(pair.ports().get(0));
+                    SilentProxy other = new SilentProxy(pair.ports().get(1))) {
+                List<SilentProxy> primaryFirst = new ArrayList<>(List.of(one, other));
+                drill(service, "promotion", pair.url(List.of(one.port(), other.port())), pair.url(pair.ports()), end -> {
+                    primaryFirst.get(0).silence(true, true);
+                    MachineClock.until(end);
+                    pair.strike(Fault.PROMOTION, "", primaryFirst);
+                }, () -> {
+                    pair.repair(Fault.PROMOTION);
+                    primaryFirst.get(0).heal();
+                    Collections.reverse(primaryFirst);
+                });
+            }
+        });
+    }
+
+    private static void drill(Service service, String event, String urlOfNodes, String url, Outage outage, Runnable repair) throws Exception {
+        List<Deployment.FrontEnd> frontEnds = service == Service.POSTGRES ? List.of(Deployment.FrontEnd.values()) : List.of(Deployment.FrontEnd.JAVA);
+        LocalTime now = LocalTime.now(ZoneId.systemDefault());
+        List<String> minutes = DUE_IN_MINUTES.stream().map(due -> "" + now.plusMinutes(due).getMinute()).toList();
+        List<Deployment> deployments = new ArrayList<>();
+        try {
+            for (Deployment.FrontEnd frontEnd : frontEnds) {
+                deployments.add(new Deployment(service + "-" + event, frontEnd));
+            }
+            Drills.sideBySide(deployments, each -> each.start(urlOfNodes, minutes));
+            for (int round = 0; round < OUTAGE_SECONDS.size(); round++) {
+                int runs = 2 * (round + 1);
+                Drills.sideBySide(deployments, each -> each.awaitCalls(runs));
+                long from = MachineClock.nanos();
+                outage.lastUntil(from + TimeUnit.SECONDS.toNanos(OUTAGE_SECONDS.get(round)));
+                long back = MachineClock.nanos();
+                MachineClock.until(back + TAKEOVER);
+                Drills.sideBySide(deployments, each -> each.finish(runs, url));
+                System.out.printf(Locale.ROOT, "%s, %s: the runs of %s have outlasted %.1f s%n", service, event, frontEnds, (back - from) / 1e9);
+                repair.run();
+            }
+            MachineClock.until(MachineClock.nanos() + TAKEOVER);
+            Drills.sideBySide(deployments, each -> each.assertCalls(2 * OUTAGE_SECONDS.size()));
+        } finally {
+            for (Deployment deployment : deployments) {
+                deployment.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package dev.highlander.failover;
+
+import java.util.List;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.EnumMap;
+import java.util.Random;
+import java.util.Collections;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import dev.highlander.upgrade.Version;
+import dev.highlander.embedded.LocalServer;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** No fault on either side of a reservation's limit makes two runs overlap, or repeats a tick. All lanes run side by side. */
+@EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")
+@Timeout(value = 1, unit = TimeUnit.HOURS)
+class OutlastDrillIT {
+    private final long seed = Long.getLong("drills.seed", System.nanoTime() & 0xffff);
+
+    private record Plan(OutlastDrill.Strike strike, OutlastDrill.Aim aim) {}
+
+    @Test
+    void runs_outlast_and_successors_wait_without_an_overlap() throws Exception {
+        Version old = Version.released("0.4.0");
+        System.out.println("Seed " + seed);
+        Drills.sideBySide(Service.wanted(), service -> {
+            try (LocalServer server = service.start()) {
+                Drills.sideBySide(Drills.chosen("drills.lane", Lane.Kind.values()), kind -> drill(service, server, kind, old));
+            }
+        });
+    }
+
+    private void drill(Service service, LocalServer server, Lane.Kind kind, Version old) throws Exception {
+        Random random = new Random(seed + service.name().hashCode() + kind.name().hashCode());
+        try (Lane lane = new Lane("outlast", service, server, kind)) {
+            lane.start(kind == Lane.Kind.BESIDE_OLD ? old : Version.present());
+            lane.start(Version.present());
+            OutlastDrill drill = new OutlastDrill(lane, random);
+            Map<OutlastDrill.Result, Integer> results = new EnumMap<>(OutlastDrill.Result.class);
+            for (Plan plan : plans(random)) {
+                results.merge(drill.strike(plan.strike, plan.aim), 1, Integer::sum);
+            }
+            System.out.println(lane + " in all: " + results + ", " + lane.journal().runs().size() + " runs");
+            if (kind == Lane.Kind.BESIDE_OLD) {
+                assertThat(results).as("%s", lane).doesNotContainKey(OutlastDrill.Result.OUTLASTED);
+            } else {
+                assertThat(results).as("%s", lane).containsKeys(OutlastDrill.Result.OUTLASTED, OutlastDrill.Result.SUCCESSOR_WAITED);
+            }
+        }
+    }
+
+    private static List<Plan> plans(Random random) {
+        List<Plan> plans = new ArrayList<>();
+        for (OutlastDrill.Strike strike : OutlastDrill.Strike.values()) {
+            for (OutlastDrill.Aim aim : OutlastDrill.Aim.values()) {
+                plans.add(new Plan(strike, aim));
+            }
+        }
+        Collections.shuffle(plans, random);
+        return plans;
+    }
+}

@@ -1,0 +1,68 @@
+package dev.highlander.failover;
+
+import java.util.List;
+import java.util.Random;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import dev.highlander.upgrade.Version;
+import dev.highlander.drills.judge.MachineClock;
+import dev.highlander.embedded.LocalServer;
+
+/** Deployments between 0.4.0, which knows no reservations, and this version. A run is open at each step. */
+@EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")
+@Timeout(value = 1, unit = TimeUnit.HOURS)
+class RollingUpgradeIT {
+    @Test
+    void an_upgrade_and_its_rollback_repeat_no_tick_and_block_no_key() throws Exception {
+        Version old = Version.released("0.4.0");
+        Drills.sideBySide(Service.wanted(), service -> {
+            List<Lane.Kind> kinds = service == Service.POSTGRES ? List.of(Lane.Kind.PLAIN, Lane.Kind.SAME_MACHINE) : List.of(Lane.Kind.PLAIN);
+            try (LocalServer server = service.start()) {
+                Drills.sideBySide(kinds, kind -> {
+                    try (Lane lane = new Lane("upgrade", service, server, kind)) {
+                        deploy(lane, old);
+                    }
+                });
+            }
+        });
+    }
+
+    private static void deploy(Lane lane, Version old) throws Exception {
+        lane.start(old);
+        lane.start(old);
+        lane.awaitRun();
+        roll(lane, Version.present());
+        awaitOutlasting(lane);
+        roll(lane, old);
+        roll(lane, Version.present());
+        awaitOutlasting(lane);
+
+        // A rollback after a crash leaves a reservation behind, which the next upgrade finds.
+        for (Lane.Member member : lane.members()) {
+            lane.end(member, "KILL");
+        }
+        lane.start(old);
+        lane.awaitRun();
+        roll(lane, Version.present());
+        System.out.println(lane + " in all: " + lane.journal().runs().size() + " runs");
+    }
+
+    private static void roll(Lane lane, Version version) throws Exception {
+        for (Lane.Member member : lane.members()) {
+            lane.start(version);
+            lane.end(member, "TERM");
+            long ended = MachineClock.nanos();
+            Journal.Entry run = lane.awaitRun();
+            System.out.printf(Locale.ROOT, "%s: %s runs %.1f s after the end of %s%n", lane, run.node(), Math.max(0, run.first() - ended) / 1e9, member.process().name());
+        }
+    }
+
+    /** Shows that the old nodes no longer prevent reservations. */
+    private static void awaitOutlasting(Lane lane) throws Exception {
+        OutlastDrill drill = new OutlastDrill(lane, new Random(1));
+        lane.await("a run that outlasts a cut", () -> drill.strike(OutlastDrill.Strike.RESET, OutlastDrill.Aim.WITHIN_THE_LIMIT) == OutlastDrill.Result.OUTLASTED);
+    }
+}

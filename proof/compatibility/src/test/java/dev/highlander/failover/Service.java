@@ -1,0 +1,37 @@
+package dev.highlander.failover;
+
+import java.util.List;
+import dev.highlander.embedded.LocalServer;
+import dev.highlander.embedded.PostgresServer;
+import dev.highlander.embedded.RedisServer;
+import dev.highlander.embedded.KubernetesServer;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+/** The lock services on which runs reserve their key by default. */
+enum Service {
+    POSTGRES, TABLES, REDIS, KUBERNETES;
+
+    /** Returns all, or those that {@code -Ddrills.service} names. */
+    static List<Service> wanted() {
+        List<Service> wanted = Drills.chosen("drills.service", values());
+        assumeTrue(!wanted.contains(REDIS) || RedisServer.isInstalled(), RedisServer::missing);
+        assumeTrue(!wanted.contains(KUBERNETES) || KubernetesServer.missing().isEmpty(), KubernetesServer.missing()::get);
+        return wanted;
+    }
+
+    LocalServer start() {
+        return switch (this) {
+            case POSTGRES, TABLES -> PostgresServer.start(18);
+            case REDIS -> RedisServer.start("appendonly yes");
+            case KUBERNETES -> KubernetesServer.start();
+        };
+    }
+
+    String url(LocalServer server, int port) {
+        return urlPrefix() + server.url(port);
+    }
+
+    String urlPrefix() {
+        return this == TABLES ? "tables:" : "";
+    }
+}
