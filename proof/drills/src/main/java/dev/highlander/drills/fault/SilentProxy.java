@@ -118,7 +118,7 @@ public final class SilentProxy implements AutoCloseable {
 
     private void connect(Socket client) {
         toServer.pass();
-        if (refuses) {
+        if (refuses || closed || client.isClosed()) { // a connection for no client would take up a slot of the server
             close(client);
             return;
         }
