@@ -51,7 +51,8 @@ class ModulesArchitectureTest {
     private static final JavaClasses ALL = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .withImportOption(location -> !location.contains("/dev/highlander/embedded/"))
-            .withImportOption(location -> !location.contains("/dev/highlander/drills/")).importPackages(OURS);
+            .withImportOption(location -> !location.contains("/dev/highlander/drills/"))
+            .importPackages(OURS);
 
     /** Follows calls, so the parts and helpers of a protocol are checked wherever they are. It can't follow a call of an interface. */
     @Test

@@ -17,7 +17,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Two nodes with the {@link HourlyJobs}, in a namespace of their own. */
 final class Deployment implements AutoCloseable {
-    enum FrontEnd { JAVA, SPRING, CRONTAB }
+    enum FrontEnd {
+        JAVA,
+        SPRING,
+        CRONTAB
+    }
 
     private final SlowServer server = new SlowServer();
     private final List<NodeProcess> nodes = new ArrayList<>();
@@ -38,11 +42,25 @@ final class Deployment implements AutoCloseable {
         }
         for (String node : List.of("a", "b")) {
             ProcessBuilder program = switch (frontEnd) {
-                case JAVA -> Version.present().application(HourlyJobs.class, Stream.concat(Stream.of(url, namespace, node, "" + server.port()), minutes.stream()).toList());
-                case SPRING -> Version.present().application(HourlyJobs.InSpring.class, List.of(
-                        "--spring.main.web-application-type=none",
-                        "--highlander.postgres.url=" + url, "--highlander.namespace=" + namespace, "--highlander.node=" + node,
-                        "--slow.port=" + server.port(), "--minute.0=" + minutes.get(0), "--minute.1=" + minutes.get(1), "--minute.2=" + minutes.get(2)));
+                case JAVA ->
+                    Version.present()
+                            .application(
+                                    HourlyJobs.class,
+                                    Stream.concat(Stream.of(url, namespace, node, "" + server.port()), minutes.stream())
+                                            .toList());
+                case SPRING ->
+                    Version.present()
+                            .application(
+                                    HourlyJobs.InSpring.class,
+                                    List.of(
+                                            "--spring.main.web-application-type=none",
+                                            "--highlander.postgres.url=" + url,
+                                            "--highlander.namespace=" + namespace,
+                                            "--highlander.node=" + node,
+                                            "--slow.port=" + server.port(),
+                                            "--minute.0=" + minutes.get(0),
+                                            "--minute.1=" + minutes.get(1),
+                                            "--minute.2=" + minutes.get(2)));
                 case CRONTAB -> Drills.agent(Version.present(), jobs, url, namespace, node);
             };
             nodes.add(Drills.start(node, folder, program));
@@ -54,16 +72,19 @@ final class Deployment implements AutoCloseable {
         List<String> lines = new ArrayList<>(List.of("SHELL=/bin/bash"));
         for (String minute : minutes) {
             for (String name : List.of("once", "retried")) {
-                lines.add("%s * * * * cat </dev/tcp/127.0.0.1/%d && echo %s-%s".formatted(minute, server.port(), name, minute));
+                lines.add("%s * * * * cat </dev/tcp/127.0.0.1/%d && echo %s-%s"
+                        .formatted(minute, server.port(), name, minute));
             }
         }
-        Process importer = Version.present().command(List.of("agent", "--import", "-"))
+        Process importer = Version.present()
+                .command(List.of("agent", "--import", "-"))
                 .redirectInput(Files.write(folder.resolve("crontab"), lines).toFile())
                 .redirectOutput(jobs.toFile())
                 .redirectError(folder.resolve("import.out").toFile())
                 .start();
         assertThat(importer.waitFor()).as("the import in %s", folder).isZero();
-        String yaml = Files.readString(jobs).replaceAll("(?m)^( +)(shell|command): .*echo retried.*$", "$0\n$1retries: 2\n$1retry-pause: 1s");
+        String yaml = Files.readString(jobs)
+                .replaceAll("(?m)^( +)(shell|command): .*echo retried.*$", "$0\n$1retries: 2\n$1retry-pause: 1s");
         assertThat(yaml).contains("retries: 2");
         Files.writeString(jobs, yaml);
     }
@@ -84,7 +105,9 @@ final class Deployment implements AutoCloseable {
                     .flatMap(job -> job.history().stream())
                     .filter(run -> run.attempt() > 0 && !run.isOpen())
                     .toList();
-            assertThat(ended).as("runs in %s", folder).allMatch(run -> run.outcome() == RunRecord.Outcome.SUCCEEDED && run.attempt() == 1);
+            assertThat(ended)
+                    .as("runs in %s", folder)
+                    .allMatch(run -> run.outcome() == RunRecord.Outcome.SUCCEEDED && run.attempt() == 1);
             return ended.size() == count;
         });
     }

@@ -54,13 +54,16 @@ final class Drills {
     /** Returns the values that a system property lists, or all if it is not set. */
     static <E extends Enum<E>> List<E> chosen(String property, E[] values) {
         return Stream.of(values)
-                .filter(value -> Stream.of(System.getProperty(property, value.name()).split(",", -1)).anyMatch(value.name()::equalsIgnoreCase))
+                .filter(value -> Stream.of(
+                                System.getProperty(property, value.name()).split(",", -1))
+                        .anyMatch(value.name()::equalsIgnoreCase))
                 .toList();
     }
 
     static Path logs(String name) throws IOException {
         Path all = Files.createDirectories(Path.of("target", "drills"));
-        return Files.createTempDirectory(all, name.toLowerCase(Locale.ROOT) + "-").toAbsolutePath();
+        return Files.createTempDirectory(all, name.toLowerCase(Locale.ROOT) + "-")
+                .toAbsolutePath();
     }
 
     static NodeProcess start(String name, Path logs, ProcessBuilder program) {

@@ -41,11 +41,17 @@ class FailoverIT {
         Drills.sideBySide(Service.wanted(), service -> {
             try (LocalServer server = service.start()) {
                 String url = service.url(server, server.port());
-                drill(service, "crash", url, url, end -> {
-                    server.crash();
-                    MachineClock.until(end);
-                    server.startAgain();
-                }, () -> {});
+                drill(
+                        service,
+                        "crash",
+                        url,
+                        url,
+                        end -> {
+                            server.crash();
+                            MachineClock.until(end);
+                            server.startAgain();
+                        },
+                        () -> {});
             }
         });
     }
@@ -54,28 +60,40 @@ class FailoverIT {
     @Test
     @Execution(ExecutionMode.CONCURRENT)
     void a_run_outlasts_a_promotion_whose_old_primary_goes_silent() {
-        Drills.sideBySide(Drills.chosen("drills.service", new Service[] {Service.POSTGRES, Service.TABLES}), service -> {
-            try (Servers pair = Servers.pair(18, service.urlPrefix());
-                    SilentProxy one = new SilentProxy(pair.ports().get(0));
-                    SilentProxy other = new SilentProxy(pair.ports().get(1))) {
-                List<SilentProxy> primaryFirst = new ArrayList<>(List.of(one, other));
-                drill(service, "promotion", pair.url(List.of(one.port(), other.port())), pair.url(pair.ports()), end -> {
-                    primaryFirst.get(0).silence(true, true);
-                    MachineClock.until(end);
-                    pair.strike(Fault.PROMOTION, "", primaryFirst);
-                }, () -> {
-                    pair.repair(Fault.PROMOTION);
-                    primaryFirst.get(0).heal();
-                    Collections.reverse(primaryFirst);
+        Drills.sideBySide(
+                Drills.chosen("drills.service", new Service[] {Service.POSTGRES, Service.TABLES}), service -> {
+                    try (Servers pair = Servers.pair(18, service.urlPrefix());
+                            SilentProxy one = new SilentProxy(pair.ports().get(0));
+                            SilentProxy other = new SilentProxy(pair.ports().get(1))) {
+                        List<SilentProxy> primaryFirst = new ArrayList<>(List.of(one, other));
+                        drill(
+                                service,
+                                "promotion",
+                                pair.url(List.of(one.port(), other.port())),
+                                pair.url(pair.ports()),
+                                end -> {
+                                    primaryFirst.get(0).silence(true, true);
+                                    MachineClock.until(end);
+                                    pair.strike(Fault.PROMOTION, "", primaryFirst);
+                                },
+                                () -> {
+                                    pair.repair(Fault.PROMOTION);
+                                    primaryFirst.get(0).heal();
+                                    Collections.reverse(primaryFirst);
+                                });
+                    }
                 });
-            }
-        });
     }
 
-    private static void drill(Service service, String event, String urlOfNodes, String url, Outage outage, Runnable repair) throws Exception {
-        List<Deployment.FrontEnd> frontEnds = service == Service.POSTGRES ? List.of(Deployment.FrontEnd.values()) : List.of(Deployment.FrontEnd.JAVA);
+    private static void drill(
+            Service service, String event, String urlOfNodes, String url, Outage outage, Runnable repair)
+            throws Exception {
+        List<Deployment.FrontEnd> frontEnds =
+                service == Service.POSTGRES ? List.of(Deployment.FrontEnd.values()) : List.of(Deployment.FrontEnd.JAVA);
         LocalTime now = LocalTime.now(ZoneId.systemDefault());
-        List<String> minutes = DUE_IN_MINUTES.stream().map(due -> "" + now.plusMinutes(due).getMinute()).toList();
+        List<String> minutes = DUE_IN_MINUTES.stream()
+                .map(due -> "" + now.plusMinutes(due).getMinute())
+                .toList();
         List<Deployment> deployments = new ArrayList<>();
         try {
             for (Deployment.FrontEnd frontEnd : frontEnds) {
@@ -90,7 +108,13 @@ class FailoverIT {
                 long back = MachineClock.nanos();
                 MachineClock.until(back + TAKEOVER);
                 Drills.sideBySide(deployments, each -> each.finish(runs, url));
-                System.out.printf(Locale.ROOT, "%s, %s: the runs of %s have outlasted %.1f s%n", service, event, frontEnds, (back - from) / 1e9);
+                System.out.printf(
+                        Locale.ROOT,
+                        "%s, %s: the runs of %s have outlasted %.1f s%n",
+                        service,
+                        event,
+                        frontEnds,
+                        (back - from) / 1e9);
                 repair.run();
             }
             MachineClock.until(MachineClock.nanos() + TAKEOVER);

@@ -26,12 +26,15 @@ final class HourlyJobs {
     /** Takes the URL, the namespace, the node's name, the port of the {@link SlowServer}, and the minute of each pair of jobs. */
     public static void main(String[] arguments) throws IOException {
         System.setProperty("highlander.log.level", "INFO"); // the jar of the command brings its own log
-Highlander highlander = Highlander.connect(LockSettings.of(arguments[0]).namespace(new Namespace(arguments[1])).node(Node.named(arguments[2])));
+        Highlander highlander = Highlander.connect(LockSettings.of(arguments[0])
+                .namespace(new Namespace(arguments[1]))
+                .node(Node.named(arguments[2])));
         int port = Integer.parseInt(arguments[3]);
         for (String minute : List.of(arguments).subList(4, arguments.length)) {
             Schedule hourly = Schedule.cron(minute + " * * * *", ZoneId.systemDefault());
             highlander.schedule(JobSpec.of("once-" + minute, hourly, run -> call(port)));
-            highlander.schedule(JobSpec.of("retried-" + minute, hourly, run -> call(port)).retries(2, Duration.ofSeconds(1)));
+            highlander.schedule(
+                    JobSpec.of("retried-" + minute, hourly, run -> call(port)).retries(2, Duration.ofSeconds(1)));
         }
         endWithTheTest();
     }
@@ -63,27 +66,40 @@ Highlander highlander = Highlander.connect(LockSettings.of(arguments[0]).namespa
             endWithTheTest();
         }
 
-@ClusterSingleton("first")
-@Scheduled(cron = "0 ${minute.0} * * * *")
-void first() throws IOException { call(port); }
+        @ClusterSingleton("first")
+        @Scheduled(cron = "0 ${minute.0} * * * *")
+        void first() throws IOException {
+            call(port);
+        }
 
-@ClusterSingleton(value = "first-retried", retries = "2", retryPause = "1s")
-@Scheduled(cron = "0 ${minute.0} * * * *")
-void firstWithRetries() throws IOException { call(port); }
+        @ClusterSingleton(value = "first-retried", retries = "2", retryPause = "1s")
+        @Scheduled(cron = "0 ${minute.0} * * * *")
+        void firstWithRetries() throws IOException {
+            call(port);
+        }
 
-@ClusterSingleton("second")
-@Scheduled(cron = "0 ${minute.1} * * * *")
-void second() throws IOException { call(port); }
+        @ClusterSingleton("second")
+        @Scheduled(cron = "0 ${minute.1} * * * *")
+        void second() throws IOException {
+            call(port);
+        }
 
-@ClusterSingleton(value = "second-retried", retries = "2", retryPause = "1s")
-@Scheduled(cron = "0 ${minute.1} * * * *")
-void secondWithRetries() throws IOException { call(port); }
+        @ClusterSingleton(value = "second-retried", retries = "2", retryPause = "1s")
+        @Scheduled(cron = "0 ${minute.1} * * * *")
+        void secondWithRetries() throws IOException {
+            call(port);
+        }
 
-@ClusterSingleton("third")
-@Scheduled(cron = "0 ${minute.2} * * * *")
-void third() throws IOException { call(port); }
+        @ClusterSingleton("third")
+        @Scheduled(cron = "0 ${minute.2} * * * *")
+        void third() throws IOException {
+            call(port);
+        }
 
-@ClusterSingleton(value = "third-retried", retries = "2", retryPause = "1s")
-@Scheduled(cron = "0 ${minute.2} * * * *")
-void thirdWithRetries() throws IOException { call(port); }
-}}
+        @ClusterSingleton(value = "third-retried", retries = "2", retryPause = "1s")
+        @Scheduled(cron = "0 ${minute.2} * * * *")
+        void thirdWithRetries() throws IOException {
+            call(port);
+        }
+    }
+}

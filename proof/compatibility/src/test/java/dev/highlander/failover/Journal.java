@@ -24,7 +24,13 @@ final class Journal {
         unfinishedLine = all.substring(end);
         all.substring(0, end).lines().forEach(line -> {
             String[] words = line.split(" ", -1);
-            Entry run = new Entry(words[0], words[1], words[2], Long.parseLong(words[3]), Long.parseLong(words[4]), words[5].equals("DONE"));
+            Entry run = new Entry(
+                    words[0],
+                    words[1],
+                    words[2],
+                    Long.parseLong(words[3]),
+                    Long.parseLong(words[4]),
+                    words[5].equals("DONE"));
             runs.put(run.id(), run);
         });
     }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.LinkedHashMap;
 import java.util.Optional;
+import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
@@ -58,7 +59,12 @@ final class Lane implements AutoCloseable {
             """;
 
     /** {@code SAME_MACHINE} has agents, and the others have Java nodes. */
-    enum Kind { PLAIN, LISTEN, SAME_MACHINE, BESIDE_OLD }
+    enum Kind {
+        PLAIN,
+        LISTEN,
+        SAME_MACHINE,
+        BESIDE_OLD
+    }
 
     record Member(NodeProcess process, SilentProxy wire, boolean isOld) {}
 
@@ -77,27 +83,46 @@ final class Lane implements AutoCloseable {
         this.kind = kind;
         this.folder = Drills.logs(drill + "-" + service + "-" + kind);
         Files.writeString(folder.resolve("command.pl"), COMMAND);
-        this.lines = new FileInputStream(Files.createFile(folder.resolve("journal")).toFile());
+        this.lines =
+                new FileInputStream(Files.createFile(folder.resolve("journal")).toFile());
     }
 
     /** Starts a node, and waits until it is connected. */
     void start(Version version) throws Exception {
         boolean isOld = !version.equals(Version.present());
         String name = version.name() + "-" + ++starts;
-        String namespace = "lane-" + kind.ordinal();
+        String namespace = kind.name().toLowerCase(Locale.ROOT).replace('_', '-');
         SilentProxy wire = new SilentProxy(server.port());
         String url = service.url(server, wire.port());
         ProcessBuilder program;
         Callable<Boolean> isReady;
         if (kind == Kind.SAME_MACHINE) {
             String outlast = isOld ? "" : ", outlast: " + OUTLAST.toSeconds() + "s";
-            Path file = Files.writeString(folder.resolve(name + ".yaml"), JOBS.formatted(folder, System.getProperty("user.name"), outlast));
+            Path file = Files.writeString(
+                    folder.resolve(name + ".yaml"), JOBS.formatted(folder, System.getProperty("user.name"), outlast));
             String http = "127.0.0.1:" + Ports.take();
-            program = Drills.agent(version, file, url, namespace, name, "--http", http, "--lease", LEASE.length().toSeconds() + "s");
+            program = Drills.agent(
+                    version,
+                    file,
+                    url,
+                    namespace,
+                    name,
+                    "--http",
+                    http,
+                    "--lease",
+                    LEASE.length().toSeconds() + "s");
             isReady = () -> answers(URI.create("http://" + http + "/ready"));
         } else {
-            program = version.application(LaneNode.class, List.of(url, namespace, name, folder.toString(), LEASE.length().toString(),
-                    (isOld ? Duration.ZERO : OUTLAST).toString(), kind == Kind.LISTEN ? "auto" : "off"));
+            program = version.application(
+                    LaneNode.class,
+                    List.of(
+                            url,
+                            namespace,
+                            name,
+                            folder.toString(),
+                            LEASE.length().toString(),
+                            (isOld ? Duration.ZERO : OUTLAST).toString(),
+                            kind == Kind.LISTEN ? "auto" : "off"));
             isReady = () -> Files.exists(folder.resolve(name + ".ready"));
         }
         STARTS.acquire();
@@ -150,7 +175,8 @@ final class Lane implements AutoCloseable {
     /** Waits until a long run on a living node takes a step. */
     Journal.Entry awaitRun() throws Exception {
         long now = MachineClock.nanos();
-        Predicate<Journal.Entry> goesOn = run -> run.last() > now && members.containsKey(run.node()) && Files.notExists(endOf(run));
+        Predicate<Journal.Entry> goesOn =
+                run -> run.last() > now && members.containsKey(run.node()) && Files.notExists(endOf(run));
         await("a run", () -> firstLongRun(goesOn).isPresent());
         return firstLongRun(goesOn).orElseThrow();
     }
@@ -160,7 +186,10 @@ final class Lane implements AutoCloseable {
     }
 
     private Optional<Journal.Entry> firstLongRun(Predicate<Journal.Entry> matches) {
-        return journal.runs().stream().filter(run -> run.job().equals("long")).filter(matches).findFirst();
+        return journal.runs().stream()
+                .filter(run -> run.job().equals("long"))
+                .filter(matches)
+                .findFirst();
     }
 
     /** Lets the run end with a success, unless it was stopped before. */
@@ -182,7 +211,9 @@ final class Lane implements AutoCloseable {
         Drills.await(what + " in " + folder, () -> {
             journal.append(new String(lines.readAllBytes(), US_ASCII));
             assertThat(journal.violations()).as("violations in %s", folder).isEmpty();
-            members.forEach((name, member) -> assertThat(member.process.isAlive()).as("%s is alive in %s", name, folder).isTrue());
+            members.forEach((name, member) -> assertThat(member.process.isAlive())
+                    .as("%s is alive in %s", name, folder)
+                    .isTrue());
             return isSo.call();
         });
     }

@@ -33,7 +33,7 @@ final class LaneNode {
     /** Takes the URL, the namespace, the node's name, the lane's folder, and the settings lease, outlast and listen. */
     public static void main(String[] arguments) throws IOException {
         System.setProperty("highlander.log.level", "INFO"); // the jar of the command brings its own log
-LockSettings settings = LockSettings.of(arguments[0])
+        LockSettings settings = LockSettings.of(arguments[0])
                 .namespace(new Namespace(arguments[1]))
                 .node(Node.named(arguments[2]))
                 .lease(Lease.of(Duration.parse(arguments[4])))
@@ -41,12 +41,15 @@ LockSettings settings = LockSettings.of(arguments[0])
         Duration outlast = Duration.parse(arguments[5]);
         // A halt after a freeze would hide what the node does next.
         Highlander highlander = Highlander.connect(settings).whenStuck(WhenStuck.REPORT);
-        new LaneNode(Path.of(arguments[3]), arguments[2]).serve(outlast.isZero() ? highlander : highlander.outlast(outlast));
+        new LaneNode(Path.of(arguments[3]), arguments[2])
+                .serve(outlast.isZero() ? highlander : highlander.outlast(outlast));
     }
 
     private void serve(Highlander highlander) throws IOException {
-        Singleton jobs = highlander.start(highlander.jobs("together",
-                JobSpec.of("long", Schedule.fixedRate(Duration.ofSeconds(2)), this::work).retries(1, Duration.ofSeconds(1)),
+        Singleton jobs = highlander.start(highlander.jobs(
+                "together",
+                JobSpec.of("long", Schedule.fixedRate(Duration.ofSeconds(2)), this::work)
+                        .retries(1, Duration.ofSeconds(1)),
                 JobSpec.of("brief", Schedule.cron("* * * * *"), this::work)));
         Files.createFile(folder.resolve(name + ".ready"));
         while (System.in.read() >= 0) { // each order is an empty line, and the input ends with the test

@@ -68,8 +68,12 @@ final class OutlastDrill {
     Result strike(Strike strike, Aim aim) throws Exception {
         Journal.Entry run = awaitRunOfNewNode();
         Lane.Member holder = lane.holderOf(run);
-        // An old node that returns while the holder is cut off may run a second copy, as the guarantees say. So it stays connected.
-        List<SilentProxy> others = lane.members().stream().filter(each -> !each.equals(holder) && !each.isOld()).map(Lane.Member::wire).toList();
+        // An old node that returns while the holder is cut off may run a second copy, as the guarantees say. So it
+        // stays connected.
+        List<SilentProxy> others = lane.members().stream()
+                .filter(each -> !each.equals(holder) && !each.isOld())
+                .map(Lane.Member::wire)
+                .toList();
         long length = strike == Strike.KILL && aim == Aim.AT_THE_LEASE ? 0 : random.nextLong(aim.least, aim.most);
         MachineClock.until(MachineClock.nanos() + random.nextLong(Lane.LEASE.heartbeat()));
 
@@ -85,7 +89,7 @@ final class OutlastDrill {
         }
         MachineClock.until(from + (long) (length * random.nextDouble(0.5, 1)));
         others.forEach(SilentProxy::heal);
-        if (random.nextInt(8) == 0) {
+        if (aim != Aim.WITHIN_THE_LIMIT && random.nextInt(8) == 0) {
             lane.finish(run); // its outcome can't be stored yet
         }
         MachineClock.until(from + length);
@@ -99,7 +103,9 @@ final class OutlastDrill {
         }
 
         // The run goes on until a successor that ignores its renewals would have begun.
-        lane.await("the end of the wait", () -> lane.runAfter(run).isPresent() || MachineClock.nanos() > from + WAIT + Lane.LEASE.settle());
+        lane.await(
+                "the end of the wait",
+                () -> lane.runAfter(run).isPresent() || MachineClock.nanos() > from + WAIT + Lane.LEASE.settle());
         lane.finish(run);
         lane.awaitRun();
         return judge(strike, from, length, lane.journal().latestStateOf(run));
@@ -108,10 +114,24 @@ final class OutlastDrill {
     private Result judge(Strike strike, long from, long length, Journal.Entry run) {
         Journal.Entry next = lane.runAfter(run).orElseThrow();
         boolean hasOutlasted = length > LEASE && run.last() > from + length;
-        boolean hasWaited = strike != Strike.OUTAGE && !next.node().equals(run.node()) && next.first() >= from + WAIT - Lane.LEASE.heartbeat();
-        Result result = run.isDone() ? (hasOutlasted ? Result.OUTLASTED : Result.FINISHED) : (hasWaited ? Result.SUCCESSOR_WAITED : Result.STOPPED);
-        System.out.printf(Locale.ROOT, "%tT %s: %s of %.1f s, %s; %s ran until %.1f s, and %s began at %.1f s%n",
-                System.currentTimeMillis(), lane, strike, length / 1e9, result, run.node(), (run.last() - from) / 1e9, next.node(), (next.first() - from) / 1e9);
+        boolean hasWaited = strike != Strike.OUTAGE
+                && !next.node().equals(run.node())
+                && next.first() >= from + WAIT - Lane.LEASE.heartbeat();
+        Result result = run.isDone()
+                ? (hasOutlasted ? Result.OUTLASTED : Result.FINISHED)
+                : (hasWaited ? Result.SUCCESSOR_WAITED : Result.STOPPED);
+        System.out.printf(
+                Locale.ROOT,
+                "%tT %s: %s of %.1f s, %s; %s ran until %.1f s, and %s began at %.1f s%n",
+                System.currentTimeMillis(),
+                lane,
+                strike,
+                length / 1e9,
+                result,
+                run.node(),
+                (run.last() - from) / 1e9,
+                next.node(),
+                (next.first() - from) / 1e9);
         return result;
     }
 

@@ -28,13 +28,15 @@ class OutlastDrillIT {
         System.out.println("Seed " + seed);
         Drills.sideBySide(Service.wanted(), service -> {
             try (LocalServer server = service.start()) {
-                Drills.sideBySide(Drills.chosen("drills.lane", Lane.Kind.values()), kind -> drill(service, server, kind, old));
+                Drills.sideBySide(
+                        Drills.chosen("drills.lane", Lane.Kind.values()), kind -> drill(service, server, kind, old));
             }
         });
     }
 
     private void drill(Service service, LocalServer server, Lane.Kind kind, Version old) throws Exception {
-        Random random = new Random(seed + service.name().hashCode() + kind.name().hashCode());
+        Random random =
+                new Random(seed + service.name().hashCode() + kind.name().hashCode());
         try (Lane lane = new Lane("outlast", service, server, kind)) {
             lane.start(kind == Lane.Kind.BESIDE_OLD ? old : Version.present());
             lane.start(Version.present());
@@ -43,11 +45,14 @@ class OutlastDrillIT {
             for (Plan plan : plans(random)) {
                 results.merge(drill.strike(plan.strike, plan.aim), 1, Integer::sum);
             }
-            System.out.println(lane + " in all: " + results + ", " + lane.journal().runs().size() + " runs");
+            System.out.println(
+                    lane + " in all: " + results + ", " + lane.journal().runs().size() + " runs");
             if (kind == Lane.Kind.BESIDE_OLD) {
                 assertThat(results).as("%s", lane).doesNotContainKey(OutlastDrill.Result.OUTLASTED);
             } else {
-                assertThat(results).as("%s", lane).containsKeys(OutlastDrill.Result.OUTLASTED, OutlastDrill.Result.SUCCESSOR_WAITED);
+                assertThat(results)
+                        .as("%s", lane)
+                        .containsKeys(OutlastDrill.Result.OUTLASTED, OutlastDrill.Result.SUCCESSOR_WAITED);
             }
         }
     }

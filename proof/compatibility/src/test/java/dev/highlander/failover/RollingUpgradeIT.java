@@ -19,7 +19,9 @@ class RollingUpgradeIT {
     void an_upgrade_and_its_rollback_repeat_no_tick_and_block_no_key() throws Exception {
         Version old = Version.released("0.4.0");
         Drills.sideBySide(Service.wanted(), service -> {
-            List<Lane.Kind> kinds = service == Service.POSTGRES ? List.of(Lane.Kind.PLAIN, Lane.Kind.SAME_MACHINE) : List.of(Lane.Kind.PLAIN);
+            List<Lane.Kind> kinds = service == Service.POSTGRES
+                    ? List.of(Lane.Kind.PLAIN, Lane.Kind.SAME_MACHINE)
+                    : List.of(Lane.Kind.PLAIN);
             try (LocalServer server = service.start()) {
                 Drills.sideBySide(kinds, kind -> {
                     try (Lane lane = new Lane("upgrade", service, server, kind)) {
@@ -56,13 +58,22 @@ class RollingUpgradeIT {
             lane.end(member, "TERM");
             long ended = MachineClock.nanos();
             Journal.Entry run = lane.awaitRun();
-            System.out.printf(Locale.ROOT, "%s: %s runs %.1f s after the end of %s%n", lane, run.node(), Math.max(0, run.first() - ended) / 1e9, member.process().name());
+            System.out.printf(
+                    Locale.ROOT,
+                    "%s: %s runs %.1f s after the end of %s%n",
+                    lane,
+                    run.node(),
+                    Math.max(0, run.first() - ended) / 1e9,
+                    member.process().name());
         }
     }
 
     /** Shows that the old nodes no longer prevent reservations. */
     private static void awaitOutlasting(Lane lane) throws Exception {
         OutlastDrill drill = new OutlastDrill(lane, new Random(1));
-        lane.await("a run that outlasts a cut", () -> drill.strike(OutlastDrill.Strike.RESET, OutlastDrill.Aim.WITHIN_THE_LIMIT) == OutlastDrill.Result.OUTLASTED);
+        lane.await(
+                "a run that outlasts a cut",
+                () -> drill.strike(OutlastDrill.Strike.RESET, OutlastDrill.Aim.WITHIN_THE_LIMIT)
+                        == OutlastDrill.Result.OUTLASTED);
     }
 }

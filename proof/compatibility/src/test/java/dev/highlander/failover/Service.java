@@ -9,13 +9,17 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** The lock services on which runs reserve their key by default. */
 enum Service {
-    POSTGRES, TABLES, REDIS, KUBERNETES;
+    POSTGRES,
+    TABLES,
+    REDIS,
+    KUBERNETES;
 
     /** Returns all, or those that {@code -Ddrills.service} names. */
     static List<Service> wanted() {
         List<Service> wanted = Drills.chosen("drills.service", values());
         assumeTrue(!wanted.contains(REDIS) || RedisServer.isInstalled(), RedisServer::missing);
-        assumeTrue(!wanted.contains(KUBERNETES) || KubernetesServer.missing().isEmpty(), KubernetesServer.missing()::get);
+        assumeTrue(
+                !wanted.contains(KUBERNETES) || KubernetesServer.missing().isEmpty(), KubernetesServer.missing()::get);
         return wanted;
     }
 
