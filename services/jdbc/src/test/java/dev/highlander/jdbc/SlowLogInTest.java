@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.embedded.LocalServer;
+import dev.highlander.embedded.MySqlServer;
+import dev.highlander.embedded.MySqlServer.Make;
+import dev.highlander.embedded.PostgresServer;
+import dev.highlander.jdbc.internal.connection.UrlConnector;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Hold;
@@ -17,10 +22,12 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Properties;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -40,6 +47,37 @@ final class SlowLogInTest {
             assertThatThrownBy(() -> directory.read(Namespace.DEFAULT))
                     .isInstanceOf(UnavailableException.class)
                     .hasMessageEndingWith("[NO_REPLY]");
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void passes_a_frozen_host_of_postgres() throws Exception {
+        assertPassesFrozenHost(PostgresServer.shared(18));
+    }
+
+    @Test
+    @Tag("thorough")
+    void passes_a_frozen_host_of_mysql() throws Exception {
+        Assumptions.assumeTrue(Make.MYSQL.isInstalled(), Make.MYSQL.missing());
+        try (MySqlServer server = MySqlServer.start(Make.MYSQL)) {
+            assertPassesFrozenHost(server);
+        }
+    }
+
+    /** The kernel of a frozen server still accepts connections, and so does a proxy in front of a dead one. */
+    private static void assertPassesFrozenHost(LocalServer server) throws IOException {
+        try (ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            String url = server.url(server.port()).replace("//", "//127.0.0.1:" + frozen.getLocalPort() + ",");
+            await().atMost(Duration.ofMinutes(1))
+                    .ignoreExceptionsInstanceOf(SQLException.class)
+                    .untilAsserted(() -> {
+                        try (Connection connection = new UrlConnector(url, new Properties()).open()) {
+                            assertThat(connection.getNetworkTimeout())
+                                    .as("the limit for statements")
+                                    .isZero();
+                        }
+                    });
         }
     }
 

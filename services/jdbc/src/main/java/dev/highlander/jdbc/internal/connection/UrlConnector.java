@@ -4,17 +4,26 @@ import dev.highlander.spi.WrappingDrivers;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Properties;
+import java.util.regex.Pattern;
 
 /** Opens connections to a JDBC URL. */
 public final class UrlConnector implements Connector {
+    private static final Pattern SEVERAL_HOSTS = Pattern.compile("[^/?]*//[^/?]*,");
+
+    /** The Postgres driver tries a host with TLS and without. Both tries together must take less than a request waits for a log-in. */
+    private static final Duration SILENCE_OF_A_HOST = Duration.ofSeconds(4);
+
     private final String url;
     private final Properties properties;
+    private final boolean limitsLogIn;
 
     public UrlConnector(String url, Properties properties) {
         this.url = url;
         this.properties = (Properties) properties.clone();
         String inner = WrappingDrivers.removedFrom(url);
+        this.limitsLogIn = SEVERAL_HOSTS.matcher(inner).lookingAt() && limitLogIn(inner);
         if (inner.startsWith("jdbc:postgresql:")) {
             // One message for each statement: a network cut between Execute and Sync would leave rows locked.
             setDefault("preferQueryMode", "simple");
@@ -30,6 +39,22 @@ public final class UrlConnector implements Connector {
         }
     }
 
+    /**
+     * Two drivers wait for ever for a host that accepts the connection and says nothing, so they would never try the new primary.
+     * Returns whether a limit was set.
+     */
+    private boolean limitLogIn(String inner) {
+        if (url.contains("socketTimeout") || properties.containsKey("socketTimeout")) {
+            return false;
+        }
+        if (inner.startsWith("jdbc:postgresql:")) {
+            setDefault("socketTimeout", Long.toString(SILENCE_OF_A_HOST.toSeconds()));
+        } else if (inner.startsWith("jdbc:mysql:")) {
+            setDefault("socketTimeout", Long.toString(SILENCE_OF_A_HOST.toMillis()));
+        }
+        return properties.containsKey("socketTimeout");
+    }
+
     private void setDefault(String property, String value) {
         if (!url.contains(property)) {
             properties.putIfAbsent(property, value);
@@ -39,7 +64,11 @@ public final class UrlConnector implements Connector {
     @Override
     public Connection open() throws SQLException {
         try {
-            return DriverManager.getConnection(url, properties);
+            Connection opened = DriverManager.getConnection(url, properties);
+            if (limitsLogIn) {
+                liftLimit(opened);
+            }
+            return opened;
         } catch (SQLException | RuntimeException e) {
             String message = String.valueOf(e.getMessage());
             String hidden = PublicUrl.hiddenIn(message, url);
@@ -50,6 +79,16 @@ public final class UrlConnector implements Connector {
             throw e instanceof SQLException sql
                     ? new SQLException(hidden, sql.getSQLState(), sql.getErrorCode())
                     : new SQLException(hidden);
+        }
+    }
+
+    /** Statements have limits of their own, which may be longer. */
+    private static void liftLimit(Connection opened) throws SQLException {
+        try {
+            opened.setNetworkTimeout(Runnable::run, 0);
+        } catch (SQLException | RuntimeException e) {
+            LogIns.close(opened, false);
+            throw e;
         }
     }
 
