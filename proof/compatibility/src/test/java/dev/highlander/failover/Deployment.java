@@ -1,19 +1,20 @@
 package dev.highlander.failover;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Locale;
-import java.util.stream.Stream;
-import dev.highlander.lock.LockSettings;
-import dev.highlander.lock.Namespace;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.drills.NodeProcess;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord;
+import dev.highlander.lock.LockSettings;
+import dev.highlander.lock.Namespace;
 import dev.highlander.upgrade.Version;
-import dev.highlander.drills.NodeProcess;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
 
 /** Two nodes with the {@link HourlyJobs}, in a namespace of their own. */
 final class Deployment implements AutoCloseable {

@@ -1,22 +1,23 @@
 package dev.highlander.failover;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.time.Duration;
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Locale;
-import java.util.stream.Stream;
-import java.util.concurrent.Callable;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
-import org.junit.jupiter.api.function.Executable;
-import dev.highlander.upgrade.Version;
-import dev.highlander.drills.judge.MachineClock;
-import dev.highlander.drills.NodeProcess;
 import static org.junit.jupiter.api.Assertions.assertAll;
+
+import dev.highlander.drills.NodeProcess;
+import dev.highlander.drills.judge.MachineClock;
+import dev.highlander.upgrade.Version;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.function.Executable;
 
 /** The helpers that the drills of this package share. */
 final class Drills {

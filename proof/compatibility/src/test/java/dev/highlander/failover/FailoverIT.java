@@ -1,23 +1,23 @@
 package dev.highlander.failover;
 
-import java.time.ZoneId;
+import dev.highlander.drills.Servers;
+import dev.highlander.drills.fault.Fault;
+import dev.highlander.drills.fault.SilentProxy;
+import dev.highlander.drills.judge.MachineClock;
+import dev.highlander.embedded.LocalServer;
+import dev.highlander.lock.Lease;
 import java.time.LocalTime;
-import java.util.List;
+import java.time.ZoneId;
 import java.util.ArrayList;
-import java.util.Locale;
 import java.util.Collections;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
+import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import dev.highlander.lock.Lease;
-import dev.highlander.drills.fault.SilentProxy;
-import dev.highlander.drills.judge.MachineClock;
-import dev.highlander.embedded.LocalServer;
-import dev.highlander.drills.Servers;
-import dev.highlander.drills.fault.Fault;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Without any setting, an hourly job in a blocking call finishes exactly once through a failover, and no JVM is halted. */
 @EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")

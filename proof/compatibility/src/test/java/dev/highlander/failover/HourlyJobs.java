@@ -1,23 +1,23 @@
 package dev.highlander.failover;
 
+import dev.highlander.Highlander;
+import dev.highlander.job.JobSpec;
+import dev.highlander.job.Schedule;
+import dev.highlander.lock.LockSettings;
+import dev.highlander.lock.Namespace;
+import dev.highlander.lock.Node;
+import dev.highlander.spring.ClusterSingleton;
 import java.io.IOException;
-import java.net.Socket;
 import java.net.InetAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
-import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.core.env.Environment;
-import dev.highlander.Highlander;
-import dev.highlander.lock.LockSettings;
-import dev.highlander.lock.Node;
-import dev.highlander.lock.Namespace;
-import dev.highlander.job.JobSpec;
-import dev.highlander.job.Schedule;
-import dev.highlander.spring.ClusterSingleton;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
 
 /** An application without settings. For each outage it has two hourly jobs, and one of them has retries. */
 final class HourlyJobs {

@@ -1,10 +1,10 @@
 package dev.highlander.failover;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Map;
-import java.util.LinkedHashMap;
 import dev.highlander.drills.judge.MachineClock;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 
 /** The runs under one key, as their own lines show them. Each line has a job, a node, a try of a tick, two times, and STEP or DONE. */
 final class Journal {

@@ -1,8 +1,9 @@
 package dev.highlander.failover;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class JournalTest {
     private static List<String> violationsWith(String line) {

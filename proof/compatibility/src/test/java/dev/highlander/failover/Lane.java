@@ -1,29 +1,30 @@
 package dev.highlander.failover;
 
-import java.io.IOException;
-import java.io.FileInputStream;
-import java.io.InputStream;
-import java.net.URI;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.LinkedHashMap;
-import java.util.Optional;
-import java.util.Locale;
-import java.util.function.Predicate;
-import java.util.concurrent.Callable;
-import java.util.concurrent.Semaphore;
-import dev.highlander.lock.Lease;
-import dev.highlander.upgrade.Version;
-import dev.highlander.drills.fault.SilentProxy;
-import dev.highlander.drills.judge.MachineClock;
-import dev.highlander.drills.NodeProcess;
-import dev.highlander.embedded.LocalServer;
-import dev.highlander.embedded.Ports;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.drills.NodeProcess;
+import dev.highlander.drills.fault.SilentProxy;
+import dev.highlander.drills.judge.MachineClock;
+import dev.highlander.embedded.LocalServer;
+import dev.highlander.embedded.Ports;
+import dev.highlander.lock.Lease;
+import dev.highlander.upgrade.Version;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Semaphore;
+import java.util.function.Predicate;
 
 /**
  * The nodes of one namespace, which share two jobs under one key. The job {@code long} is always due, and runs until the drill ends it.

@@ -1,22 +1,23 @@
 package dev.highlander.failover;
 
-import java.io.IOException;
-import java.io.FileOutputStream;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.WhenStuck;
-import dev.highlander.lock.LockSettings;
-import dev.highlander.lock.Lease;
-import dev.highlander.lock.Node;
-import dev.highlander.lock.Namespace;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Run;
 import dev.highlander.job.Schedule;
-import static java.nio.charset.StandardCharsets.US_ASCII;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.LockSettings;
+import dev.highlander.lock.Namespace;
+import dev.highlander.lock.Node;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
 
 /** A Java node of a {@link Lane}. With an {@code outlast} of zero, it uses only what 0.4.0 has. */
 final class LaneNode {

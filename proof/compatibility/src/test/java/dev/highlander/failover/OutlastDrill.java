@@ -1,11 +1,11 @@
 package dev.highlander.failover;
 
-import java.util.List;
-import java.util.Random;
-import java.util.Locale;
-import dev.highlander.upgrade.Version;
 import dev.highlander.drills.fault.SilentProxy;
 import dev.highlander.drills.judge.MachineClock;
+import dev.highlander.upgrade.Version;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
 
 /** Strikes the holder of a {@link Lane} during a run, and tells what became of that run. */
 final class OutlastDrill {

@@ -1,18 +1,19 @@
 package dev.highlander.failover;
 
-import java.util.List;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.embedded.LocalServer;
+import dev.highlander.upgrade.Version;
 import java.util.ArrayList;
-import java.util.Map;
-import java.util.EnumMap;
-import java.util.Random;
 import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import dev.highlander.upgrade.Version;
-import dev.highlander.embedded.LocalServer;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** No fault on either side of a reservation's limit makes two runs overlap, or repeats a tick. All lanes run side by side. */
 @EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")

@@ -1,15 +1,15 @@
 package dev.highlander.failover;
 
+import dev.highlander.drills.judge.MachineClock;
+import dev.highlander.embedded.LocalServer;
+import dev.highlander.upgrade.Version;
 import java.util.List;
-import java.util.Random;
 import java.util.Locale;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import dev.highlander.upgrade.Version;
-import dev.highlander.drills.judge.MachineClock;
-import dev.highlander.embedded.LocalServer;
 
 /** Deployments between 0.4.0, which knows no reservations, and this version. A run is open at each step. */
 @EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")

@@ -1,11 +1,12 @@
 package dev.highlander.failover;
 
-import java.util.List;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.highlander.embedded.KubernetesServer;
 import dev.highlander.embedded.LocalServer;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.embedded.RedisServer;
-import dev.highlander.embedded.KubernetesServer;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import java.util.List;
 
 /** The lock services on which runs reserve their key by default. */
 enum Service {

@@ -1,12 +1,12 @@
 package dev.highlander.failover;
 
 import java.io.IOException;
-import java.net.Socket;
-import java.net.ServerSocket;
 import java.net.InetAddress;
-import java.util.List;
-import java.util.ArrayList;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.util.ArrayList;
+import java.util.List;
 
 /** A server that the jobs call. It counts the calls, and each call blocks until the drill ends it. */
 final class SlowServer implements AutoCloseable {
