@@ -15,6 +15,7 @@ public final class Main {
             usage: highlander bench [--rounds N [WORD...]]
                    highlander bench defaults [N [WORD...]]
                    highlander bench ticks [N [FAULT...]]
+                   highlander bench outage
                    highlander bench first [N [WORD...]]
                    highlander bench keys [N...]
                    highlander bench decisions [options of JMH]
@@ -34,6 +35,10 @@ public final class Main {
             ticks: counts the ticks of scheduled jobs that ran twice, were lost or came late, with Highlander, ShedLock and
             db-scheduler. Each fault strikes N times, 2 unless given, and takes a minute. The faults are deployment, kill,
             freeze, cut and skew, which needs the program faketime. Name some of them to leave out the others.
+
+            outage: stops Postgres for 60 s during a long run, with Highlander and ShedLock. It shows whether the run
+            finished, any overlap, and the time until the next run. It shows the same for a node that is killed during
+            its run. This takes up to 8 minutes.
 
             first: how long the first handover in the life of two JVMs takes, on each lock service, with
             highlander run, and with a plain pg_advisory_lock. N times, 10 unless given, which takes
@@ -67,6 +72,8 @@ public final class Main {
                 && (rest.length == 0 || rest[0].matches("[1-9]\\d{0,2}"))
                 && Arrays.stream(rest).skip(1).allMatch(TickFault.words()::contains)) {
             Ticks.run(times(rest, 2), words(rest));
+        } else if (what.equals("outage") && rest.length == 0) {
+            LongRun.run();
         } else if (what.equals("decisions")) {
             org.openjdk.jmh.Main.main(rest);
         } else if (args.length == 0

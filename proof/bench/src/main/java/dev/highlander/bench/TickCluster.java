@@ -29,6 +29,7 @@ final class TickCluster implements AutoCloseable {
     private static final List<String> SKEWS = List.of("+3s", "-3s", "+0");
 
     final Contender contender;
+    private final Class<?> program;
     private final Path directory;
     private final List<Place> places = new ArrayList<>();
     private final List<Path> logs = new ArrayList<>();
@@ -48,8 +49,10 @@ final class TickCluster implements AutoCloseable {
         }
     }
 
-    TickCluster(Contender contender, PostgresServer server, Path directory) throws IOException {
+    /** Each node runs {@code program}, which takes the arguments of {@link TickNode#main}. */
+    TickCluster(Contender contender, Class<?> program, PostgresServer server, Path directory) throws IOException {
         this.contender = contender;
+        this.program = program;
         this.directory = Files.createDirectories(directory);
         String database = server.newDatabase();
         while (places.size() < SKEWS.size()) {
@@ -62,13 +65,17 @@ final class TickCluster implements AutoCloseable {
         Path log = directory.resolve(name + ".log");
         logs.add(log);
         List<String> command = new ArrayList<>(clock);
-        command.addAll(JavaCommand.of(TickNode.class, List.of(contender.name(), name, url, log.toString())));
+        command.addAll(JavaCommand.of(program, List.of(contender.name(), name, url, log.toString())));
         return NodeProcess.start(name, log, command);
+    }
+
+    void awaitNodes() throws InterruptedException {
+        await("all nodes have started", () -> places.stream().allMatch(TickCluster::isReady));
     }
 
     /** Waits until all nodes take part, and each job has finished a run. */
     void warmUp() throws InterruptedException {
-        await("all nodes have started", () -> places.stream().allMatch(TickCluster::isReady));
+        awaitNodes();
         await(
                 "each job has run",
                 () -> runs(0).stream()
@@ -128,14 +135,27 @@ final class TickCluster implements AutoCloseable {
         long since = nanos();
         while (nanos() - since < millis(3 * Timetable.SPACING)) {
             for (Place place : candidates) {
-                if (lines(place.node.log()).stream()
-                        .anyMatch(line -> line.kind() == Line.Kind.START && line.at() > since)) {
+                if (beganRun(place, since)) {
                     return place;
                 }
             }
             keepUp(nanos() + millis(50));
         }
         return candidates.get(0);
+    }
+
+    private static boolean beganRun(Place place, long since) {
+        return lines(place.node.log()).stream().anyMatch(line -> line.kind() == Line.Kind.START && line.at() > since);
+    }
+
+    /** Waits until a node has begun a run after {@code since}, a moment of {@link MachineClock}, and returns that node. */
+    NodeProcess awaitRun(long since) throws InterruptedException {
+        await("a run has begun", () -> places.stream().anyMatch(place -> beganRun(place, since)));
+        return places.stream()
+                .filter(place -> beganRun(place, since))
+                .findFirst()
+                .orElseThrow()
+                .node;
     }
 
     private void replace(Place place, String signal) throws InterruptedException {

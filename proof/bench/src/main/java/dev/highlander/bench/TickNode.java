@@ -88,11 +88,15 @@ public final class TickNode {
                             Instant.ofEpochMilli(Timetable.latestTick(job, after.toEpochMilli()) + PERIOD)));
             var unused = highlander.schedule(Timetable.name(job), schedule, run -> work(job, run.term()::ensureHeld));
         });
-        var unused = highlander.locks().listen(condition -> tellIfReady(highlander));
-        tellIfReady(highlander);
+        tellWhenReady(highlander, log);
     }
 
-    private void tellIfReady(Highlander highlander) {
+    static void tellWhenReady(Highlander highlander, LineLog log) {
+        var unused = highlander.locks().listen(condition -> tellIfReady(highlander, log));
+        tellIfReady(highlander, log);
+    }
+
+    private static void tellIfReady(Highlander highlander, LineLog log) {
         if (highlander.locks().condition().phase() == Condition.Phase.READY) {
             log.add(Line.Kind.READY, 0);
         }

@@ -63,7 +63,7 @@ final class Ticks implements AutoCloseable {
             // A frozen node would not notice that this process has ended.
             Runtime.getRuntime().addShutdownHook(new Thread(ticks::close));
             for (Contender contender : Contender.values()) {
-                ticks.clusters.add(new TickCluster(contender, server, logs.resolve(contender.name())));
+                ticks.clusters.add(new TickCluster(contender, TickNode.class, server, logs.resolve(contender.name())));
             }
             ticks.onAll(TickCluster::warmUp);
             long began = nanos();
