@@ -210,6 +210,9 @@ public final class AgentDrill implements AutoCloseable {
         List<String> words = new ArrayList<>(List.of("agent", "--node", name, "--http", "" + port, "--log", "json"));
         words.addAll(List.of("--guard-by", number == 0 ? "portable" : "auto"));
         words.addAll(List.of("--output-directory", directory.resolve(name).toString()));
+        // Faults come faster than reservations end, so most scheduled jobs would wait, and leave their last ticks
+        // unrecorded.
+        words.addAll(List.of("--outlast", "0"));
         words.addAll(options);
         words.add(directory.resolve("jobs.yaml").toString());
         return new Agent(number, name, port, highlander(number, name, words));
