@@ -41,6 +41,8 @@ class OutlastDrillIT {
         try (Lane lane = new Lane("outlast", service, server, kind)) {
             lane.start(kind == Lane.Kind.BESIDE_OLD ? old : Version.present());
             lane.start(Version.present());
+            long begun = lane.awaitRun().last();
+            lane.await("a run of one lease", () -> lane.awaitRun().last() > begun + Lane.LEASE.nanos());
             OutlastDrill drill = new OutlastDrill(lane, random);
             Map<OutlastDrill.Result, Integer> results = new EnumMap<>(OutlastDrill.Result.class);
             for (Plan plan : plans(random)) {
@@ -66,6 +68,9 @@ class OutlastDrillIT {
             }
         }
         Collections.shuffle(plans, random);
+        // The plain kill comes first. Later, the holder may be without its lock, and then no standby watches for its
+        // death.
+        Collections.swap(plans, 0, plans.indexOf(new Plan(OutlastDrill.Strike.KILL, OutlastDrill.Aim.AT_THE_LEASE)));
         return plans;
     }
 }
