@@ -144,8 +144,8 @@ public interface Singleton extends AutoCloseable {
     /**
      * Stops the child if it runs here, and releases the key. Idempotent.
      *
-     * <p>Waits for at most the child's grace plus a second for its kill, and for a tenth of the lease more if the pod has a
-     * label. Leaves the thread's interrupt flag as it was. If the child itself or a listener calls this, it begins the stop and does
+     * <p>Waits for at most the child's grace plus a second for its kill, and for less than half a lease more to remove
+     * a pod's label and a reservation. Leaves the thread's interrupt flag as it was. If the child itself or a listener calls this, it begins the stop and does
      * not wait.
      *
      * @throws dev.highlander.lock.StuckChildException if the child ignores its kill: its key is not released

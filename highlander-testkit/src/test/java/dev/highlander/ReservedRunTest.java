@@ -265,6 +265,34 @@ class ReservedRunTest {
     }
 
     @Test
+    void a_retired_job_keeps_its_reservation_and_waits_for_its_outcome_within_its_grace() {
+        OpenSingleton job = start(node, HOURLY);
+        job.retire();
+        time.runUntilIdle();
+        away(ofSeconds(8));
+
+        finish();
+        time.advance(ofSeconds(15));
+        assertThat(job.state()).isEqualTo(State.STOPPING);
+        outage(ZERO);
+
+        assertThat(job.state()).isEqualTo(State.CLOSED);
+        assertThat(record().isFree()).isTrue();
+    }
+
+    @Test
+    void the_guard_gets_the_deadline_of_a_run_that_has_to_stop() {
+        List<Duration> told = new ArrayList<>();
+        Reserver.of(start(node, HOURLY).term().orElseThrow()).beforeFreeing(told::add);
+        away(ofSeconds(20));
+        shelf.unmarked = List.of("old");
+
+        outage(ZERO);
+
+        assertThat(told).containsExactly(ofSeconds(4));
+    }
+
+    @Test
     void with_an_outlast_of_zero_nothing_is_reserved() {
         start(node.outlast(ZERO), HOURLY);
         time.advance(ofMinutes(1));

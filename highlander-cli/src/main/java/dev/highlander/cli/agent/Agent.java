@@ -9,6 +9,7 @@ import dev.highlander.cli.jobfile.JobFile;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.place.Place;
 import dev.highlander.internal.placement.Mobility;
+import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.internal.verdict.Listing;
 import dev.highlander.lock.Key;
@@ -215,7 +216,11 @@ public final class Agent {
         slot.next = next;
         if (!slot.isRetired) {
             slot.isRetired = true;
-            stoppers.execute(() -> closeQuietly(slot.singleton));
+            if (slot.job.definition().timing().isPresent()) {
+                ((OpenSingleton) slot.singleton).retire(); // its run may go on for hours
+            } else {
+                stoppers.execute(() -> closeQuietly(slot.singleton));
+            }
         }
     }
 

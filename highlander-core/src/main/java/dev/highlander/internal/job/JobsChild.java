@@ -2,6 +2,7 @@ package dev.highlander.internal.job;
 
 import dev.highlander.Term;
 import dev.highlander.internal.job.schedule.Turn;
+import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.supervisor.JvmExit;
 import dev.highlander.internal.supervisor.StopHooks;
 import dev.highlander.supervisor.Child;
@@ -105,8 +106,11 @@ final class JobsChild implements Child {
         }
     }
 
+    /** A reserved run that has ended in an outage keeps its term, or the next one would take it for lost and might repeat it. */
     private void endIfIdle() {
-        if (isIdle()) {
+        if (Reserver.of(term).isReserved() && !isOver()) {
+            patience = agenda.at(Time.plus(time.nanos(), RECORD_PATIENCE_NANOS), this::endIfIdle);
+        } else if (isIdle()) {
             end(Exit.stopped(), "");
         }
     }

@@ -167,13 +167,13 @@ public final class ReservedHold implements Hold, Reserver {
 
     /**
      * Frees the key after the child has ended. Returns false if it is free already. Otherwise {@code then} runs after that write, or
-     * after a tenth of the lease if that comes first. Without this wait, a process that exits would leave its key reserved.
+     * after 0.3 leases if that comes first. Without this wait, a process that exits would leave its key reserved.
      */
     public boolean awaitsFreeing(Runnable then) {
         if (machine == null || machine.isFreed()) {
             return false;
         }
-        decisions.at(time.nanos() + node.lease.margin(), () -> runAll(releases));
+        decisions.at(time.nanos() + node.lease.replyLimit(), () -> runAll(releases));
         releases.add(then);
         post(this::end);
         return true;
@@ -265,6 +265,11 @@ public final class ReservedHold implements Hold, Reserver {
                     !runs.isEmpty(),
                     runs.isEmpty() ? 0 : Collections.max(runs.values()).toNanos());
         }
+    }
+
+    @Override
+    public boolean isReserved() {
+        return deadline.extra() > 0;
     }
 
     @Override
@@ -375,16 +380,22 @@ public final class ReservedHold implements Hold, Reserver {
         } else if (action instanceof ReservationAction.Lose lose) {
             isRevoked = lose.why() == Loss.REVOKED;
             claimant.lost(this, lose.why());
+            if (guards.areThere()) {
+                fork(() -> guards.tell(remaining()));
+            }
         } else if (action instanceof ReservationAction.EndTerm) {
             claimant.outlived(this);
         } else if (action instanceof ReservationAction.DoubtStore) {
             claimant.doubtStore();
         } else if (action instanceof ReservationAction.Outlasted outage) {
             long connectedAt = time.nanos() - outage.ago();
-            decisions.execute(() -> time.fork(
-                    "highlander-after-outage",
-                    () -> outageListeners.tell(Duration.ofNanos(time.nanos() - connectedAt))));
+            fork(() -> outageListeners.tell(Duration.ofNanos(time.nanos() - connectedAt)));
         }
+    }
+
+    /** Forks in a step of its own, so that a lack of threads can't cut the present step short. */
+    private void fork(Runnable work) {
+        decisions.execute(() -> time.fork("highlander-reservations", work));
     }
 
     /** Runs on the thread for writes. */

@@ -35,11 +35,16 @@ public interface Reserver {
     /** Says that {@code job} has neither a run nor background work, and that its outcome is stored. */
     default void free(Object job) {}
 
+    /** Whether the term has a reservation now. */
+    default boolean isReserved() {
+        return false;
+    }
+
     /** Says that a later term has written the record of a job. */
     default void superseded() {}
 
     /**
-     * Gives {@code guard} the remaining time of the hold before the key is freed. Another process that enforces the deadline must get the
+     * Gives {@code guard} the remaining time of the hold when it is lost, and before the key is freed. Another process that enforces the deadline must get the
      * shorter one first, because this process could freeze right after the write.
      */
     default Subscription beforeFreeing(Consumer<Duration> guard) {

@@ -181,6 +181,11 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
         return runner.hashCode();
     }
 
+    /** Begins to close in a process that stays, so a run keeps its reservation during its grace. */
+    public void retire() {
+        runner.stop(StopReason.YIELDED, Long.MAX_VALUE);
+    }
+
     /** Begins to close, and does not wait. */
     public void beginToClose() {
         runner.stop(StopReason.SHUTDOWN, Long.MAX_VALUE);

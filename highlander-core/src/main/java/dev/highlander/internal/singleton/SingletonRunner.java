@@ -273,7 +273,9 @@ public final class SingletonRunner implements Child {
             }
             decide(event);
             closing |= event instanceof Event.Close;
-            if (event instanceof Event.Close && tenure.hold instanceof ReservedHold hold) {
+            if (event instanceof Event.Close close
+                    && close.why() != StopReason.YIELDED
+                    && tenure.hold instanceof ReservedHold hold) {
                 hold.shutsDown();
             }
             if (closing && machine.state() == State.STUCK) {
@@ -345,7 +347,7 @@ public final class SingletonRunner implements Child {
         }
     }
 
-    /** Postpones all actions until the label and the reservation are removed, each for a tenth of the lease at most. */
+    /** Postpones all actions until the label and the reservation are removed, for a part of the lease at most. */
     private void cleanUpBefore(Action release) {
         try {
             endTerm();

@@ -12,6 +12,7 @@ import dev.highlander.internal.job.record.JobRecord.Ending;
 import dev.highlander.internal.job.record.KeyRecords;
 import dev.highlander.internal.job.record.LastOutput;
 import dev.highlander.internal.request.Requester;
+import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.Stamp;
 import dev.highlander.jdbc.JdbcLocks;
@@ -97,6 +98,19 @@ class PromisedJobsTest {
             assertThat(stored.terms()).containsAll(terms);
             Promises.in("key-records.txt").areExactly(lines(stored.texts()));
         }
+    }
+
+    @Test
+    void versions_read_each_others_reservations() throws Exception {
+        Key key = Key.of("nightly export");
+        String id = Reservation.idOf(key);
+        Reservation record = new Reservation(
+                key, 7, "node a", Reservation.USUAL, Reservation.termOf(id, 6), true, TICK.toEpochMilli(), 2, "a.2");
+
+        assertThat(Reservation.parse(record.text())).contains(record);
+        Promises.in("reservations.txt")
+                .areExactly(List.of(
+                        id + " " + record.text(), id + " " + record.freed("b.1").text()));
     }
 
     @Test

@@ -284,12 +284,15 @@ public final class TableProtocol {
             contest.claims.add(held.claim()); // other claims of this process come first
         }
         if (held.life() == life) {
-            giveUp(contest.key, held.token(), isUnused ? held.previous() : OptionalLong.empty());
+            giveUp(
+                    contest.key,
+                    held.token(),
+                    isUnused ? OptionalLong.of(held.previous().orElse(0)) : OptionalLong.empty());
         }
         reopen(contest);
     }
 
-    /** {@code passedOn} is the previous token of a term that never started. */
+    /** {@code passedOn} is the previous token of a term that never started, or 0 if that token is unknown. */
     private void giveUp(String key, long token, OptionalLong passedOn) {
         givenUp.put(key, token);
         textsFirst = true;
@@ -914,8 +917,10 @@ public final class TableProtocol {
      * incarnation of the server, because each later term has then changed the row.
      */
     private OptionalLong previousToken(Life present, Contest contest, long seen) {
-        return present.sharesServerWith(contest.lastHolder)
-                ? OptionalLong.of(unused.skip(contest.key, seen))
+        long previous = unused.skip(contest.key, seen);
+        boolean isUnknown = previous == 0 && seen != 0;
+        return present.sharesServerWith(contest.lastHolder) && !isUnknown
+                ? OptionalLong.of(previous)
                 : OptionalLong.empty();
     }
 

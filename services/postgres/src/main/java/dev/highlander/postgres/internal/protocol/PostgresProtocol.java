@@ -337,7 +337,7 @@ public class PostgresProtocol {
     /** The token of the term before a startable hold, if no other term can have started a child in between. */
     public OptionalLong previousToken(long hold) {
         Tenure held = tenures.get(hold);
-        return held == null || held.previous == 0 ? OptionalLong.empty() : OptionalLong.of(previous(held));
+        return held == null || previous(held) == 0 ? OptionalLong.empty() : OptionalLong.of(previous(held));
     }
 
     /**
@@ -618,7 +618,7 @@ public class PostgresProtocol {
         if (!clean.isEmpty()) {
             for (Tenure held : clean) {
                 tenures.become(held, Phase.UNLOCKING);
-                if (!held.isUsed && held.previous != 0) {
+                if (!held.isUsed) { // even if the term before is unknown, as after a failover
                     actions.add(new Action.Say(unused.own(held.lock.wire(), held.token, previous(held))));
                 }
             }

@@ -105,6 +105,14 @@ class BeginRulesTest {
     }
 
     @Test
+    void an_unused_term_does_not_count_even_if_the_term_before_it_is_unknown() {
+        node.on(new Event.Release(node.startable(1, KEY, 5).hold(), true));
+        node.cleaned();
+
+        assertThat(node.the(Action.Say.class).text()).isEqualTo("unused " + KEY.wire() + " 5 0");
+    }
+
+    @Test
     void unused_terms_are_forgotten_with_the_session_because_another_server_may_reuse_their_tokens() {
         node.hear(HOLDER, "say unused " + KEY.wire() + " 4 3");
         node.disconnected(Loss.DISCONNECTED);
