@@ -1,6 +1,6 @@
 package dev.highlander.internal.reservation;
 
-/** What reservations mean for one hold at present. The kind says what {@code detail} contains. */
+/** The present effect of reservations on one hold. The kind says what {@code detail} contains. */
 public record ReservationStatus(Kind kind, String detail) {
     public static final ReservationStatus NONE = new ReservationStatus(Kind.NONE, "");
 

@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What the records and the nodes say about the reservations of a namespace. A lock service knows nothing of them, so it lists a waiting
+ * The reservations of a namespace, as the records and the nodes show them. A lock service knows nothing of them, so it lists a waiting
  * successor as running, and leaves out a run that goes on without its lock. This class corrects such lists for people.
  */
 public final class Reservations {
