@@ -404,7 +404,10 @@ class UnseenAlertsTest {
 
         Files.writeString(jobs, good + "  absent: {command: no-such-program}\n");
         agent.reload();
-        timeline.then(ofMinutes(10), agent.await(scrape -> scrape.sum("highlander_agent_unfit_jobs") == 1))
+        timeline.then(
+                        ofMinutes(10),
+                        agent.await(scrape -> scrape.sum("highlander_agent_unfit_jobs") == 1
+                                && scrape.sum("highlander_agent_file_errors") == 0))
                 .fires("HighlanderNodeProblem JOB_UNFIT");
 
         good += "  report: {shell: echo done, schedule: '0 0 29 2 *', ping: 'http://127.0.0.1:" + Ports.take() + "'}\n";

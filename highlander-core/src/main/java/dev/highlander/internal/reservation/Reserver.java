@@ -59,7 +59,7 @@ public interface Reserver {
         return () -> {};
     }
 
-    /** The JDBC URL of the locks, without secrets. Empty if they are not in a database. */
+    /** The JDBC URL of the locks, which may hold a password. Empty if they are not in a database. */
     default Optional<String> jdbcUrl() {
         return Optional.empty();
     }

@@ -52,7 +52,7 @@ public interface ReservationShelf {
     /** Says whether a run relies on a reservation. If so, the node reconnects without backing off, so that it sees an unmarked node in time. */
     void reconnectUrgently(boolean isUrgent);
 
-    /** The JDBC URL of the locks, without secrets. Empty if they are not in a database, or have never connected. */
+    /** The JDBC URL of the locks, which may hold a password. Empty if they are not in a database, or have never connected. */
     default Optional<String> jdbcUrl() {
         return Optional.empty();
     }

@@ -4,7 +4,6 @@ import dev.highlander.internal.lifeline.Announcement;
 import dev.highlander.internal.lifeline.AnnouncementFormat;
 import dev.highlander.internal.lifeline.RunId;
 import dev.highlander.internal.thread.Daemons;
-import dev.highlander.jdbc.internal.connection.PublicUrl;
 import dev.highlander.lock.Check;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
@@ -513,7 +512,7 @@ public final class PostgresSession implements Runnable {
                     new SessionConnection(link, settings, admitted.timeline(), admitted.ledger(), conversation);
             String url =
                     Objects.requireNonNullElse(link.connection().getMetaData().getURL(), "");
-            jdbcUrl = Optional.of(PublicUrl.of(url));
+            jdbcUrl = Optional.of(url);
             if (listens) {
                 lifelines.connected(url);
             }
