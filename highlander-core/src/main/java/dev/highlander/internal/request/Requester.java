@@ -242,7 +242,7 @@ public record Requester(
                 awaited = open;
                 MoveHandler.LOG.log(
                         Level.WARNING,
-                        Sentences.reserved(open.get(0)) + " Waiting for up to "
+                        Sentences.reserved(open.get(0)) + " Waiting for about "
                                 + DurationText.of(Duration.ofNanos(runs.waitingNanos(open.get(0)))) + ".");
             } else if (!awaited.containsAll(open)) {
                 return verdict.reservedBy(open.get(0)); // it renews, so it lives, and this wait might never end

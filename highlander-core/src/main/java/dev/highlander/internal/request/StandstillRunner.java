@@ -53,6 +53,7 @@ public final class StandstillRunner {
     private static final String ONLY_STORED = "It obeys only requests that the lock service has stored.";
 
     private static final long LOOK_AGAIN_NANOS = 20_000_000L;
+    private static final int MOST_ASKERS = 16;
 
     /** Identifies this runner, because a process may have several. */
     private final String id = UUID.randomUUID().toString();
@@ -65,7 +66,9 @@ public final class StandstillRunner {
     private final List<String> names;
 
     private volatile KnownStandstills known = KnownStandstills.NONE;
-    private volatile @Nullable Change lastHeard;
+
+    /** Askers repeat their requests, and several may be at work. Each request is logged once. */
+    private volatile List<Change> lastHeard = List.of();
     /** Counts the reads that have reached the machine. */
     private final AtomicLong reads = new AtomicLong();
 
@@ -210,8 +213,10 @@ public final class StandstillRunner {
         }
         step(now -> machine.hear(text, now));
         for (StandstillMessage each : StandstillMessage.parse(text)) {
-            if (each instanceof Change change && !change.equals(lastHeard)) {
-                lastHeard = change;
+            if (each instanceof Change change && !lastHeard.contains(change)) {
+                lastHeard = Stream.concat(Stream.of(change), lastHeard.stream())
+                        .limit(MOST_ASKERS)
+                        .toList();
                 String asker = change instanceof Begin begin ? begin.what().asker() : ((End) change).asker();
                 concerned(change.subject()).stream()
                         .findFirst()

@@ -5,6 +5,11 @@ public record ReservationStatus(Kind kind, String detail) {
     public static final ReservationStatus NONE = new ReservationStatus(Kind.NONE, "");
 
     /** The names are part of a {@link ReservationReport}, and of a metric. */
+    /** The remedy for {@link Kind#PREVENTED}. A look does not show why a node lacks its mark. */
+    public static final String FOR_PREVENTERS =
+            "Upgrade these nodes if they are older than 0.5.0. Otherwise grant their roles select, insert,"
+                    + " update and delete on the table of job records; on Postgres, on every highlander_jobs of the database.";
+
     public enum Kind {
         NONE,
         /** The start waits for the reservation of the node {@code detail}. That is empty if the record is damaged. */

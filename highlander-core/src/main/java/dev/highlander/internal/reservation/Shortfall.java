@@ -15,7 +15,7 @@ public enum Shortfall {
     VOLATILE_STORE(
             "The run has not reserved its key, because this Redis may lose records. Give it an append-only file and no eviction, or set outlast."),
     OLDER_NODE(
-            "The run had no reservation, because these nodes would ignore it: %s. Upgrade them to 0.5.0, and let them use the records of jobs."),
+            "The run had no reservation, because these nodes would ignore it: %s. " + ReservationStatus.FOR_PREVENTERS),
     SHORT_PERIOD(
             "The run has not reserved its key, because the job's period is below 30 s or the lease. Set outlast, so that its runs outlast an outage."),
     SHUTDOWN(

@@ -140,10 +140,10 @@ final class LogLines {
                                 + " --force\".";
             case UNKNOWN -> "not starting yet, because it is unknown whether a run has reserved the key. " + detail;
             case WITHOUT_LOCK ->
-                "lost the lock, but the run goes on, because it has reserved the key. Other nodes wait for it.";
+                "lost the lock, but the run goes on, because it has reserved the key. Other nodes wait for it, and this node gives the key up when no run is left.";
             case PREVENTED ->
-                unreserved + "These nodes would ignore a reservation: " + detail
-                        + ". Upgrade them to 0.5.0, and let them use the records of jobs.";
+                unreserved + "These nodes would ignore a reservation: " + detail + ". "
+                        + ReservationStatus.FOR_PREVENTERS;
             case FAILED -> unreserved + detail;
         };
         return text == null ? Optional.empty() : Optional.of(new Line(Level.WARNING, text, null));

@@ -5,6 +5,7 @@ import dev.highlander.Singleton;
 import dev.highlander.SingletonListener;
 import dev.highlander.State;
 import dev.highlander.Transition;
+import dev.highlander.internal.log.LastingLog;
 import dev.highlander.internal.log.TypedLog;
 import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.lock.Condition.Phase;
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Reports the changes of a singleton to the log and to listeners. Both may block, so they run on the listener thread. */
 final class SingletonReporter {
+    /** The command {@code highlander} shows this log even without {@code -v}. */
+    private static final System.Logger OUTAGES = LastingLog.named("dev.highlander.lock.outage");
+
     /** A shorter wait is not logged. */
     private static final long BRIEF_NANOS = 300_000_000L;
 
@@ -187,7 +191,7 @@ final class SingletonReporter {
             }
             if (!isRepeated) {
                 LogLines.reservation(key, status, wait)
-                        .ifPresent(line -> log.log(line.level(), key + ": " + line.text()));
+                        .ifPresent(line -> OUTAGES.log(line.level(), key + ": " + line.text()));
             }
         });
     }

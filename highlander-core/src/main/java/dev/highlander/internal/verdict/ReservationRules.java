@@ -6,6 +6,7 @@ import static dev.highlander.internal.verdict.Concern.Level.WARNING;
 import dev.highlander.internal.request.Sentences;
 import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.reservation.ReservationReport;
+import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.internal.reservation.ReservationStatus.Kind;
 import dev.highlander.internal.status.Reservations;
 import dev.highlander.job.JobStatus;
@@ -48,8 +49,8 @@ final class ReservationRules {
                 ? Optional.empty()
                 : Optional.of(NOTE.of(
                         "These nodes prevent reservations: " + Sentences.list(nodes) + ".",
-                        "So a long outage of the lock service would stop the runs of all nodes."
-                                + " Upgrade these nodes to 0.5.0, and let them use the records of jobs."));
+                        "So a long outage of the lock service would stop the runs of all nodes. "
+                                + ReservationStatus.FOR_PREVENTERS));
     }
 
     /** Whether a successor waits for a known time, so that its takeover is not late. */

@@ -22,6 +22,7 @@ class SingletonMachineCellsTest {
             STANDBY  Granted   -> SETTLING: SETTLING GRANTED
             STANDBY  Startable -> STANDBY:
             STANDBY  Lost      -> STANDBY:
+            STANDBY  Outlived  -> STANDBY:
             STANDBY  Started   -> STANDBY:
             STANDBY  Ended     -> STANDBY:
             STANDBY  FoundStuck -> STANDBY:
@@ -37,6 +38,7 @@ class SingletonMachineCellsTest {
             SETTLING Granted   -> SETTLING:
             SETTLING Startable -> STARTING: STARTING SETTLED, start
             SETTLING Lost      -> STANDBY: release, STANDBY DISCONNECTED
+            SETTLING Outlived  -> SETTLING:
             SETTLING Started   -> SETTLING:
             SETTLING Ended     -> SETTLING:
             SETTLING FoundStuck -> SETTLING:
@@ -52,6 +54,7 @@ class SingletonMachineCellsTest {
             STARTING Granted   -> STARTING:
             STARTING Startable -> STARTING:
             STARTING Lost      -> STOPPING: STOPPING DISCONNECTED, stop LOST 2.4s
+            STARTING Outlived  -> STOPPING: STOPPING EXPIRED, stop YIELDED 5.0s
             STARTING Started   -> RUNNING: RUNNING STARTED
             STARTING Ended     -> CLOSED: withdraw, release, CLOSED COMPLETED, over COMPLETED
             STARTING FoundStuck -> STARTING:
@@ -67,6 +70,7 @@ class SingletonMachineCellsTest {
             RUNNING  Granted   -> RUNNING:
             RUNNING  Startable -> RUNNING:
             RUNNING  Lost      -> STOPPING: STOPPING DISCONNECTED, stop LOST 2.4s
+            RUNNING  Outlived  -> STOPPING: STOPPING EXPIRED, stop YIELDED 5.0s
             RUNNING  Started   -> RUNNING:
             RUNNING  Ended     -> CLOSED: withdraw, release, CLOSED COMPLETED, over COMPLETED
             RUNNING  FoundStuck -> RUNNING:
@@ -82,6 +86,7 @@ class SingletonMachineCellsTest {
             STOPPING Granted   -> STOPPING:
             STOPPING Startable -> STOPPING:
             STOPPING Lost      -> STOPPING: stop SHUTDOWN 2.4s
+            STOPPING Outlived  -> STOPPING:
             STOPPING Started   -> STOPPING:
             STOPPING Ended     -> CLOSED: withdraw, release, CLOSED STOPPED, over COMPLETED
             STOPPING FoundStuck -> STOPPING: kill SHUTDOWN
@@ -97,6 +102,7 @@ class SingletonMachineCellsTest {
             STUCK    Granted   -> STUCK:
             STUCK    Startable -> STUCK:
             STUCK    Lost      -> STUCK: stuck lost halting
+            STUCK    Outlived  -> STUCK:
             STUCK    Started   -> STUCK:
             STUCK    Ended     -> CLOSED: withdraw, release, CLOSED STOPPED, over COMPLETED
             STUCK    FoundStuck -> STUCK:
@@ -112,6 +118,7 @@ class SingletonMachineCellsTest {
             CLOSED   Granted   -> CLOSED: release
             CLOSED   Startable -> CLOSED:
             CLOSED   Lost      -> CLOSED:
+            CLOSED   Outlived  -> CLOSED:
             CLOSED   Started   -> CLOSED:
             CLOSED   Ended     -> CLOSED:
             CLOSED   FoundStuck -> CLOSED:
@@ -174,6 +181,7 @@ class SingletonMachineCellsTest {
             case "Granted" -> MachineBench.GRANTED;
             case "Startable" -> MachineBench.STARTABLE;
             case "Lost" -> MachineBench.LOST;
+            case "Outlived" -> new Event.Outlived();
             case "Started" -> MachineBench.STARTED;
             case "Ended" -> MachineBench.ENDED;
             case "FoundStuck" -> new Event.FoundStuck();
