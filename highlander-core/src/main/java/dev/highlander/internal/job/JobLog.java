@@ -1,5 +1,6 @@
 package dev.highlander.internal.job;
 
+import dev.highlander.internal.job.record.FailedRuns;
 import dev.highlander.internal.log.LastingLog;
 import dev.highlander.internal.log.TypedLog;
 import dev.highlander.job.JobSpec;
@@ -89,6 +90,13 @@ public final class JobLog {
 
     static void failed(String job, RunRecord run, Throwable failure) {
         log(Level.ERROR, job, "has failed in " + ticks(run) + ".", failure);
+    }
+
+    static void leaves(String job) {
+        warn(
+                job,
+                "has failed at least " + FailedRuns.IN_A_ROW
+                        + " times in a row on this node, so its key moves to a standby.");
     }
 
     static void endedByInterrupt(String job, Throwable failure) {

@@ -2,6 +2,7 @@ package dev.highlander.internal.job;
 
 import dev.highlander.Term;
 import dev.highlander.internal.job.record.BackgroundWork;
+import dev.highlander.internal.job.record.FailedRuns;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.schedule.ByHand;
 import dev.highlander.internal.job.schedule.JobAction;
@@ -104,7 +105,7 @@ final class JobRunner {
         boolean isConfirmed = showHold();
         if (child.isOver()) {
             machine.abandon(child.hasFailed());
-        } else if (child.isStopping()) {
+        } else if (child.isLeaving()) {
             machine.stop(job.isPaused(), now);
         }
         List<JobAction> actions = machine.step(turn, now);
@@ -234,13 +235,36 @@ final class JobRunner {
 
     ByHand runNow(String asker) {
         ByHand answer =
-                child.isStopping() || child.isOver() ? ByHand.NOT_HERE : machine.runNow(asker, turnOf(group), now());
+                child.isLeaving() || child.isOver() ? ByHand.NOT_HERE : machine.runNow(asker, turnOf(group), now());
         on(() -> {});
         return answer;
     }
 
     void stop() {
         on(() -> {});
+    }
+
+    void leaveWhenIdle(@Nullable Runnable stepDown) {
+        on(() -> child.leaveWhenIdle(stepDown));
+    }
+
+    /** Whether a stop would neither wait for this job nor drop a request, and a successor could read its record. */
+    boolean isBetweenRuns() {
+        return machine.isBetweenRuns()
+                && !hasBackground()
+                && job.storage().problem().isEmpty()
+                && showHold();
+    }
+
+    /** The label of this job, if it keeps failing in this term. */
+    Optional<String> failing() {
+        return machine.record()
+                .filter(present -> FailedRuns.inTerm(present, token()))
+                .map(any -> job.label());
+    }
+
+    long token() {
+        return term.token();
     }
 
     void doubtStore() {

@@ -62,6 +62,8 @@ final class JobsChild implements Child {
 
     // Used on the agenda.
     private Agenda.Timer patience = () -> {};
+    private @Nullable Runnable stepDown;
+    private boolean isLeaving;
 
     private JobsChild(Term term, Time time, JobStorage storage) {
         this.term = term;
@@ -87,6 +89,7 @@ final class JobsChild implements Child {
 
     /** Lets the jobs of a group act, the one that has waited longest first. Call this on the agenda after each event. */
     void step(List<JobRunner> group) {
+        leaveIfIdle();
         try {
             List<JobRunner> inOrder = new ArrayList<>(group);
             inOrder.sort(Comparator.comparingLong(JobRunner::wantsSince));
@@ -103,6 +106,26 @@ final class JobsChild implements Child {
         } else if (isStopping() && isIdle()) {
             patience.cancel();
             patience = agenda.at(Time.plus(time.nanos(), RECORD_PATIENCE_NANOS), this::endIfIdle);
+        }
+    }
+
+    /** Begins no more runs and calls {@code stepDown}, as soon as a job keeps failing and none has work. Null takes that back. */
+    void leaveWhenIdle(@Nullable Runnable stepDown) {
+        this.stepDown = stepDown;
+    }
+
+    /** Comes before each step, because a job that is behind its schedule is idle only until then. */
+    private void leaveIfIdle() {
+        Runnable leave = stepDown;
+        if (leave != null && !isLeaving() && !isOver() && runners.stream().allMatch(JobRunner::isBetweenRuns)) {
+            runners.stream()
+                    .flatMap(runner -> runner.failing().stream())
+                    .findFirst()
+                    .ifPresent(job -> {
+                        isLeaving = true;
+                        JobLog.leaves(job);
+                        leave.run();
+                    });
         }
     }
 
@@ -134,6 +157,11 @@ final class JobsChild implements Child {
 
     synchronized boolean isStopping() {
         return stopping != null;
+    }
+
+    /** Whether the jobs leave their next runs to a successor. Call this on the agenda. */
+    boolean isLeaving() {
+        return isLeaving || isStopping();
     }
 
     /** Whether no run may start any more. */

@@ -3,6 +3,7 @@ package dev.highlander.internal.job;
 import dev.highlander.Standstill;
 import dev.highlander.Term;
 import dev.highlander.internal.job.record.AgentRecords;
+import dev.highlander.internal.job.record.FailedRuns;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.LastOutput;
 import dev.highlander.internal.job.record.Ticks;
@@ -29,6 +30,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +67,7 @@ public final class OpenJob {
     private volatile @Nullable Failure failure;
 
     private volatile Pause pause = Pause.NONE;
+    private volatile Runnable onFailure = () -> {};
 
     private record Failure(RunRecord run, Throwable thrown) {}
 
@@ -144,6 +147,30 @@ public final class OpenJob {
                 && record.open().isEmpty()
                 && record.retryAt() == JobRecord.NEVER
                 && record.due() - now() > MOVE_MILLIS;
+    }
+
+    /** Whether another node would go on with the schedule where this one leaves it, and neither lose a tick nor add one. */
+    public boolean movesWithoutLoss() {
+        return storage.isStored() && spec.runsLateTicks() && !spec.schedule().isAnewEachTerm();
+    }
+
+    public boolean keepsFailingHere() {
+        JobRunner here = runner;
+        return here != null && FailedRuns.inTerm(shown, here.token());
+    }
+
+    public Stream<String> failingNodes() {
+        return FailedRuns.nodes(shown);
+    }
+
+    /** Calls {@code listener} after each failed run on this node. */
+    public void whenFailed(Runnable listener) {
+        onFailure = listener;
+    }
+
+    /** Calls {@link JobsChild#leaveWhenIdle} for the present term of this job's key. */
+    public void leaveWhenIdle(@Nullable Runnable stepDown) {
+        storage.agenda().execute(() -> Optional.ofNullable(runner).ifPresent(here -> here.leaveWhenIdle(stepDown)));
     }
 
     public boolean isPaused() {
@@ -324,6 +351,9 @@ public final class OpenJob {
 
     void count(RunRecord entry) {
         counts.merge(entry.outcome(), entry.ticks(), Long::sum);
+        if (FailedRuns.hasFailed(entry)) {
+            onFailure.run();
+        }
     }
 
     void runBy(JobRunner next) {

@@ -17,6 +17,11 @@ public interface Placeable {
     /** Call this on the decisions thread. */
     Mobility mobility();
 
+    Failures failures();
+
+    /** Steps down for {@code nanos} as soon as all jobs are idle, if one of them still keeps failing. Zero takes that back. */
+    void leaveWhenIdle(long nanos);
+
     /** Leaves the key to another node for {@code nanos}, unless a child is here. Call this on the decisions thread. */
     void defer(long nanos);
 

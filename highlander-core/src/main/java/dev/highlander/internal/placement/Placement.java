@@ -27,7 +27,7 @@ public record Placement(
         return new Placement(true, List.of(), List.of(self), true);
     }
 
-    boolean isAnywhere() {
+    public boolean isAnywhere() {
         return isCandidate && preferred.isEmpty() && avoided.isEmpty();
     }
 

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Apart from that, all nodes keep claiming all keys. So a wrong or lost message delays a claim by {@link #TURN_NANOS} at most.
  * A node that settles also gives up the key when another node is named, and the next holder settles anew. A running child stays
- * where it is, unless the {@link Balance} of agents moves it.
+ * where it is, unless the {@link Balance} of agents moves it, or it is one of the {@link FailingKeys}.
  */
 public final class PlacementMachine {
     /** How long the others leave a key to the next node. A node that is asked or named has to answer within the same time. */
@@ -76,7 +76,7 @@ public final class PlacementMachine {
     }
 
     /** A singleton that is open here. */
-    record Part(Key key, Placement where, Stage stage, Mobility mobility) {
+    record Part(Key key, Placement where, Stage stage, Mobility mobility, Failures failures) {
         int hash() {
             return PlacementMessage.hash(key.toString());
         }
@@ -94,6 +94,9 @@ public final class PlacementMachine {
 
         /** Stops the child, and leaves the key to the node that was named for it. */
         record Give(Key key) implements Action {}
+
+        /** Gives the key up as soon as its jobs are idle. If {@code begins} is false, takes that order back. */
+        record LeaveWhenIdle(Key key, boolean begins) implements Action {}
     }
 
     /** Another node, as it has described itself. */
@@ -134,6 +137,10 @@ public final class PlacementMachine {
             silentAt = Math.min(silentAt, plus(now, TURN_NANOS));
         }
 
+        boolean hasFailed(Part part) {
+            return part.failures.nodes().contains(name);
+        }
+
         boolean wants(Part part) {
             return Arrays.binarySearch(keys, part.hash()) >= 0;
         }
@@ -156,6 +163,7 @@ public final class PlacementMachine {
     private final String name;
     private final Map<String, Peer> peers = new LinkedHashMap<>();
     private final Balance balance;
+    private final FailingKeys failing;
     private final Map<Key, Offer> offers = new HashMap<>();
     /** The hashes of the keys for which this node was named, and when each of these promises expires. */
     private final Map<Integer, Long> promised = new HashMap<>();
@@ -171,6 +179,7 @@ public final class PlacementMachine {
     private long describeAt = Long.MIN_VALUE;
     private boolean asks = true;
     private boolean wasAsked;
+    private boolean hasFailed;
     private boolean isAsked;
     private boolean isNamed;
     private long wakeAt = NEVER;
@@ -180,6 +189,7 @@ public final class PlacementMachine {
         this.id = id;
         this.name = node;
         this.balance = new Balance(this, node);
+        this.failing = new FailingKeys(this);
     }
 
     /** Takes the messages since the last call, and all singletons that are open here. Returns what to do. */
@@ -196,9 +206,11 @@ public final class PlacementMachine {
         peers.values().removeIf(peer -> now >= peer.silentAt);
         promised.values().removeIf(until -> now >= until);
         isAgent = open.stream().anyMatch(part -> part.mobility != Mobility.NONE);
+        hasFailed |= open.stream().anyMatch(part -> part.failures.isHere());
         if (isNeeded()) {
             singletons = count();
             makeOffers(now);
+            failing.on(open, peers.values(), now);
             if (isAgent) {
                 balance.on(
                         open,
@@ -234,9 +246,13 @@ public final class PlacementMachine {
         wakeAt = Math.min(wakeAt, at);
     }
 
-    /** A node with one key and no preferences has nothing to spread. It sends nothing until another node asks. */
+    /** A node with one key and no preferences has nothing to spread. It sends nothing until another node asks, or a job keeps failing. */
     private boolean isNeeded() {
-        return wasAsked || isAgent || open.size() > 1 || open.stream().anyMatch(part -> !part.where.isAnywhere());
+        return wasAsked
+                || hasFailed
+                || isAgent
+                || open.size() > 1
+                || open.stream().anyMatch(part -> !part.where.isAnywhere());
     }
 
     // Messages of other nodes.
@@ -370,13 +386,14 @@ public final class PlacementMachine {
     static Optional<Peer> best(Part part, Stream<Peer> among) {
         return among.filter(peer -> peer.wants(part))
                 .min(Comparator.<Peer>comparingInt(peer -> part.where.rank(peer.name))
+                        .thenComparing(peer -> peer.hasFailed(part))
                         .thenComparingInt(peer -> peer.singletons));
     }
 
     /** Whether {@code peer} suits the key better than this node, if this one has {@code own} singletons. */
     boolean isBetter(Peer peer, Part part, int own) {
         int better = part.where.rank(name) - part.where.rank(peer.name);
-        return better > 0 || (better == 0 && peer.singletons + 1 < own);
+        return better > 0 || (better == 0 && peer.singletons + 1 < own && !peer.hasFailed(part));
     }
 
     private static List<List<Integer>> inParts(List<Integer> keys) {

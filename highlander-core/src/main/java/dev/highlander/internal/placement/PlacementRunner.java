@@ -142,8 +142,12 @@ public final class PlacementRunner {
             news.add(each);
         }
         List<Part> parts = open.stream()
-                .map(each ->
-                        new Part(each.key(), each.placement(), each.stage(), isReady ? each.mobility() : Mobility.NONE))
+                .map(each -> new Part(
+                        each.key(),
+                        each.placement(),
+                        each.stage(),
+                        isReady ? each.mobility() : Mobility.NONE,
+                        each.failures()))
                 .toList();
         carryOut(machine.on(news, parts, locks.time().nanos()), open);
     }
@@ -152,6 +156,7 @@ public final class PlacementRunner {
         List<PlacementMessage> said = new ArrayList<>();
         Map<Key, Boolean> deferred = new HashMap<>();
         Set<Key> given = new HashSet<>();
+        Map<Key, Boolean> leaving = new HashMap<>();
         for (Action action : actions) {
             if (action instanceof Action.Say say) {
                 said.add(say.what());
@@ -159,11 +164,17 @@ public final class PlacementRunner {
                 deferred.put(defer.key(), defer.begins());
             } else if (action instanceof Action.Give give) {
                 given.add(give.key());
+            } else if (action instanceof Action.LeaveWhenIdle leave) {
+                leaving.put(leave.key(), leave.begins());
             }
         }
         locks.messages().ifPresent(nodes -> MessageCodec.send(nodes, PlacementMessage.write(said)));
-        if (!deferred.isEmpty() || !given.isEmpty()) {
+        if (!deferred.isEmpty() || !given.isEmpty() || !leaving.isEmpty()) {
             open.forEach(each -> {
+                Boolean leaves = leaving.get(each.key());
+                if (leaves != null) {
+                    each.leaveWhenIdle(leaves ? Balance.HEARING_NANOS : 0);
+                }
                 Boolean begins = deferred.get(each.key());
                 if (begins != null) {
                     each.defer(begins ? PlacementMachine.TURN_NANOS : 0);

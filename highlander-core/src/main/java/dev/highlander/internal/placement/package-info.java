@@ -15,8 +15,8 @@
  *   <li>All other nodes defer their claims for a moment. If the successor does not take the key, they claim it again.
  * </ol>
  *
- * <p>Only {@code Balance}, which spreads the jobs of agents, moves a singleton that is running. {@code Mobility} says
- * whether it may.
+ * <p>Only two classes move a singleton that is running. {@code Balance} spreads the jobs of agents, as far as their
+ * {@code Mobility} allows. {@code FailingKeys} takes a job off a node on which it keeps failing.
  *
  * <p>Only Highlander's own modules may use this package.
  */

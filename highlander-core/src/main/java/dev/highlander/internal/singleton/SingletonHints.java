@@ -6,6 +6,7 @@ import dev.highlander.State;
 import dev.highlander.internal.job.OpenJob;
 import dev.highlander.internal.location.Locatable;
 import dev.highlander.internal.location.ReportedLocation;
+import dev.highlander.internal.placement.Failures;
 import dev.highlander.internal.placement.Mobility;
 import dev.highlander.internal.placement.Placeable;
 import dev.highlander.internal.placement.Placement;
@@ -27,9 +28,11 @@ import dev.highlander.time.Time;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,6 +115,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
             decisions.execute(label::begin);
         }
         settings.machine().ifPresent(machine -> machine.opened(runner));
+        runner.jobs().forEach(job -> job.whenFailed(this::placementChanged));
         opened = true;
         int betterRanks = placement().rank(locks.node().name());
         Mobility first = settings.mobility();
@@ -355,6 +359,27 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         boolean isIdle = state() == State.RUNNING
                 && (leads != null ? leads.isIdle() : runner.jobs().stream().allMatch(OpenJob::isIdle));
         return isMovedByHand ? Mobility.STAYS : isIdle ? Mobility.IDLE : Mobility.BUSY;
+    }
+
+    @Override
+    public Failures failures() {
+        List<OpenJob> jobs = runner.jobs();
+        boolean isPlaced = isMovedByHand
+                || settings.machine().isPresent()
+                || !settings.placement().isAnywhere();
+        if (jobs.isEmpty() || isPlaced || !jobs.stream().allMatch(OpenJob::movesWithoutLoss)) {
+            return Failures.NONE;
+        }
+        return new Failures(
+                jobs.stream().anyMatch(OpenJob::keepsFailingHere),
+                jobs.stream().flatMap(OpenJob::failingNodes).collect(Collectors.toSet()));
+    }
+
+    @Override
+    public void leaveWhenIdle(long nanos) {
+        runner.jobs().stream()
+                .findFirst()
+                .ifPresent(any -> any.leaveWhenIdle(nanos == 0 ? null : () -> stepDown(nanos)));
     }
 
     @Override

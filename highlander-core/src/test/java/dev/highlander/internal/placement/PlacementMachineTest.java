@@ -37,7 +37,8 @@ class PlacementMachineTest {
         }
 
         Node is(Key key, Stage stage) {
-            parts.computeIfPresent(key, (same, part) -> new Part(key, part.where(), stage, Mobility.NONE));
+            parts.computeIfPresent(
+                    key, (same, part) -> new Part(key, part.where(), stage, Mobility.NONE, Failures.NONE));
             return this;
         }
 
@@ -57,7 +58,7 @@ class PlacementMachineTest {
     private Node node(String name, Placement where, Key... keys) {
         Node node = new Node(name);
         for (Key key : keys) {
-            node.parts.put(key, new Part(key, where, Stage.WAITS, Mobility.NONE));
+            node.parts.put(key, new Part(key, where, Stage.WAITS, Mobility.NONE, Failures.NONE));
         }
         nodes.put(name, node);
         return node;
@@ -197,7 +198,7 @@ class PlacementMachineTest {
     void a_node_that_leaves_the_key_or_does_not_know_it_is_not_next() {
         nodes("a", "b", "c");
         Node unused = node("d", Placement.ANYWHERE, TWO, Key.of("three"));
-        nodes.get("d").parts.put(ONE, new Part(ONE, Placement.ANYWHERE, Stage.LEAVES, Mobility.NONE));
+        nodes.get("d").parts.put(ONE, new Part(ONE, Placement.ANYWHERE, Stage.LEAVES, Mobility.NONE, Failures.NONE));
         nodes.get("a").is(ONE, Stage.RUNS);
         nodes.get("b").is(ONE, Stage.LEAVES).is(TWO, Stage.LEAVES);
         nodes.get("c").is(TWO, Stage.RUNS);

@@ -449,6 +449,11 @@ public class JobMachine {
         return stopping != null && isAtRest();
     }
 
+    /** Whether no run is open, and none that a person has asked for waits. */
+    public boolean isBetweenRuns() {
+        return record != null && turn() == Turn.FREE && asked == null;
+    }
+
     /** Whether no run is open, and every outcome is written. */
     public boolean isAtRest() {
         return record != null && turn() == Turn.FREE && !writing && !dirty;

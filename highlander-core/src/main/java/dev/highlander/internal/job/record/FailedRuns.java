@@ -1,0 +1,41 @@
+package dev.highlander.internal.job.record;
+
+import dev.highlander.job.RunRecord;
+import dev.highlander.job.RunRecord.Outcome;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Finds in a job's history where it keeps failing. */
+public final class FailedRuns {
+
+    public static final int IN_A_ROW = 3;
+
+    private FailedRuns() {}
+
+    /** Whether the job keeps failing in the term with {@code token}. */
+    public static boolean inTerm(JobRecord record, long token) {
+        return keepsFailing(record, run -> run.token() == token);
+    }
+
+    /** The nodes whose latest runs have failed. */
+    public static Stream<String> nodes(JobRecord record) {
+        return record.history().stream()
+                .filter(FailedRuns::hasFailed)
+                .map(RunRecord::node)
+                .distinct()
+                .filter(node -> keepsFailing(record, run -> run.node().equals(node)));
+    }
+
+    private static boolean keepsFailing(JobRecord record, Predicate<RunRecord> among) {
+        long failures = record.history().stream()
+                .filter(among)
+                .takeWhile(run -> run.outcome() != Outcome.SUCCEEDED)
+                .filter(FailedRuns::hasFailed)
+                .count();
+        return failures >= IN_A_ROW;
+    }
+
+    public static boolean hasFailed(RunRecord run) {
+        return run.outcome() == Outcome.FAILED || run.outcome() == Outcome.TIMED_OUT;
+    }
+}
