@@ -41,6 +41,8 @@ final class Cli {
                     + " override the file.%nWrite a TIME as 500ms, 10s, 1h30m, 1d or PT10S.%n";
 
     private static final Set<String> NAME_COMES_FIRST = Set.of(
+            "status",
+            "history",
             "where",
             "step-down",
             "move",
@@ -154,7 +156,8 @@ final class Cli {
         String[] line = args.length > 0 && args[0].equals("help") ? asOption(args) : args;
         format = presumedFormat(List.of(line));
         try {
-            return commandsFor(line).execute(line);
+            CommandLine parser = commandsFor(line);
+            return parser.execute(withKeyAsWord(parser, line));
         } catch (LinkageError e) {
             tell(
                     "ERROR",
@@ -162,6 +165,21 @@ final class Cli {
                             + " jar's libraries beside it, and use the jar for this version of highlander.");
             return ExitStatus.INTERNAL;
         }
+    }
+
+    /** Reads {@code pause --key a} as {@code pause a}. A real option would also take its value from a variable, such as that of a job. */
+    private static String[] withKeyAsWord(CommandLine parser, String... line) {
+        CommandLine command = line.length == 0 ? null : parser.getSubcommands().get(line[0]);
+        boolean lacksOption = command != null
+                && command.getCommandSpec().findOption("--key") == null
+                && command.getCommandSpec().positionalParameters().stream()
+                        .anyMatch(word -> word.paramLabel().equals("KEY"));
+        return lacksOption && !List.of(line).contains("--")
+                ? Stream.of(line)
+                        .filter(word -> !word.equals("--key"))
+                        .map(word -> word.replaceFirst("^--key=", ""))
+                        .toArray(String[]::new)
+                : line;
     }
 
     /** Prints an error in the log format that {@code args} ask for. */

@@ -16,10 +16,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 @Command(
         name = "history",
-        customSynopsis = "highlander history [--locks URL] [--key KEY] [--limit N] [OPTIONS]%n",
+        customSynopsis = "highlander history [KEY] [--locks URL] [--limit N] [OPTIONS]%n",
         header = "Shows the runs of jobs, and which node ran which key.",
         description = {
             "Shows each job, and then the latest runs. A run's OUTCOME is running (no end is recorded), succeeded, failed,"
@@ -39,13 +40,16 @@ import picocli.CommandLine.Option;
             "70:a bug in highlander",
         },
         footer = {
-            "  highlander history --key mail-relay",
+            "  highlander history mail-relay",
             "  highlander history --limit 1000 --json",
-            "  highlander history --key backup --succeeded-within 26h",
+            "  highlander history backup --succeeded-within 26h",
         })
 final class HistoryCommand extends PlaceCommand {
-    @Option(names = "--key", paramLabel = "KEY", order = 1, description = "Show this key only.")
+    @Parameters(arity = "0..1", paramLabel = "KEY", description = "Show this key only.")
     private @Nullable Key key;
+
+    @Option(names = "--key", paramLabel = "KEY", order = 1, description = "The key, if none follows the command.")
+    private @Nullable Key keyOfOption;
 
     @Option(names = "--job", paramLabel = "NAME", order = 2, description = "Show only jobs with this name.")
     private @Nullable Key job;
@@ -71,6 +75,7 @@ final class HistoryCommand extends PlaceCommand {
 
     @Override
     public Integer call() {
+        key = key == null ? keyOfOption : key;
         if (limit < 1) {
             throw FailedException.usage("--limit " + limit + " would show nothing. Give 1 or more.");
         }

@@ -4,6 +4,7 @@ import dev.highlander.Receipt;
 import dev.highlander.Request;
 import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
+import dev.highlander.cli.input.PrintableText;
 import dev.highlander.cli.place.Place;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Node;
@@ -38,7 +39,7 @@ abstract class RequestCommand extends PlaceCommand {
         Place place = place();
         Receipt receipt = place.request(request, asker, hurries());
         if (receipt.succeeded()) {
-            out.println(receipt.message());
+            out.println(PrintableText.escaped(receipt.message()));
         } else if (receipt.outcome() == Receipt.Outcome.UNKNOWN_NAME) {
             String hint = request.action() == Request.Action.RUN_NOW || request.action() == Request.Action.FORGET
                     ? ""

@@ -19,10 +19,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 @Command(
         name = "status",
-        customSynopsis = "highlander status [--locks URL] [--key KEY] [OPTIONS]%n",
+        customSynopsis = "highlander status [KEY] [--locks URL] [OPTIONS]%n",
         header = "Shows which node holds which key, and what needs a person.",
         description = {
             "STATE is running, idle, held, silent, wanted, paused, failing, missing, ended or unfit."
@@ -41,14 +42,14 @@ import picocli.CommandLine.Option;
         },
         exitCodeList = {
             "0:the answer is on standard output; with --check, nothing needs a person",
-            "1:with --check, something needs a person; otherwise --key is given, and nobody holds it",
+            "1:with --check, something needs a person; otherwise a key is given, and nobody holds it",
             "64:the command line, a variable or the configuration file is wrong",
             "69:the lock service can't be asked, or --check can't tell whether all is well",
             "70:a bug in highlander",
         },
         footer = {
             "  highlander status --locks postgres://user@db.example/app",
-            "  highlander status --key mail-relay --json",
+            "  highlander status mail-relay --json",
             "  highlander status --check",
             "  highlander status --watch --interval 5s",
             "  highlander status --locks 'cluster://orders?peers=10.0.0.5:7800' --secret-file orders.secret",
@@ -56,8 +57,11 @@ import picocli.CommandLine.Option;
 final class StatusCommand extends PlaceCommand {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
-    @Option(names = "--key", paramLabel = "KEY", order = 1, description = "Show this key only.")
+    @Parameters(arity = "0..1", paramLabel = "KEY", description = "Show this key only.")
     private @Nullable Key key;
+
+    @Option(names = "--key", paramLabel = "KEY", order = 1, description = "The key, if none follows the command.")
+    private @Nullable Key keyOfOption;
 
     @Option(names = "--json", order = 20, description = "Write JSON instead of a table.")
     private boolean json;
@@ -81,6 +85,7 @@ final class StatusCommand extends PlaceCommand {
 
     @Override
     public Integer call() throws InterruptedException {
+        key = key == null ? keyOfOption : key;
         if (check && watch) {
             throw FailedException.usage("--check ends with a verdict, but --watch never ends. Give only one of them.");
         }

@@ -152,7 +152,7 @@ class CliTest {
             run --key k --local --directory /dev/null -- sh | The lock files can't be in the directory /dev/null: there is something else than a directory in its place. Give
             status --local --interval 1s             | --interval
             run --key k --cluster c --once-per 1h -- x | --once-per
-            status x                                 | There is no place for x. 'highlander status --help-all' shows all options.
+            status key x                                 | There is no place for x. 'highlander status --help-all' shows all options.
             status --key=                            | Invalid value for option '--key': The key is empty.
             status                                   | Nothing says where keys are kept.
             """)

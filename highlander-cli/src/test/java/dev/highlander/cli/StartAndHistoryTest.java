@@ -129,6 +129,19 @@ class StartAndHistoryTest {
     }
 
     @Test
+    void every_command_takes_its_key_as_a_word_or_as_an_option(@TempDir Path folder) throws Exception {
+        String url = folder.toUri().toString();
+        holder(url, job("invoices", run -> {}));
+
+        for (String command : List.of("status", "history", "where", "resume")) {
+            ask(url, command, "billing", "--log", "text").has(0, "billing");
+            ask(url, command, "--key", "billing").has(0, "billing");
+            ask(url, command, "--key=billing").has(0, "billing");
+        }
+        ask(url, "status", "other").has(1, "other");
+    }
+
+    @Test
     void with_stored_records_a_role_needs_the_right_to_write_them() throws Exception {
         PostgresServer server = PostgresServer.shared(18);
         String database = server.newDatabase();

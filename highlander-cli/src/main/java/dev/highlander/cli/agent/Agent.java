@@ -108,9 +108,10 @@ public final class Agent {
 
     Agent(Parts parts, Highlander highlander, Account account, JobFile first) {
         this.accepted = first;
-        this.sharedKeys = new SharedKeys(parts, highlander);
+        this.highlander = highlander.listener(new SettleNarrator(parts.narrator(), highlander));
+        this.sharedKeys = new SharedKeys(parts, this.highlander);
         this.parts = parts;
-        this.highlander = highlander;
+
         this.account = account;
         this.publisher = new Publisher(parts, this::listing, this::isScheduled, this::claimed, this::renewTerms);
     }

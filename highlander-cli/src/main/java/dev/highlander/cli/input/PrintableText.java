@@ -8,6 +8,10 @@ import java.util.stream.Stream;
 public final class PrintableText {
     private static final int MAX = 60;
 
+    /** The controls of Unicode that change the direction of a line, or break it. */
+    private static final String REORDERING =
+            "\u061c\u200e\u200f\u2028\u2029\u202a\u202b\u202c\u202d\u202e\u2066\u2067\u2068\u2069";
+
     private PrintableText() {}
 
     /** Puts a value on one line, shortens it, and hides any password of a URL. */
@@ -27,6 +31,8 @@ public final class PrintableText {
                 shown.append('\\').append("nrt".charAt(usual));
             } else if (Character.isISOControl(next)) {
                 shown.append(String.format(Locale.ROOT, "\\x%02x", (int) next));
+            } else if (REORDERING.indexOf(next) >= 0) {
+                shown.append(String.format(Locale.ROOT, "\\u%04x", (int) next));
             } else {
                 shown.append(next);
             }

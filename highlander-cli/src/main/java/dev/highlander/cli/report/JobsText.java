@@ -1,5 +1,6 @@
 package dev.highlander.cli.report;
 
+import dev.highlander.cli.input.PrintableText;
 import dev.highlander.internal.request.Sentences;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord;
@@ -73,7 +74,8 @@ public final class JobsText {
         List<String> unstored =
                 jobs.stream().filter(job -> !job.stored()).map(JobStatus::label).toList();
         if (!unstored.isEmpty()) {
-            remarks.add("Not stored, so a restart of all nodes can lose a tick: " + Sentences.list(unstored) + ".");
+            remarks.add("Not stored, so a restart of all nodes can lose a tick: "
+                    + PrintableText.escaped(Sentences.list(unstored)) + ".");
         }
         remarks.add(0, StatusText.aligned(lines));
         return String.join("\n", remarks);
@@ -91,7 +93,7 @@ public final class JobsText {
                             .add(job.label()));
         }
         return labels.entrySet().stream()
-                .map(each -> "\n" + Sentences.list(each.getValue()) + each.getKey())
+                .map(each -> "\n" + PrintableText.escaped(Sentences.list(each.getValue()) + each.getKey()))
                 .collect(Collectors.joining());
     }
 
@@ -149,6 +151,10 @@ public final class JobsText {
     public record Check(boolean passed, String sentence) {
         /** Clocks of two machines may differ this much. A success that is further ahead proves nothing. */
         private static final Duration SKEW = Duration.ofMinutes(1);
+
+        public Check {
+            sentence = PrintableText.escaped(sentence);
+        }
 
         public static Check of(JobStatus job, Duration within, Instant now) {
             Instant success = job.lastSuccess().orElse(null);

@@ -10,6 +10,7 @@ import dev.highlander.lock.Namespace;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -32,15 +33,18 @@ public final class StatusText {
         return aligned(lines);
     }
 
-    /** The table, a line for each concern and each standstill, and a table of jobs if there are any. */
+    /** The tables of keys and jobs, the standstills, and the concerns. The gravest come last, where a terminal leaves them in view. */
     public static String table(Look look) {
-        return Stream.of(
-                        Stream.of(table(look.rows())),
-                        look.concerns().stream().map(StatusText::line),
-                        look.standstills().stream().map(StatusText::sentence))
-                .flatMap(lines -> lines)
-                .collect(Collectors.joining(
-                        "\n", "", look.jobs().isEmpty() ? "" : "\n\n" + JobsText.summary(look.jobs())));
+        String lines = Stream.concat(
+                        look.standstills().stream().map(StatusText::sentence),
+                        look.concerns().stream()
+                                .sorted(Comparator.comparing(Concern::level).reversed())
+                                .map(StatusText::line))
+                .collect(Collectors.joining("\n"));
+        String jobs = look.jobs().isEmpty() ? "" : JobsText.summary(look.jobs());
+        return Stream.of(table(look.rows()), jobs, lines)
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining(jobs.isEmpty() ? "\n" : "\n\n"));
     }
 
     /** The headline, and a line for each concern. */
@@ -51,12 +55,15 @@ public final class StatusText {
     }
 
     static String sentence(Standstill what) {
-        String text = what.toString();
+        String text = PrintableText.escaped(what.toString());
         return Character.toUpperCase(text.charAt(0)) + text.substring(1) + ".";
     }
 
     /** Lines with the same number of cells, as a table. */
-    static String aligned(List<List<String>> lines) {
+    static String aligned(List<List<String>> cells) {
+        List<List<String>> lines = cells.stream()
+                .map(line -> line.stream().map(PrintableText::escaped).toList())
+                .toList();
         int[] widths = IntStream.range(0, lines.get(0).size())
                 .map(column -> lines.stream()
                         .mapToInt(line -> line.get(column).length())

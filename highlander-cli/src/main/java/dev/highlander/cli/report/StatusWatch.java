@@ -1,6 +1,7 @@
 package dev.highlander.cli.report;
 
 import dev.highlander.cli.input.FailedException;
+import dev.highlander.cli.input.PrintableText;
 import dev.highlander.cli.report.StatusSource.Look;
 import dev.highlander.cli.report.StatusSource.Row;
 import dev.highlander.internal.verdict.JobFiles;
@@ -88,7 +89,7 @@ public final class StatusWatch {
         switch (form) {
             case SCREEN -> out.print(CLEAR + StatusText.table(look) + "\n\n" + now() + "\n");
             case JSON -> out.println(StatusText.jsonLine(namespace, look, clock.get()));
-            case LINES -> changes(look).forEach(line -> out.println(now() + " " + line));
+            case LINES -> changes(look).forEach(line -> out.println(now() + " " + PrintableText.escaped(line)));
         }
         last = look;
     }

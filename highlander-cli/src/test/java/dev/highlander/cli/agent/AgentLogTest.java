@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.cli.Wrapper;
 import dev.highlander.embedded.Ports;
+import dev.highlander.embedded.PostgresServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,6 +34,15 @@ class AgentLogTest extends Agents {
         assertThat(agent.awaitErr("has reached the time limit")).contains("\"key\":\"hangs\"");
         assertThat(agent.awaitErr("can't run on this machine")).contains("\"level\":\"WARN\"");
         assertThat(agent.err() + askHere("history")).doesNotContain("/bin/sh");
+    }
+
+    @Test
+    void the_first_wait_has_a_line() throws Exception {
+        write("backup: {shell: 'true', schedule: '0 0 29 2 *'}");
+        PostgresServer server = PostgresServer.shared(18);
+
+        agent("a", "--locks", server.libpqUrl(server.newDatabase()), "--allow-visible-password")
+                .awaitErr("before starting backup");
     }
 
     @Test

@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.Standstill;
 import dev.highlander.Standstill.Kind;
 import dev.highlander.cli.report.StatusSource.Row;
+import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.verdict.Concern;
 import dev.highlander.internal.verdict.Concern.Level;
 import dev.highlander.internal.verdict.JobFiles;
 import dev.highlander.internal.verdict.Verdict;
+import dev.highlander.job.JobStatus;
+import dev.highlander.lock.Key;
 import dev.highlander.lock.Namespace;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -65,6 +69,34 @@ class StatusTextTest {
     @Test
     void nothing_is_a_table_without_rows() {
         assertThat(StatusText.table(List.of())).isEqualTo("KEY  STATE  NODE  SINCE  TOKEN  ADDRESS  WAITING");
+    }
+
+    @Test
+    void problems_come_last_and_no_text_turns_its_line_around() {
+        Row turned = new Row(
+                "a\u202eb",
+                "wanted",
+                Optional.empty(),
+                Optional.empty(),
+                OptionalLong.empty(),
+                Optional.empty(),
+                Optional.empty());
+        JobStatus job = JobRecord.blank(Key.of("backup"), "a\u200fb").status(0, 0, false, Optional.empty(), Map.of());
+        List<Concern> concerns = List.of(
+                new Concern(Level.PROBLEM, "a\u2067b", "", List.of(), false),
+                new Concern(Level.NOTE, "c", "", List.of(), false));
+
+        String text = StatusText.table(new StatusSource.Look(
+                List.of(turned),
+                List.of(),
+                List.of(),
+                List.of(job),
+                JobFiles.NONE,
+                Verdict.Overall.UNKNOWN,
+                "",
+                concerns));
+
+        assertThat(text).isASCII().endsWith("note: c \nproblem: a\\u2067b ");
     }
 
     @Test

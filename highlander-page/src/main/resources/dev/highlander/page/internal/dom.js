@@ -3,7 +3,7 @@
 /* eslint-disable no-control-regex -- these patterns exist to find control characters */
 const ESCAPE_SEQUENCES = /\x1b\][^\x07\x1b\n]*(\x07|\x1b\\)|(\x1b\[|\x9b)[0-?]*[ -/]*[@-~]|\x1b[ -/]*[0-~]/g;
 // Control characters, and the marks that would reverse the text after them.
-const HIDDEN = /[\x00-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069]/g;
+const HIDDEN = /[\x00-\x08\x0b-\x1f\x7f-\x9f\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g;
 /* eslint-enable no-control-regex */
 
 function visible(text) {
