@@ -1,7 +1,12 @@
 package dev.highlander.cli;
 
 import dev.highlander.Request;
+import dev.highlander.cli.input.FailedException;
+import dev.highlander.cli.input.Settings;
+import dev.highlander.cli.place.Place;
+import dev.highlander.internal.job.request.ForgetNode;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.Node;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -9,8 +14,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "forget",
-        customSynopsis = "highlander forget KEY [--job NAME] [--locks URL] [OPTIONS]%n",
-        header = "Retires a missing key, or a job that was renamed or removed.",
+        customSynopsis = "highlander forget (KEY [--job NAME] | --node NAME) [--locks URL] [OPTIONS]%n",
+        header = "Retires a missing key, a machine, or a job that was renamed or removed.",
         description = {
             "A key is missing if its last holder died and nobody took over. Without --job, status and the page stop reporting the key"
                     + " and its dead agents. No lock changes, so a node may claim the key again at any time.",
@@ -18,17 +23,24 @@ import picocli.CommandLine.Parameters;
             "A job's history is lost, and it counts as new if it comes back. The record of a job that a running node has is"
                     + " never removed, and a reserved key stays reserved.",
             "",
+            "--node retires a node that is gone. It is no longer missed as a standby or as the last holder of a key, and its drain ends."
+                    + " Its locks, its reservations and the records of its jobs stay.",
+            "",
             "You need the right to write the records of jobs.%n",
         },
         exitCodeList = {
-            "0:the key is retired, or the record is removed",
-            "1:there is nothing to forget, a running node has the job, or a node of the key does not answer",
+            "0:the key or node is retired, or the record is removed",
+            "1:there is nothing to forget, the node is alive, a running node has the job, or a node of the key does not answer",
             "64:the command line, a variable or the configuration file is wrong",
             "69:the lock service can't be asked, or you may not write the records",
             "70:a bug in highlander",
         },
-        footer = {"  highlander forget report", "  highlander forget billing --job invoices"})
-final class ForgetCommand extends RequestCommand {
+        footer = {
+            "  highlander forget report",
+            "  highlander forget billing --job invoices",
+            "  highlander forget --node web-3"
+        })
+final class ForgetCommand extends RequestCommand implements Settings.Aware {
     @Parameters(arity = "0..1", paramLabel = "KEY", description = "The key.")
     private @Nullable Key key;
 
@@ -38,6 +50,33 @@ final class ForgetCommand extends RequestCommand {
             order = 1,
             description = "The job. Default: all jobs of the key that no running node has.")
     private @Nullable String job;
+
+    @Option(
+            names = "--node",
+            paramLabel = "NAME",
+            order = 2,
+            description = "The node or machine to retire. Counts only on the command line.")
+    private @Nullable Node node;
+
+    private Settings settings = Settings.none();
+
+    @Override
+    public void settings(Settings found) {
+        settings = found;
+    }
+
+    @Override
+    public Integer call() {
+        Node retired = node;
+        if (retired == null || settings.origin("node") != Settings.Origin.COMMAND_LINE) {
+            return super.call(); // a variable or the configuration file names this machine's own node
+        }
+        if (key != null || settings.origin("job") == Settings.Origin.COMMAND_LINE) {
+            throw FailedException.usage("--node retires a whole node. Leave out the key and --job.");
+        }
+        Place place = place();
+        return print(place.ask(access -> ForgetNode.request(retired.name(), access, asker())), place, false);
+    }
 
     @Override
     Request request() {

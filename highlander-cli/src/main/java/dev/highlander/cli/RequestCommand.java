@@ -35,15 +35,21 @@ abstract class RequestCommand extends PlaceCommand {
         } catch (IllegalArgumentException e) {
             throw FailedException.usage(e);
         }
-        String asker = System.getProperty("user.name") + " on " + Node.here().lastingName();
         Place place = place();
-        Receipt receipt = place.request(request, asker, hurries());
+        boolean takesForce = request.action() != Request.Action.RUN_NOW && request.action() != Request.Action.FORGET;
+        return print(place.request(request, asker(), hurries()), place, takesForce);
+    }
+
+    static String asker() {
+        return System.getProperty("user.name") + " on " + Node.here().lastingName();
+    }
+
+    /** Returns the exit status. */
+    final int print(Receipt receipt, Place place, boolean takesForce) {
         if (receipt.succeeded()) {
             out.println(PrintableText.escaped(receipt.message()));
         } else if (receipt.outcome() == Receipt.Outcome.UNKNOWN_NAME) {
-            String hint = request.action() == Request.Action.RUN_NOW || request.action() == Request.Action.FORGET
-                    ? ""
-                    : " Give --force if the name and the place are right.";
+            String hint = takesForce ? " Give --force if the name and the place are right." : "";
             tell(
                     "ERROR",
                     receipt.message() + hint + " Asked: " + place + ", in the namespace "

@@ -10,8 +10,11 @@ import dev.highlander.Singleton;
 import dev.highlander.Status;
 import dev.highlander.WhenStuck;
 import dev.highlander.embedded.PostgresServer;
+import dev.highlander.internal.access.LastTerm;
 import dev.highlander.internal.health.NodeHealth;
+import dev.highlander.internal.job.record.KeyRecords;
 import dev.highlander.internal.job.request.Forget;
+import dev.highlander.internal.job.request.ForgetNode;
 import dev.highlander.internal.job.request.Unreserve;
 import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.shared.KeyShelf;
@@ -32,6 +35,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -167,6 +171,19 @@ class UnreserveTest {
             Key key = Key.of(name);
             assertThat(Forget.request(Request.forget(key), access, List.of()).succeeded())
                     .isFalse();
+
+            String dead = record(access, key).node();
+            LastTerm last =
+                    new LastTerm(key, 7, LastTerm.End.OPEN, Optional.of(dead), Optional.empty(), Optional.empty());
+            access.withJobRecords(store -> {
+                KeyRecords.read(store).orElseThrow().publish("jobs.yaml", dead, List.of(last), any -> false);
+                return true;
+            });
+            assertThat(ForgetNode.request(dead, access, "ops").warnings())
+                    .singleElement()
+                    .asString()
+                    .contains(name);
+            assertThat(record(access, key).isFree()).isFalse();
 
             assertThat(Unreserve.request(key, access, time -> assertThat(time).hasMillis(12_500))
                             .succeeded())

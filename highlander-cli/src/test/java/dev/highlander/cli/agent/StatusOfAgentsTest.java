@@ -2,10 +2,12 @@ package dev.highlander.cli.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.cli.InProcess;
 import dev.highlander.cli.Wrapper;
 import dev.highlander.internal.files.LocalJobRecords;
 import dev.highlander.internal.shared.KeyShelf;
 import dev.highlander.lock.Namespace;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
@@ -62,10 +64,19 @@ class StatusOfAgentsTest extends Agents {
                 .contains("problem: nowhere:")
                 .doesNotContain("TOKEN"));
 
+        eventually(() -> askHere("drain", "b"));
+        askHere(1, "forget", "--node", "a");
         b.signal("KILL");
         awaitStatus(status -> assertThat(status)
                 .contains("backup idle a")
                 .doesNotContain("another on", "not in the file", "refused"));
+
+        awaitStatus(status -> assertThat(status).contains("standby has died", "Drained: b"));
+        askHere(1, "forget", "--node", "typo");
+        askHere(64, "forget", "stays", "--node", "b");
+        InProcess.output(Map.of("HIGHLANDER_NODE", "b"), 64, "forget", "--locks", "file:" + directory.resolve("locks"));
+        eventually(() -> askHere("forget", "--node", "b"));
+        assertThat(askHere("status")).doesNotContain("standby has died", "Drained");
     }
 
     @Test

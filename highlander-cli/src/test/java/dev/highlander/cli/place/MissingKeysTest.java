@@ -10,6 +10,7 @@ import dev.highlander.internal.access.LastTerm;
 import dev.highlander.internal.access.LastTerm.End;
 import dev.highlander.internal.job.request.Departures;
 import dev.highlander.internal.job.request.Forget;
+import dev.highlander.internal.job.request.ForgetNode;
 import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.LockSettings;
@@ -85,6 +86,12 @@ class MissingKeysTest {
                 .orElseThrow();
     }
 
+    private static List<End> endsOfVacantKeys(Access access) throws InterruptedException {
+        return Departures.read(access, DirectorySnapshot.of(access), List.of()).vacant().values().stream()
+                .map(LastTerm::end)
+                .toList();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"ledger", "tables"})
     void a_key_is_missing_until_it_is_forgotten_which_changes_no_lock(String kind) throws Exception {
@@ -110,6 +117,12 @@ class MissingKeysTest {
                     .until(() -> Forget.request(Request.forget(KEY), access, List.of())
                             .succeeded());
             assertThat(awaitVacancy(access).end()).isEqualTo(End.REMOVED);
+            assertThat(endsOfVacantKeys(access)).contains(End.OPEN);
+            await().atMost(PATIENCE)
+                    .ignoreExceptions()
+                    .until(() -> ForgetNode.request(DirectorySnapshot.machineOf(name), access, "ops")
+                            .succeeded());
+            assertThat(endsOfVacantKeys(access)).containsOnly(End.REMOVED);
             assertThat(rowsOfLocks()).isEqualTo(before);
             assertThat(access.keys().roster().nodes()).contains(name);
             assertThat(access.withJobRecords(records -> records.readAll().size())

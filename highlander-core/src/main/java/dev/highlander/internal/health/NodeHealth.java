@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Judges a node. It is healthy if it runs its singletons or could, so a standby is healthy too. Any thread may ask. */
@@ -120,7 +121,8 @@ public class NodeHealth implements AutoCloseable {
     /** Judges a job of {@code singleton}. It never stalls while its key is paused. */
     public static Optional<Stall> stallOf(Singleton singleton, JobStatus job, Instant now) {
         Standstill.Kind obeyed = singleton.standstill().map(Standstill::kind).orElse(null);
-        return obeyed == Standstill.Kind.KEY ? Optional.empty() : Stall.of(job, now);
+        Map<String, String> keyRecords = singleton instanceof OpenSingleton open ? open.keyRecords() : Map.of();
+        return obeyed == Standstill.Kind.KEY ? Optional.empty() : Stall.of(job, now, keyRecords);
     }
 
     @Override

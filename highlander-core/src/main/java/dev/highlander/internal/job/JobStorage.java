@@ -2,6 +2,7 @@ package dev.highlander.internal.job;
 
 import dev.highlander.Term;
 import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.job.record.KeyRecords;
 import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.Stamp;
@@ -16,6 +17,7 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
@@ -49,6 +51,7 @@ public final class JobStorage {
     private volatile @Nullable Problem absence;
     private volatile long absentUntil;
     private volatile @Nullable String failure;
+    private volatile Map<String, String> keyRecords = Map.of();
 
     JobStorage(Locks locks, Agenda agenda, GoneJobs gone) {
         this.gone = gone;
@@ -88,6 +91,22 @@ public final class JobStorage {
         return Optional.ofNullable(failure)
                 .or(() ->
                         Optional.ofNullable(absence).filter(JobLog::isUnwanted).map(Problem::toString));
+    }
+
+    /** The result of the last {@link #readKeyRecords}. */
+    Map<String, String> keyRecords() {
+        return keyRecords;
+    }
+
+    void readKeyRecords(Runnable then) {
+        attempt(
+                false,
+                KeyRecords::read,
+                found -> {
+                    found.ifPresent(records -> keyRecords = records.texts());
+                    then.run();
+                },
+                then);
     }
 
     /** Looks for the store, unless the answer is known. Call this within the work of {@link #attempt}. */

@@ -1,6 +1,7 @@
 package dev.highlander.internal.job;
 
 import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.job.record.Stall;
 import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.Stamp;
@@ -13,6 +14,8 @@ import dev.highlander.lock.Messages;
 import dev.highlander.lock.Subscription;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -34,6 +37,7 @@ public final class NodeJobs {
     static final long LONGEST_SLACK_MILLIS = 300_000;
 
     private static final long REMINDER_NANOS = TimeUnit.HOURS.toNanos(1);
+    private static final Duration ACKNOWLEDGEMENT_POLL = Duration.ofSeconds(30);
 
     private final Locks locks;
     private volatile List<OpenJob> open = List.of();
@@ -113,6 +117,7 @@ public final class NodeJobs {
         private final Map<String, Long> remindAt = new HashMap<>();
         private boolean reached;
         private boolean reading;
+        private long nextPoll = locks.time().nanos();
 
         Watch() {
             locks.messages().ifPresent(nodes -> subscriptions.add(nodes.listen(text -> arrived(nodes, text))));
@@ -157,6 +162,7 @@ public final class NodeJobs {
             agenda.at(Time.plus(locks.time().nanos(), TimeUnit.MILLISECONDS.toNanos(WATCH_MILLIS)), () -> {
                 watchLater();
                 readStale();
+                pollAcknowledgements();
                 remindAt.values().removeIf(at -> at <= locks.time().nanos());
                 open().forEach(this::reportIfOverdue);
             });
@@ -182,11 +188,28 @@ public final class NodeJobs {
                         found.ifPresentOrElse(
                                 texts -> stale.forEach(job -> job.showStored(texts.getOrDefault(job.id(), ""))),
                                 () -> storage.ask(open()));
+                        pollAcknowledgements();
                     },
                     () -> {
                         reading = false;
                         stale.forEach(OpenJob::refresh);
                     });
+        }
+
+        /** Reads only while a job stalls. It begins just before that, so that an acknowledged failure never raises the alert. */
+        private void pollAcknowledgements() {
+            if (!reached || !storage.isStored() || locks.time().nanos() < nextPoll) {
+                return;
+            }
+            Instant soon = locks.time().instant().plus(ACKNOWLEDGEMENT_POLL);
+            if (open().stream()
+                    .filter(job -> !job.isPaused())
+                    .flatMap(job -> Stall.of(job.status(), soon, job.keyRecords()).stream())
+                    .anyMatch(Stall.NOT_SUCCEEDED::equals)) {
+                nextPoll = Long.MAX_VALUE;
+                storage.readKeyRecords(
+                        () -> nextPoll = Time.plus(locks.time().nanos(), ACKNOWLEDGEMENT_POLL.toNanos()));
+            }
         }
 
         private void reportIfOverdue(OpenJob job) {

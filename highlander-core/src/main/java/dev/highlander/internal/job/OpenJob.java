@@ -267,6 +267,11 @@ public final class OpenJob {
                 .status(now(), slack, storage.isStored(), storage.problem().or(() -> problemOf(record)), counts);
     }
 
+    /** The records about keys, as this node has last read them in its search for an acknowledgement. */
+    public Map<String, String> keyRecords() {
+        return storage.keyRecords();
+    }
+
     /** A record says "paused" until the next term replaces it. If no term can, the job is late from its resume on. */
     private JobRecord withPresentPause(JobRecord record) {
         if (isPaused()) {

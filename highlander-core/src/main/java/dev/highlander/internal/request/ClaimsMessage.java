@@ -30,15 +30,23 @@ public record ClaimsMessage(String id, String node, boolean isWhole, List<Claim>
     /** Follows a list, and says how many of its first claims are grave. It is a message of its own, so that 0.3.0 ignores it. */
     private static final String GRAVE = "claims-grave";
 
+    /** Follows a list too, with the positions of the claims whose children have started and are not ready yet. */
+    private static final String STARTING = "claims-starting";
+
     /** Follows a list too, with a code, a finding and a remedy. */
     private static final String PROBLEM = "claims-problem";
 
     /** {@code trouble} is the text of {@link LocalSingleton#trouble}, or empty. For {@code isGrave}, see {@link LocalSingleton#isBroken}. */
-    public record Claim(Key key, Share share, String trouble, boolean isGrave) {}
+    public record Claim(Key key, Share share, String trouble, boolean isGrave, boolean isStarting) {
+        public Claim(Key key, Share share, String trouble, boolean isGrave) {
+            this(key, share, trouble, isGrave, false);
+        }
+    }
 
     /** Writes a node's answer. Troubles come first and plain standbys last, because the end may be cut off. */
     public static String write(String id, String node, Stream<Claim> all, List<Problem> problems) {
-        List<Claim> listed = all.filter(claim -> claim.share != Share.HAS || !claim.trouble.isEmpty())
+        List<Claim> listed = all.filter(
+                        claim -> claim.share != Share.HAS || claim.isStarting || !claim.trouble.isEmpty())
                 .sorted(Comparator.comparing((Claim claim) -> !claim.isGrave)
                         .thenComparing(claim -> claim.trouble.isEmpty())
                         .thenComparing(claim -> claim.share == Share.WAITS))
@@ -55,15 +63,19 @@ public record ClaimsMessage(String id, String node, boolean isWhole, List<Claim>
                 - end.length()
                 - MessageCodec.message(ANSWER, id, node, "whole").length();
         StringBuilder words = new StringBuilder();
-        for (Claim claim : listed) {
+        StringBuilder starting = new StringBuilder();
+        for (int i = 0; i < listed.size(); i++) {
+            Claim claim = listed.get(i);
+            String mark = claim.isStarting ? (starting.isEmpty() ? ";" + STARTING : "") + " " + i : "";
             String next = MessageCodec.message(
                     "", claim.key.toString(), MessageCodec.word(claim.share), MessageCodec.fitted(claim.trouble));
-            if (words.length() + next.length() > room) {
-                return MessageCodec.message(ANSWER, id, node, "part") + words + end;
+            if (words.length() + next.length() + starting.length() + mark.length() > room) {
+                return MessageCodec.message(ANSWER, id, node, "part") + words + end + starting;
             }
             words.append(next);
+            starting.append(mark);
         }
-        return MessageCodec.message(ANSWER, id, node, "whole") + words + end;
+        return MessageCodec.message(ANSWER, id, node, "whole") + words + end + starting;
     }
 
     /** Returns the latest list of each sender in {@code texts}. */
@@ -74,20 +86,30 @@ public record ClaimsMessage(String id, String node, boolean isWhole, List<Claim>
                     MessageCodec.read(text, words -> words[0].equals(GRAVE) ? Integer.valueOf(words[1]) : null);
             List<Problem> problems = MessageCodec.read(
                     text, words -> words[0].equals(PROBLEM) ? new Problem(words[1], words[2], words[3]) : null);
-            MessageCodec.read(text, words -> parse(words, grave.isEmpty() ? 0 : grave.get(0), problems))
+            List<String> starting =
+                    MessageCodec.read(text, words -> words[0].equals(STARTING) ? List.of(words) : null).stream()
+                            .flatMap(List::stream)
+                            .toList();
+            MessageCodec.read(text, words -> parse(words, grave.isEmpty() ? 0 : grave.get(0), starting, problems))
                     .forEach(list -> latest.put(list.id, list));
         }
         return List.copyOf(latest.values());
     }
 
-    private static @Nullable ClaimsMessage parse(String[] words, int grave, List<Problem> problems) {
+    private static @Nullable ClaimsMessage parse(
+            String[] words, int grave, List<String> starting, List<Problem> problems) {
         if (!words[0].equals(ANSWER)) {
             return null;
         }
         List<Claim> claims = new ArrayList<>();
         for (int i = 4; i < words.length; i += 3) {
             Share share = MessageCodec.constant(Share.class, words[i + 1]);
-            claims.add(new Claim(Key.parse(words[i]), share, words[i + 2], claims.size() < grave));
+            claims.add(new Claim(
+                    Key.parse(words[i]),
+                    share,
+                    words[i + 2],
+                    claims.size() < grave,
+                    starting.contains(Integer.toString(claims.size()))));
         }
         return new ClaimsMessage(words[1], words[2], words[3].equals("whole"), claims, problems);
     }

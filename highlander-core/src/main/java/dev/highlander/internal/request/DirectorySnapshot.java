@@ -59,7 +59,7 @@ public record DirectorySnapshot(KeyDirectory directory, List<Entry> keys, Roster
     }
 
     /** Also matches {@code name:pid}, because a node without a name of its own is named after its machine and its process. */
-    static boolean isCalled(String node, String name) {
+    public static boolean isCalled(String node, String name) {
         return node.equals(name) || machineOf(node).equals(name);
     }
 

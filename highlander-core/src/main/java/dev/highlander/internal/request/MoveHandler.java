@@ -1,5 +1,6 @@
 package dev.highlander.internal.request;
 
+import dev.highlander.State;
 import dev.highlander.internal.request.ClaimsMessage.Claim;
 import dev.highlander.internal.request.MoveMessage.Contenders;
 import dev.highlander.internal.request.MoveMessage.Contends;
@@ -87,8 +88,12 @@ public final class MoveHandler {
 
     private static Stream<Claim> claim(LocalSingleton singleton) {
         return Stream.ofNullable(singleton.share())
-                .map(share ->
-                        new Claim(singleton.key(), share, singleton.trouble().orElse(""), singleton.isBroken()));
+                .map(share -> new Claim(
+                        singleton.key(),
+                        share,
+                        singleton.trouble().orElse(""),
+                        singleton.isBroken(),
+                        singleton.state() == State.STARTING));
     }
 
     /** If several local singletons claim the key, the strongest relation counts. */

@@ -18,6 +18,7 @@ import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.StopReason;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -63,6 +64,11 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
                 .filter(job -> job.spec().name().equals(name))
                 .findFirst()
                 .map(OpenJob::status);
+    }
+
+    /** See {@link OpenJob#keyRecords}, which all jobs of a node share. */
+    public Map<String, String> keyRecords() {
+        return runner.jobs().stream().findFirst().map(OpenJob::keyRecords).orElse(Map.of());
     }
 
     /** The stack trace of the latest failure on this node: of the named job, or else of the child. It may hold secrets. */

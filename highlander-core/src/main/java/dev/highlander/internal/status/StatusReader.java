@@ -125,6 +125,11 @@ public final class StatusReader {
         return requester.call(Optional.empty(), List.of(QUESTION), snapshot, List.of(), false);
     }
 
+    /** Whether the lock service has a place for drains and pauses. */
+    public boolean hasNotes() {
+        return hasNotes;
+    }
+
     public Status status() {
         return new Status(keys, new KnownStandstills(standstills, Set.of()).all(), gaps);
     }

@@ -4,8 +4,11 @@ import static dev.highlander.internal.verdict.Concern.Level.NOTE;
 import static dev.highlander.internal.verdict.Concern.Level.PROBLEM;
 import static dev.highlander.internal.verdict.Concern.Level.WARNING;
 
+import dev.highlander.internal.job.record.Acknowledgement;
+import dev.highlander.internal.job.record.Entries;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.Stall;
+import dev.highlander.internal.job.request.History;
 import dev.highlander.internal.verdict.Reading.Gap;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord;
@@ -18,34 +21,58 @@ import java.util.Optional;
 /** Decides the state and the concerns of one job. */
 final class JobRules {
     private static final String IF_NEEDED = "Check whether its work is done. If not, run the job now.";
-    private static final String AT_REST = "The job is paused or stopped, so this can wait until it should run again.";
+    private static final String AT_REST = "The job is paused, so this can wait until it should run again.";
 
     private JobRules() {}
 
-    /**
-     * A job has the {@code shared} concerns of its key too.
-     * It {@code rests} if somebody has paused it, or has stopped its last node. It owes no run then.
-     */
-    static KeyVerdict.Job verdict(JobStatus job, KeyState ofKey, List<Concern> shared, boolean rests, Reading reading) {
+    /** A job has the {@code shared} concerns of its key too. */
+    static KeyVerdict.Job verdict(
+            JobStatus job, KeyState ofKey, List<Concern> shared, boolean isPaused, Reading reading) {
         String of = job.name().equals(job.key().toString()) ? "" : " of " + job.name();
         List<Concern> concerns = new ArrayList<>(shared);
         if (!reading.lacks(Gap.Part.JOBS)) { // or each job would repeat that gap
             job.problem().ifPresent(why -> concerns.add(WARNING.of("The record of a job has a problem.", why)));
         }
-        Optional<RunRecord> last =
-                job.history().stream().filter(JobRules::isResult).findFirst();
-        boolean isQuiet =
-                rests && (ofKey != KeyState.GONE || job.next().isPresent()); // a failed command has stopped by itself
-        boolean isRetried = last.filter(run -> isRetried(run, job, reading)).isPresent();
+        Optional<RunRecord> last = Entries.lastResult(job.history());
+        boolean hasNode = ofKey != KeyState.GONE;
+        boolean rests = isPaused || (!hasNode && hasUnseenPause(job, reading));
+        boolean isRetried =
+                hasNode && last.filter(run -> isRetried(run, job, reading)).isPresent();
+        Optional<String> excuse = Acknowledgement.find(job, reading.keyRecords())
+                .map(known -> "Acknowledged by " + known.asker() + ".")
+                .or(() -> Optional.of(AT_REST).filter(any -> rests))
+                .or(() -> Optional.of("A retry is pending or running.").filter(any -> isRetried));
         last.flatMap(run -> ofRun(run, of, isNew(job)))
-                .map(found -> isRetried ? NOTE.of(found.what(), "A retry is pending or running.") : found)
-                .ifPresent(found -> concerns.add(isQuiet ? NOTE.of(found.what(), AT_REST) : found));
+                .map(found -> excuse.map(why -> NOTE.of(found.what(), why)).orElse(found))
+                .ifPresent(concerns::add);
         boolean hasFailed = last.filter(JobRules::isFailure).isPresent();
         if (!rests) {
-            lateness(job, of, hasFailed && !isRetried, reading.at()).ifPresent(concerns::add);
+            Optional<Concern> unattended = hasNode ? Optional.empty() : withoutNode(job, of, reading.at());
+            unattended
+                    .or(() -> lateness(job, of, hasFailed && !isRetried, reading))
+                    .ifPresent(concerns::add);
         }
         KeyState own = job.running().isPresent() ? KeyState.RUNNING : hasFailed ? KeyState.FAILED : KeyState.IDLE;
         return new KeyVerdict.Job(job, ofKey == KeyState.RUNNING || ofKey == KeyState.IDLE ? own : ofKey, concerns);
+    }
+
+    /**
+     * Whether the pause that has stopped a job may still last, although the reading shows none for its key. If the lock service stores no
+     * pauses, only the record knows of it. And only a running agent can say which shared key a job follows.
+     */
+    private static boolean hasUnseenPause(JobStatus job, Reading reading) {
+        return reading.endedByPause().contains(JobRecord.idOf(job.key(), job.name()))
+                && (!reading.storesPauses() || reading.mayHavePausedSharedKey());
+    }
+
+    /** Also looks at the tick itself, because a record says "paused" even after a resume, until a node replaces it. */
+    private static Optional<Concern> withoutNode(JobStatus job, String of, Instant now) {
+        return job.next()
+                .filter(tick -> job.overdue() || tick.plus(History.SLACK).isBefore(now))
+                .map(
+                        tick -> PROBLEM.of(
+                                "The next run" + of + " is overdue, and no node has the job.",
+                                "Start a node that has it, or read in its log why it does not start. If the job should not run, pause it or use highlander forget."));
     }
 
     private static boolean isFailure(RunRecord run) {
@@ -62,7 +89,7 @@ final class JobRules {
         return hasTryLeft && before.filter(JobRules::isFailure).isEmpty();
     }
 
-    private static Optional<Concern> lateness(JobStatus job, String of, boolean hasFailed, Instant now) {
+    private static Optional<Concern> lateness(JobStatus job, String of, boolean hasFailed, Reading reading) {
         Optional<RunRecord> overLimit = job.running().filter(run -> run.outcome() == Outcome.TIMED_OUT);
         if (overLimit.isPresent()) {
             return overLimit.map(run -> PROBLEM.of(
@@ -70,7 +97,7 @@ final class JobRules {
                     "If the run does not end soon, restart " + run.node()
                             + ". Change the job so that it ends when it is told to stop."));
         }
-        Optional<Stall> stall = Stall.of(job, now);
+        Optional<Stall> stall = Stall.of(job, reading.at(), reading.keyRecords());
         String remedy = job.running()
                 .map(run -> "Check the run on " + run.node()
                         + ". If it rightly takes this long, give the job a time limit.")
@@ -88,11 +115,7 @@ final class JobRules {
     /** A tick in the wait of a very first start is unknown, because the node can't tell that it is the first. */
     private static boolean isNew(JobStatus job) {
         return job.lastSuccess().isEmpty()
-                && job.history().stream().filter(JobRules::isResult).count() == 1;
-    }
-
-    private static boolean isResult(RunRecord run) {
-        return run.outcome() != Outcome.SKIPPED && run.outcome() != Outcome.RUNNING;
+                && job.history().stream().filter(Entries::isResult).count() == 1;
     }
 
     private static Optional<Concern> ofRun(RunRecord run, String of, boolean isNew) {
@@ -104,7 +127,7 @@ final class JobRules {
                     case FAILED ->
                         PROBLEM.of(
                                 last + " failed" + detail,
-                                "Read its output or the log of its node. Fix the cause, and run the job now.");
+                                "Read its output or the log of its node. Fix the cause and run the job now, or acknowledge the failure.");
                     case TIMED_OUT ->
                         PROBLEM.of(
                                 last + " reached its time limit.", "Find out why it took so long, or raise the limit.");

@@ -191,6 +191,13 @@ final class KeyFacts {
         return pause.or(() -> shared.flatMap(facts -> facts.pause)).isPresent();
     }
 
+    /** Whether the holder says that its child has started and is not ready yet. */
+    boolean isStarting() {
+        return holders().stream()
+                .flatMap(node -> Stream.ofNullable(claims.get(node)))
+                .anyMatch(ClaimsMessage.Claim::isStarting);
+    }
+
     LastTerm.End end() {
         return last.map(LastTerm::end).orElse(LastTerm.End.UNKNOWN);
     }

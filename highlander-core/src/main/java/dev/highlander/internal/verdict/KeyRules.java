@@ -6,6 +6,7 @@ import static dev.highlander.internal.verdict.Concern.Level.WARNING;
 
 import dev.highlander.Standstill;
 import dev.highlander.internal.access.LastTerm;
+import dev.highlander.internal.job.record.Acknowledgement;
 import dev.highlander.internal.job.record.CommandRuns;
 import dev.highlander.internal.job.request.Departures;
 import dev.highlander.internal.request.ClaimsMessage;
@@ -67,7 +68,7 @@ final class KeyRules {
     private KeyState stateOf(Entry entry) {
         boolean isIdle = !facts.jobs.isEmpty()
                 && facts.jobs.stream().allMatch(job -> job.running().isEmpty());
-        KeyState started = isIdle ? KeyState.IDLE : KeyState.RUNNING;
+        KeyState started = facts.isStarting() ? KeyState.HELD : isIdle ? KeyState.IDLE : KeyState.RUNNING;
         String node = entry.holder().map(Holder::node).orElse("");
         // Tables and lock files never say that a child runs, but their holders have a token only when they may start.
         boolean hasToken =
@@ -119,9 +120,8 @@ final class KeyRules {
         judgeHolders();
         judgeTroubles();
         facts.file.ifPresent(this::judgeFiles);
-        boolean rests = facts.isPaused() || (state == KeyState.GONE && facts.end() == LastTerm.End.STOPPED);
         List<KeyVerdict.Job> jobs = facts.jobs.stream()
-                .map(job -> JobRules.verdict(job, state, concerns, rests, reading))
+                .map(job -> JobRules.verdict(job, state, concerns, facts.isPaused(), reading))
                 .toList();
         jobs.forEach(job -> concerns.addAll(job.concerns()));
         Optional<List<String>> standbys = facts.standbys(!reading.claims().isEmpty() && !mayHaveUnseenNode());
@@ -211,12 +211,19 @@ final class KeyRules {
         if (isPossible && reservation.isAwaited()) {
             return;
         }
-        concerns.add(
-                !isPossible || isLate()
-                        ? otherwise
-                        : NOTE.of(
-                                "A node is about to start it.",
-                                "The node waits until no earlier copy can be running, even at a very first start."));
+        if (!isPossible || isLate()) {
+            concerns.add(otherwise);
+        } else if (facts.isStarting()) {
+            add(
+                    NOTE,
+                    "It has started, and is not ready yet.",
+                    "If this lasts, read its output or the log of its node.");
+        } else {
+            add(
+                    NOTE,
+                    "A node is about to start it.",
+                    "The node waits until no earlier copy can be running, even at a very first start.");
+        }
     }
 
     /** Notes that the key is changing hands, and says whether that has taken too long. */
@@ -230,7 +237,7 @@ final class KeyRules {
     private void judgeGone() {
         String reason =
                 facts.terms.stream().findFirst().flatMap(Recorded::reason).orElse("");
-        if (Endings.isFailure(reason)) {
+        if (Endings.isFailure(reason) && !isAcknowledged(facts.terms.get(0))) {
             add(PROBLEM, "Its last term ended with: " + reason + ". No node restarts it.", READ_LOG);
         } else if (!Endings.isDone(reason)) {
             boolean isOrderly = facts.end() == LastTerm.End.STOPPED;
@@ -239,6 +246,13 @@ final class KeyRules {
                     isOrderly ? "Its last node has stopped in order." : "No node holds or wants the key any more.",
                     "If it should run, start a node that has it.");
         }
+    }
+
+    /** The failure of a command also ends its term. */
+    private boolean isAcknowledged(Recorded term) {
+        return facts.jobs.stream()
+                .flatMap(job -> Acknowledgement.find(job, reading.keyRecords()).stream())
+                .anyMatch(known -> known.token() == term.token());
     }
 
     private void judgeHolders() {
@@ -257,7 +271,7 @@ final class KeyRules {
             add(
                     WARNING,
                     "Its last standby has died.",
-                    "Restart " + Sentences.list(dead) + ", or accept the loss with highlander forget KEY.");
+                    "Restart " + Sentences.list(dead) + ", or accept the loss with highlander forget --node NAME.");
         }
         long losses = facts.terms.stream()
                 .filter(term -> term.lost() && !isOver(term.ended().orElse(Instant.EPOCH), LATELY))

@@ -15,6 +15,7 @@ import dev.highlander.lock.Locks;
 import dev.highlander.spi.TermHistory.Recorded;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
@@ -28,6 +29,8 @@ import java.util.stream.Stream;
  * @param isListedAs see {@code KeyDirectory.isListedAs}
  * @param jobs includes the jobs that have left their job file
  * @param pendingRetries the ids of the records of the jobs that wait for a retry
+ * @param endedByPause the ids of the records that a term has last written when it stopped for a pause
+ * @param keyRecords the records about keys, among which are the acknowledgements
  * @param terms the recorded terms, the latest first; empty if the lock service has none
  * @param own the reading node. Other nodes can't see that the lock service refuses it
  */
@@ -38,6 +41,9 @@ public record Reading(
         List<Standstill> standstills,
         List<JobStatus> jobs,
         Set<String> pendingRetries,
+        Set<String> endedByPause,
+        Map<String, String> keyRecords,
+        boolean storesPauses,
         boolean storesRuns,
         Optional<List<Recorded>> terms,
         Departures departures,
@@ -75,6 +81,15 @@ public record Reading(
 
     boolean lacks(Gap.Part part) {
         return gaps.stream().anyMatch(gap -> gap.part == part);
+    }
+
+    /** The key that a {@code same-machine} names has no job, and agents do not store it. */
+    boolean mayHavePausedSharedKey() {
+        return standstills.stream()
+                .filter(each -> each.kind() == Standstill.Kind.KEY)
+                .map(pause -> Key.parse(pause.name()).normal())
+                .anyMatch(key -> !departures.recordedKeys().contains(key)
+                        && jobs.stream().noneMatch(job -> job.key().normal().equals(key)));
     }
 
     /** A drain may name the machine of a node. */

@@ -29,6 +29,18 @@ class ClaimsMessageTest {
     }
 
     @Test
+    void a_child_that_is_not_ready_is_marked_after_the_list() {
+        Claim starting = new Claim(Key.of("search"), Share.HAS, "", false, true);
+        String text = ClaimsMessage.write("7", "a", Stream.of(starting, FAILED), List.of());
+
+        assertThat(text)
+                .isEqualTo("claims 7 a whole mail+relay has Failed. search has ;claims-grave 1;claims-starting 1");
+        assertThat(ClaimsMessage.in(List.of(text)).get(0).claims()).containsExactly(FAILED, starting);
+        assertThat(ClaimsMessage.write("7", "a", Stream.generate(() -> starting).limit(1000), List.of()))
+                .hasSizeLessThanOrEqualTo(Messages.MAX_LENGTH);
+    }
+
+    @Test
     void a_problem_keeps_its_form_and_a_long_one_keeps_its_code() {
         List<Problem> problems =
                 List.of(new Problem("EVICTION", "It evicts.", "Stop it."), new Problem("LONG", "", "?".repeat(2000)));

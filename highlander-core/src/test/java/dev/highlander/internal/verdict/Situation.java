@@ -3,6 +3,7 @@ package dev.highlander.internal.verdict;
 import dev.highlander.Standstill;
 import dev.highlander.internal.access.LastTerm;
 import dev.highlander.internal.access.LastTerm.End;
+import dev.highlander.internal.job.record.Acknowledgement;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.request.Departures;
 import dev.highlander.internal.request.ClaimsMessage;
@@ -55,6 +56,8 @@ final class Situation {
     private final Map<String, String> keyRecords = new HashMap<>();
     private final List<String> answers = new ArrayList<>();
     private Set<String> pendingRetries = Set.of();
+    private Set<String> endedByPause = Set.of();
+    private boolean storesPauses = true;
     private Departures.Scope stored = Departures.Scope.ALL_KEYS;
     private Duration lasted = Duration.ZERO;
     private Optional<String> outage = Optional.empty();
@@ -218,6 +221,31 @@ final class Situation {
         return job("daily", false, hoursAgo, true, tries);
     }
 
+    /** Acknowledges an entry of the job's history. The latest is 0. */
+    Situation acknowledged(int entry) {
+        RunRecord run = jobs.get(0).history().get(entry);
+        keyRecords.put(
+                Acknowledgement.idOf(JobRecord.idOf(RELAY, "relay")),
+                Acknowledgement.of(run, "ops").text());
+        return this;
+    }
+
+    /** A pause has stopped the job and its last node has left. Its next tick was due six hours ago. */
+    static Situation leftInPause(Outcome last) {
+        Situation it = ended(End.STOPPED, 30).job("daily", false, 30, last);
+        it.endedByPause = Set.of(JobRecord.idOf(RELAY, "relay"));
+        return it;
+    }
+
+    Situation withoutNotes() {
+        storesPauses = false;
+        return this;
+    }
+
+    Situation starting(String trouble) {
+        return says("a", true, new ClaimsMessage.Claim(RELAY, Share.HAS, trouble, !trouble.isEmpty(), true));
+    }
+
     Situation retryPending() {
         pendingRetries = Set.of(JobRecord.idOf(RELAY, "relay"));
         return this;
@@ -284,6 +312,9 @@ final class Situation {
                 standstills,
                 jobs,
                 pendingRetries,
+                endedByPause,
+                keyRecords,
+                storesPauses,
                 true,
                 Optional.of(terms),
                 new Departures(scope, vacant, deadAgents, recordedKeys),

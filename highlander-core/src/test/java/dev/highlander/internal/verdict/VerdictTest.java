@@ -13,6 +13,7 @@ import static dev.highlander.internal.verdict.Situation.NOW;
 import static dev.highlander.internal.verdict.Situation.RELAY;
 import static dev.highlander.internal.verdict.Situation.ended;
 import static dev.highlander.internal.verdict.Situation.expiring;
+import static dev.highlander.internal.verdict.Situation.leftInPause;
 import static dev.highlander.internal.verdict.Situation.nothing;
 import static dev.highlander.internal.verdict.Situation.running;
 import static dev.highlander.internal.verdict.Situation.settling;
@@ -62,7 +63,43 @@ class VerdictTest {
                         ended(STOPPED, 0).job("removed", false, 5, FAILED).paused("spare"),
                         "well"),
                 row("a daemon was retired", ended(REMOVED, 0).paused("spare"), "well"),
-                row("the last node was stopped", ended(STOPPED, 5).overdueJob(), "well gone note"),
+                row("stopped before a tick", ended(STOPPED, 0).job(SUCCEEDED), "well gone note"),
+                row("stopped, and a tick is overdue", ended(STOPPED, 5).overdueJob(), "problem gone problem"),
+                row("stopped after a failure", ended(STOPPED, 0).job(FAILED), "problem gone problem"),
+                row("stopped before a retry", ended(STOPPED, 0).job(FAILED).retryPending(), "problem gone problem"),
+                row("stopped in a pause", leftInPause(FAILED).paused("relay"), "well paused note"),
+                row("stopped in a shared key's pause", leftInPause(FAILED).paused("shared"), "well gone note"),
+                row("only the record has the pause", leftInPause(FAILED).withoutNotes(), "well gone note"),
+                row("resumed without a node", leftInPause(FAILED).acknowledged(0), "problem gone problem"),
+                row("cron needs no node", ended(STOPPED, 30).job("", false, 30, SUCCEEDED), "well gone note"),
+                row("acknowledged", running().job("daily", false, 5, FAILED).acknowledged(0), "well idle note"),
+                row(
+                        "a missed tick is acknowledged",
+                        running().job(SKIPPED, MISSED).acknowledged(1),
+                        "well idle note"),
+                row("the next tick fails", running().job(FAILED, FAILED).acknowledged(1), "problem idle problem"),
+                row(
+                        "the next try fails",
+                        running().retrying(0, FAILED, FAILED).acknowledged(1),
+                        "problem idle problem"),
+                row(
+                        "acknowledged, but overdue",
+                        running().job("daily", true, 0, FAILED).acknowledged(0),
+                        "problem idle problem"),
+                row(
+                        "acknowledged, but a run hangs",
+                        running().job("daily", false, 5, RUNNING, FAILED).acknowledged(1),
+                        "problem running problem"),
+                row(
+                        "a command's failure is acknowledged",
+                        ended(STOPPED, 0)
+                                .reason("failed")
+                                .job("", false, 0, FAILED)
+                                .acknowledged(0),
+                        "well gone note"),
+                row("not ready yet", running().starting(""), "well held note"),
+                row("not ready for long", running().starting("").lasting(121), "problem held problem"),
+                row("never ready", running().starting("it does not get ready."), "problem held problem"),
                 row("cron has run it", ended(STOPPED, 0).reason("completed"), "well gone"),
                 row("between runs from cron", nothing().job("--once-per 1h", false, 0, SUCCEEDED), "well idle"),
                 row(
@@ -141,7 +178,7 @@ class VerdictTest {
     @Test
     void a_note_claims_no_takeover_and_demands_no_fix() {
         assertThat(settling().verdict().concerns().toString()).doesNotContain("takeover");
-        assertThat(ended(STOPPED, 0).job(FAILED).verdict().concerns().toString())
+        assertThat(nothing().paused("relay").job(FAILED).verdict().concerns().toString())
                 .contains("failed")
                 .doesNotContain("Fix");
     }
@@ -173,8 +210,8 @@ class VerdictTest {
     }
 
     @Test
-    void the_remedy_for_a_dead_standby_says_that_forget_takes_a_key() {
-        assertThat(running().deadAgent().verdict().concerns().get(0).remedy()).contains("forget KEY");
+    void the_remedy_for_a_dead_standby_says_how_to_retire_it() {
+        assertThat(running().deadAgent().verdict().concerns().get(0).remedy()).contains("forget --node");
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.Highlander;
 import dev.highlander.Request;
 import dev.highlander.internal.access.LastTerm;
+import dev.highlander.internal.job.record.Acknowledgement;
 import dev.highlander.internal.job.record.AgentRecords;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.JobRecord.Ending;
@@ -98,6 +99,14 @@ class PromisedJobsTest {
             assertThat(stored.terms()).containsAll(terms);
             Promises.in("key-records.txt").areExactly(lines(stored.texts()));
         }
+    }
+
+    @Test
+    void versions_read_each_others_acknowledgements() throws Exception {
+        String id = Acknowledgement.idOf(JobRecord.idOf(Key.of("billing"), "invoices"));
+
+        Promises.in("acknowledgements.txt")
+                .areExactly(List.of(id + " " + new Acknowledgement(7, TICK.toEpochMilli(), 2, "ops on a").text()));
     }
 
     @Test

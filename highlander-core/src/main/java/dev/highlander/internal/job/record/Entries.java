@@ -4,6 +4,7 @@ import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,6 +15,15 @@ public final class Entries {
     private static final Pattern LIMIT = Pattern.compile("^may take (\\d{1,12}) min(, )?");
 
     private Entries() {}
+
+    /** Whether the entry says how a tick has turned out. */
+    public static boolean isResult(RunRecord run) {
+        return run.outcome() != Outcome.SKIPPED && run.outcome() != Outcome.RUNNING;
+    }
+
+    public static Optional<RunRecord> lastResult(List<RunRecord> history) {
+        return history.stream().filter(Entries::isResult).findFirst();
+    }
 
     public static RunRecord begun(
             long tick, int attempt, boolean byHand, String node, long token, long now, String detail) {

@@ -5,6 +5,7 @@ import dev.highlander.internal.access.LastTerm.End;
 import dev.highlander.internal.shared.KeyShelf;
 import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.internal.shared.SharedRecord;
+import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.LocksUnavailableException;
@@ -34,6 +35,17 @@ public record KeyRecords(KeyShelf shelf, Map<String, String> texts) {
         return store instanceof KeyShelf shelf && store.absence().isEmpty()
                 ? Optional.of(new KeyRecords(shelf, shelf.readKeyRecords()))
                 : Optional.empty();
+    }
+
+    /** Like {@link #read}, for a caller that has to store {@code what}. */
+    public static KeyRecords require(JobRecords store, String what) {
+        return read(store)
+                .orElseThrow(() -> new LocksUnavailableException(
+                        what + " is stored beside the records of jobs. "
+                                + store.absence()
+                                        .map(Problem::toString)
+                                        .orElse("This lock service has no place for it."),
+                        null));
     }
 
     public List<LastTerm> terms() {
@@ -82,6 +94,19 @@ public record KeyRecords(KeyShelf shelf, Map<String, String> texts) {
     /** Removes {@code key} from the records of these agents. */
     public void retire(Key key, Collection<String> agents) {
         remove(term -> term.key().equals(key.normal()) && term.end() == End.OPEN && agents.contains(nodeOf(term)));
+    }
+
+    /** Removes all open entries of these agents. */
+    public void retireAgents(Predicate<String> isMeant) {
+        remove(term -> term.end() == End.OPEN && isMeant.test(nodeOf(term)));
+    }
+
+    public void acknowledge(JobRecord job, Acknowledgement failure) {
+        write(Acknowledgement.idOf(job.id()), failure.text());
+    }
+
+    public void removeAcknowledgement(JobRecord job) {
+        write(Acknowledgement.idOf(job.id()), "");
     }
 
     /** The open entries that an agent with a new name finds. Empty after a restart, because that replaces no other agent. */

@@ -5,6 +5,7 @@ import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 
 /** The ways in which a job goes without a success for too long. The critical alert and the verdict share this rule. */
@@ -22,8 +23,12 @@ public enum Stall {
         this.sentence = sentence;
     }
 
-    /** Judges a job whose key is not paused. A job without a schedule owes no run, so it never stalls. */
-    public static Optional<Stall> of(JobStatus job, Instant now) {
+    /**
+     * Judges a job whose key is not paused. A job without a schedule owes no run, so it never stalls.
+     *
+     * @param keyRecords may have an {@link Acknowledgement}, which excuses the missing success but not a run that hangs
+     */
+    public static Optional<Stall> of(JobStatus job, Instant now, Map<String, String> keyRecords) {
         if (job.schedule().isEmpty() || job.schedule().equals(AgentRecords.REMOVED)) {
             return Optional.empty();
         }
@@ -33,7 +38,13 @@ public enum Stall {
         return job.unsuccessfulSince()
                 .filter(tick -> now.isAfter(tick.plus(PATIENCE)))
                 .filter(tick -> job.running().filter(run -> worksOn(run, tick)).isEmpty())
+                .filter(tick -> !isExcused(job, keyRecords))
                 .map(tick -> NOT_SUCCEEDED);
+    }
+
+    /** An overdue tick is a new problem, which nobody has acknowledged. */
+    private static boolean isExcused(JobStatus job, Map<String, String> keyRecords) {
+        return !job.overdue() && Acknowledgement.find(job, keyRecords).isPresent();
     }
 
     private static Instant latestEnd(JobStatus job, RunRecord run) {

@@ -94,7 +94,7 @@ public final class Forget {
         for (JobRecord record : named) {
             String id = record.id();
             if (!users.containsKey(id)
-                    && access.withJobRecords(store -> store.replace(id, texts.getOrDefault(id, ""), ""))) {
+                    && access.withJobRecords(store -> remove(store, record, texts.getOrDefault(id, "")))) {
                 removed.add(record);
             } else {
                 kept.add(labels(List.of(record)) + " keeps its record, because " + users.getOrDefault(id, "a node")
@@ -107,6 +107,14 @@ public final class Forget {
         return done.isEmpty()
                 ? failure(Outcome.NOT_DONE, String.join(" ", kept) + " Remove the job from all nodes first.", List.of())
                 : new Receipt(Outcome.DONE, String.join(" ", done), kept, List.of(), List.of(), List.of(), true);
+    }
+
+    private static boolean remove(JobRecords store, JobRecord record, String text) {
+        boolean isRemoved = store.replace(record.id(), text, "");
+        if (isRemoved) {
+            KeyRecords.read(store).ifPresent(records -> records.removeAcknowledgement(record));
+        }
+        return isRemoved;
     }
 
     /** Removes only a free record, because the node of any other may be cut off and still run. */
@@ -147,13 +155,7 @@ public final class Forget {
         return done.isEmpty()
                 ? done
                 : access.withJobRecords(store -> {
-                    KeyRecords records = KeyRecords.read(store)
-                            .orElseThrow(() -> new LocksUnavailableException(
-                                    "A retired key is stored beside the records of jobs. "
-                                            + store.absence()
-                                                    .map(Problem::toString)
-                                                    .orElse("Try again."),
-                                    null));
+                    KeyRecords records = KeyRecords.require(store, "A retired key");
                     last.ifPresent(records::retire);
                     records.retire(key, dead);
                     return done;

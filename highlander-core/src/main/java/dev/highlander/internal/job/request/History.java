@@ -22,6 +22,7 @@ import dev.highlander.spi.Access;
 import dev.highlander.supervisor.CheckReturnValue;
 import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -43,6 +44,9 @@ import java.util.stream.Collectors;
  */
 public record History(
         List<JobStatus> jobs, boolean stored, Optional<Problem> unasked, List<String> gaps, Set<Key> damaged) {
+
+    /** How late a tick may be. A reader knows neither the grace nor the lease of the nodes, so it allows for a takeover with their defaults. */
+    public static final Duration SLACK = Duration.ofMinutes(1);
 
     private static final System.Logger LOG = System.getLogger("dev.highlander");
     /** The records to ask for at once. Each is a text, and a node drops texts if a hundred wait to be sent. */
@@ -221,6 +225,10 @@ public record History(
 
         public Set<String> pendingRetries(Instant now) {
             return known.pendingRetries(now.toEpochMilli());
+        }
+
+        public Set<String> endedByPause() {
+            return known.endedByPause();
         }
 
         public History history(List<JobStatus> own) {

@@ -9,7 +9,6 @@ import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.Stamp;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Key;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -23,8 +22,7 @@ import java.util.stream.Stream;
 
 /** Merges what the store and the nodes say about jobs. Of two records of one job, the later stamp wins. There is no I/O. */
 final class KnownJobs {
-    /** A reader knows neither the grace nor the lease of the nodes, so it allows for a takeover with their defaults. */
-    private static final long SLACK_MILLIS = Duration.ofMinutes(1).toMillis();
+    private static final long SLACK_MILLIS = History.SLACK.toMillis();
 
     private record Known(JobRecord record, Stamp stamp, boolean stored, Optional<String> problem) {}
 
@@ -63,6 +61,14 @@ final class KnownJobs {
         return byId.values().stream()
                 .map(Known::record)
                 .filter(record -> record.retryAt() < record.due() && record.retryAt() > now - SLACK_MILLIS)
+                .map(JobRecord::id)
+                .collect(Collectors.toSet());
+    }
+
+    Set<String> endedByPause() {
+        return byId.values().stream()
+                .map(Known::record)
+                .filter(record -> record.ending() == JobRecord.Ending.PAUSED)
                 .map(JobRecord::id)
                 .collect(Collectors.toSet());
     }

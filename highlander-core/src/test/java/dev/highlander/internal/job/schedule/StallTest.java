@@ -93,6 +93,6 @@ class StallTest {
     }
 
     private static Optional<Stall> stallAt(OneJob job, long second) {
-        return Stall.of(statusAt(job, second), Instant.ofEpochMilli(OneJob.millis(second)));
+        return Stall.of(statusAt(job, second), Instant.ofEpochMilli(OneJob.millis(second)), Map.of());
     }
 }

@@ -1,0 +1,64 @@
+package dev.highlander.internal.job.request;
+
+import static dev.highlander.internal.job.request.RunNowReceipts.failure;
+
+import dev.highlander.Receipt;
+import dev.highlander.Receipt.Outcome;
+import dev.highlander.Request;
+import dev.highlander.internal.job.RunNowHandler;
+import dev.highlander.internal.job.record.Acknowledgement;
+import dev.highlander.internal.job.record.Entries;
+import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.job.record.KeyRecords;
+import dev.highlander.internal.request.Sentences;
+import dev.highlander.job.RunRecord;
+import dev.highlander.lock.JobRecords;
+import dev.highlander.lock.Key;
+import dev.highlander.spi.Access;
+import java.util.List;
+
+/** Stores an {@link Acknowledgement}. No node takes part, so only the lock service checks the asker's right. */
+public final class Acknowledge {
+    private Acknowledge() {}
+
+    public static Receipt request(Request request, Access access, String asker) throws InterruptedException {
+        return access.withJobRecords(store -> carryOut(request, store, asker));
+    }
+
+    private static Receipt carryOut(Request request, JobRecords store, String asker) {
+        KeyRecords records = KeyRecords.require(store, "An acknowledgement");
+        Key key = Key.parse(request.name());
+        List<JobRecord> all = store.readAll().values().stream()
+                .flatMap(text -> JobRecord.parse(text).stream())
+                .toList();
+        List<JobRecord> ofKey =
+                all.stream().filter(job -> RunNowHandler.isSame(job.key(), key)).toList();
+        if (ofKey.isEmpty()) {
+            List<String> keys = all.stream().map(job -> job.key().toString()).toList();
+            return failure(
+                    Outcome.UNKNOWN_NAME,
+                    "No job of the key " + key + " has a stored record." + Sentences.similar(key.toString(), keys),
+                    List.of());
+        }
+        List<JobRecord> named = ofKey.stream()
+                .filter(job -> job.id().equals(JobRecord.idOf(key, request.job().orElse(job.name()))))
+                .toList();
+        return named.size() == 1
+                ? acknowledge(named.get(0), records, asker)
+                : RunNowReceipts.noSuchJob(
+                        request, ofKey.stream().map(JobRecord::name).sorted().toList());
+    }
+
+    private static Receipt acknowledge(JobRecord job, KeyRecords records, String asker) {
+        String label = JobRecord.label(job.key(), job.name());
+        RunRecord last = Entries.lastResult(job.history()).orElse(null);
+        if (last == null || last.outcome() == RunRecord.Outcome.SUCCEEDED) {
+            String why = last == null ? "none of its runs has ended yet." : "its last run has succeeded.";
+            return failure(Outcome.NOT_DONE, label + " has no failure to acknowledge, because " + why, List.of());
+        }
+        records.acknowledge(job, Acknowledgement.of(last, asker));
+        String message = "Acknowledged the failure of " + label + " at " + last.lastTick()
+                + ". Its next failure is a problem again.";
+        return new Receipt(Outcome.DONE, message, List.of(), List.of(), List.of(), List.of(), true);
+    }
+}
