@@ -101,7 +101,7 @@ groups:
           severity: critical
         annotations:
           summary: "The job {{ $labels.name }} of {{ $labels.job }} has not succeeded in time."
-          description: "A run hangs, or no run has succeeded for over an hour. highlander history shows which, and highlander start runs the job now. If a run rightly takes this long, give the job a time limit."
+          description: "A run hangs, or no run has succeeded for over an hour. highlander history shows which, highlander stop ends a run, and highlander start runs the job now. If a run rightly takes this long, give the job a time limit."
 
       - alert: HighlanderJobOverdue
         expr: min by (namespace, job, key, name) (highlander_job_overdue) == 1

@@ -414,7 +414,8 @@ public final class Highlander implements AutoCloseable {
         refuseIfClosed();
         try (Access access = NodeAccess.of(locks)) {
             return switch (request.action()) {
-                case RUN_NOW -> RunNow.request(request, access, runtime.jobs().open(), asker());
+                case RUN_NOW, STOP ->
+                    RunNow.request(request, access, runtime.jobs().open(), asker());
                 case FORGET -> Forget.request(request, access, runtime.jobs().open());
                 default ->
                     Requester.with(

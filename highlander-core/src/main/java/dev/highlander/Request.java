@@ -21,12 +21,13 @@ public final class Request {
         STEP_DOWN,
         MOVE,
         RUN_NOW,
-        FORGET
+        FORGET,
+        STOP
     }
 
     private final Action action;
     private final String name;
-    /** The node of a move, or the job to run or to forget. */
+    /** The node of a move, or the job to run, stop or forget. */
     private final @Nullable String target;
 
     private final boolean forced;
@@ -149,6 +150,32 @@ public final class Request {
     }
 
     /**
+     * Stops the present run of the only job of {@code key}, as its time limit would. The run counts as lost, and its record names the
+     * asker. Its tick is not retried, and the schedule goes on. The receipt comes when the run has ended, or is
+     * {@linkplain Receipt.Outcome#LATE late} after a minute.
+     *
+     * <p>The asker needs the same right as for {@link #runNow(Key)}, but a job that anybody may start is no exception. The run's node
+     * needs version 0.5.0 or later.
+     */
+    public static Request stop(Key key) {
+        return ofKey(Action.STOP, key, null);
+    }
+
+    public static Request stop(String key) {
+        return stop(Key.of(key));
+    }
+
+    /** Like {@link #stop(Key)}, for a key with several jobs. */
+    public static Request stop(Key key, String job) {
+        JobRecord.checkName(Objects.requireNonNull(job, "job"));
+        return ofKey(Action.STOP, key, job);
+    }
+
+    public static Request stop(String key, String job) {
+        return stop(Key.of(key), job);
+    }
+
+    /**
      * Removes the stored records of those jobs of {@code key} that no running node has, such as a job that was renamed or removed.
      * Their history is lost, and a job that comes back counts as new. The asker needs the right to write the records of jobs.
      *
@@ -196,7 +223,7 @@ public final class Request {
         return Optional.ofNullable(action == Action.MOVE ? target : null);
     }
 
-    /** The job to run or to forget, if one is named. */
+    /** The job to run, stop or forget, if one is named. */
     public Optional<String> job() {
         return Optional.ofNullable(action == Action.MOVE ? null : target);
     }
@@ -208,11 +235,12 @@ public final class Request {
     /** The request as the command line takes it. */
     @Override
     public String toString() {
-        if (action == Action.RUN_NOW || action == Action.FORGET) {
-            return (action == Action.FORGET ? "forget " : "start ") + name + (target == null ? "" : " --job " + target);
+        String command = action == Action.RUN_NOW
+                ? "start"
+                : action.name().toLowerCase(Locale.ROOT).replace('_', '-');
+        if (action == Action.RUN_NOW || action == Action.STOP || action == Action.FORGET) {
+            return command + " " + name + (target == null ? "" : " --job " + target);
         }
-        return action.name().toLowerCase(Locale.ROOT).replace('_', '-') + " " + name
-                + (target == null ? "" : " --to " + target)
-                + (forced ? " --force" : "");
+        return command + " " + name + (target == null ? "" : " --to " + target) + (forced ? " --force" : "");
     }
 }

@@ -117,6 +117,25 @@ class RunNowOnTheHolderTest {
         assertThat(runs).hasSize(verdict.equals("begins") ? 1 : 0);
     }
 
+    /** No run is open, so a stop that passes the check of its right gets {@code not_running}. */
+    @ParameterizedTest(name = "store: {0}, only stored: {1}, proof: {2}")
+    @CsvSource({
+        "true,  false, none,   needs_record",
+        "true,  false, job,    needs_record",
+        "true,  false, record, record_not_found",
+        "false, false, none,   not_for_anybody",
+        "false, true,  job,    only_stored",
+        "false, false, job,    not_running",
+    })
+    void a_stop_needs_a_right_even_if_anybody_may_start_the_job(
+            boolean stores, boolean onlyStored, String proof, String verdict) {
+        shared.store.storeJobRecords(stores);
+        node("a", hourly.startedByAnybody(), onlyStored);
+
+        assertThat(verdicts(request(proof).replace("job-start", "job-stop") + " 1 0 1"))
+                .containsExactly(verdict);
+    }
+
     @Test
     void a_stored_request_is_consumed_and_replaces_no_tick_and_a_standby_sees_its_run() {
         node("a", hourly, true);

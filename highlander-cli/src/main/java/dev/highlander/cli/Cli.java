@@ -51,6 +51,7 @@ final class Cli {
             "pause",
             "resume",
             "start",
+            "stop",
             "forget",
             "unreserve",
             "agent",
@@ -86,6 +87,7 @@ final class Cli {
         commands.put("pause", PauseCommand::new);
         commands.put("resume", ResumeCommand::new);
         commands.put("start", StartCommand::new);
+        commands.put("stop", StopCommand::new);
         commands.put("forget", ForgetCommand::new);
         commands.put("unreserve", UnreserveCommand::new);
         commands.put("history", HistoryCommand::new);

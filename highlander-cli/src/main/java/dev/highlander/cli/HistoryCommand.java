@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
         header = "Shows the runs of jobs, and which node ran which key.",
         description = {
             "Shows each job, and then the latest runs. A run's OUTCOME is running (no end is recorded), succeeded, failed,"
-                    + " timed_out or lost (its node crashed or lost the key). A tick that did not run is skipped (on"
+                    + " timed_out or lost (its node crashed or lost the key, or somebody stopped it). A tick that did not run is skipped (on"
                     + " purpose), missed or unknown. Where no records are stored, only running nodes know their jobs.",
             "",
             "With a ledger, a table of the latest terms comes first. A term's OUTCOME is held (it has not ended, as"

@@ -36,7 +36,9 @@ abstract class RequestCommand extends PlaceCommand {
             throw FailedException.usage(e);
         }
         Place place = place();
-        boolean takesForce = request.action() != Request.Action.RUN_NOW && request.action() != Request.Action.FORGET;
+        boolean takesForce = request.action() != Request.Action.RUN_NOW
+                && request.action() != Request.Action.STOP
+                && request.action() != Request.Action.FORGET;
         return print(place.request(request, asker(), hurries()), place, takesForce);
     }
 

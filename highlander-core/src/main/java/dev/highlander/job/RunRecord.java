@@ -41,7 +41,7 @@ public record RunRecord(
         FAILED,
         /** The run has reached its time limit. It may still be running, if it has no end. */
         TIMED_OUT,
-        /** The run's node died, lost the key, or interrupted the run at the end of its grace. */
+        /** The run's node died, lost the key, or interrupted the run at the end of its grace or for an operator. */
         LOST,
         /** The tick was left out on purpose: the job was still running, its key was paused, or ShedLock skipped it. */
         SKIPPED,

@@ -10,6 +10,6 @@ public enum StopReason {
     CONFLICT,
     /** Its node stands aside for another. */
     YIELDED,
-    /** The child has reported no progress for too long, or a job's run has reached its time limit. */
+    /** The child has reported no progress for too long, or a job's run has reached its time limit or is stopped by an operator. */
     NO_PROGRESS
 }

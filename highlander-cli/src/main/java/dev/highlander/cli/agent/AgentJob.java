@@ -11,6 +11,7 @@ import dev.highlander.cli.jobfile.JobDefinition.Timing;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.run.ChangeHook;
 import dev.highlander.cli.run.Launch;
+import dev.highlander.internal.job.CommandRun;
 import dev.highlander.internal.placement.Mobility;
 import dev.highlander.internal.singleton.OfAgent;
 import dev.highlander.internal.singleton.SameMachineGroup;
@@ -173,7 +174,8 @@ final class AgentJob implements ScheduledCommand.Listener {
     public void ended(Run run, boolean succeeded) {
         var unused = surroundings.flush();
         Timing timing = job.timing().orElseThrow();
-        boolean hasTries = !succeeded && !run.isByHand() && run.attempt() <= timing.retries();
+        boolean hasTries =
+                !succeeded && !run.isByHand() && !((CommandRun) run).isStopped() && run.attempt() <= timing.retries();
         if (!hasTries || timing.isRetryDisplaced(run.tick(), run.attempt(), began, Instant.now())) {
             pings.ifPresent(monitor -> monitor.ended(succeeded));
         }

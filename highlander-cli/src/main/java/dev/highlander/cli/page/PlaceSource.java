@@ -33,10 +33,11 @@ public record PlaceSource(Place place, OutputStore folder, Optional<Highlander> 
         return agent.map(Highlander::locks);
     }
 
-    /** An agent may start its own jobs, even where a visitor has no way to prove that right. */
+    /** An agent may start and stop its own jobs, even where a visitor has no way to prove that right. */
     @Override
     public Receipt request(Request request) throws InterruptedException {
-        if (agent.isPresent() && request.action() == Request.Action.RUN_NOW) {
+        if (agent.isPresent()
+                && (request.action() == Request.Action.RUN_NOW || request.action() == Request.Action.STOP)) {
             return agent.get().request(request);
         }
         return ask(() -> place.request(request, "the page on " + Node.here().lastingName(), false));

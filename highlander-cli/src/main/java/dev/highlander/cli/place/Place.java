@@ -154,7 +154,7 @@ public final class Place {
     /** Sends an operator's request, and waits for its effect. A drain that {@code hurries} also stops the scheduled runs of agents. */
     public Receipt request(Request request, String asker, boolean hurries) {
         return ask(access -> {
-            if (request.action() == Request.Action.RUN_NOW) {
+            if (request.action() == Request.Action.RUN_NOW || request.action() == Request.Action.STOP) {
                 return RunNow.request(request, access, List.of(), asker);
             }
             if (request.action() == Request.Action.FORGET) {

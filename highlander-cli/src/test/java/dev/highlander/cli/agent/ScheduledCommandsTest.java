@@ -77,6 +77,33 @@ class ScheduledCommandsTest extends Agents {
 
     @Test
     @Tag("thorough")
+    void a_stop_ends_all_processes_of_one_run_and_is_its_last_try() throws Exception {
+        HttpServer monitor = monitor();
+        try {
+            String both = "every: 36h, same-machine: shop, background: keep";
+            write("""
+                    backup: {shell: 'echo up $$; exec sleep 600', %1$s}
+                    orders: {shell: '(trap "" TERM; exec sleep 600) & echo up $!; wait', grace: 1s, retries: 1, retry-pause: 100ms,
+                      ping: 'http://127.0.0.1:%2$d/id', %1$s}
+                    """.formatted(both, monitor.getAddress().getPort()));
+            Wrapper agent = agent("a");
+            eventually(() -> assertThat(agent.out()).hasSize(2));
+            List<ProcessHandle> processes =
+                    agent.out().stream().sorted().map(Agents::processOf).toList();
+
+            eventually(() -> askHere("stop", "orders"));
+
+            assertThat(processes).map(Tree::lives).containsExactly(true, false);
+            awaitHistory("orders", "lost", "by " + System.getProperty("user.name"));
+            askHere(1, "stop", "orders");
+            eventually(() -> assertThat(pings).containsExactly("/id/start", "/id/fail"));
+        } finally {
+            monitor.stop(0);
+        }
+    }
+
+    @Test
+    @Tag("thorough")
     void a_drain_and_a_reload_let_a_run_finish_and_the_end_of_the_agent_does_not() throws Exception {
         String job =
                 "slow: {shell: 'echo %s; until [ -e DIR/%1$s ]; do sleep 0.1; done', grace: 100ms, " + SELDOM + "}";

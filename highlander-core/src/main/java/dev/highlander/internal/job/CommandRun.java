@@ -2,7 +2,7 @@ package dev.highlander.internal.job;
 
 import dev.highlander.supervisor.Child;
 
-/** The side of a run that a command needs to account for its background work. Call it on the run's thread. */
+/** The side of a run that a command needs to account for its end and its background work. Call it on the run's thread. */
 public interface CommandRun {
     /**
      * Lets {@code work} go on after the run. It is stopped when the term ends, and the key is kept until it has ended. Its stop must
@@ -12,4 +12,7 @@ public interface CommandRun {
 
     /** Notes in the run's record that the processes which the command left behind were killed. */
     void noteKilledBackground();
+
+    /** Whether an operator has asked to stop this run. Its tick is not retried then. */
+    boolean isStopped();
 }

@@ -56,6 +56,10 @@ public final class JobLog {
         }
     }
 
+    static void stopped(String job, RunRecord run) {
+        log(Level.INFO, job, "is interrupted in " + ticks(run) + ", because " + run.detail() + ".");
+    }
+
     static void account(String job, RunRecord entry, JobSpec spec) {
         String ticks = ticks(entry);
         switch (entry.outcome()) {

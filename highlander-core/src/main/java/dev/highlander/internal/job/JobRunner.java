@@ -1,9 +1,11 @@
 package dev.highlander.internal.job;
 
 import dev.highlander.Term;
+import dev.highlander.internal.job.RunNowMessage.Verdict;
 import dev.highlander.internal.job.record.BackgroundWork;
 import dev.highlander.internal.job.record.FailedRuns;
 import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.job.record.RunId;
 import dev.highlander.internal.job.schedule.ByHand;
 import dev.highlander.internal.job.schedule.JobAction;
 import dev.highlander.internal.job.schedule.JobMachine;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the {@link JobMachine} of one job and one term. All methods run on the agenda of the jobs. */
@@ -30,7 +33,7 @@ final class JobRunner {
 
     private static final long UNCERTAIN_WAIT_MILLIS = 100;
 
-    /** How long the hooks of a run may block at its time limit. */
+    /** How long the hooks of a run may block at its time limit, or when an operator stops it. */
     private static final long HOOK_NANOS = 5_000_000_000L;
 
     private final OpenJob job;
@@ -137,6 +140,8 @@ final class JobRunner {
             }
         } else if (action instanceof JobAction.Start start) {
             start(start.run());
+        } else if (action instanceof JobAction.Stop stop) {
+            cutShort(stop.run());
         } else if (action instanceof JobAction.Account account) {
             job.count(account.entry());
             JobLog.account(job.label(), account.entry(), job.spec());
@@ -199,6 +204,14 @@ final class JobRunner {
         run.start(time);
     }
 
+    private void cutShort(RunRecord stopped) {
+        RunThread run = latest;
+        if (run != null) {
+            JobLog.stopped(job.label(), stopped);
+            run.cutShort(StopReason.NO_PROGRESS, stopped.detail(), HOOK_NANOS);
+        }
+    }
+
     /** Called on the thread of the run. */
     private void left(RunThread run, Outcome outcome, String detail) {
         long end = now();
@@ -216,6 +229,12 @@ final class JobRunner {
                     if (work != null || run.hasKilledBackground) {
                         machine.background(run.entry, work != null ? BackgroundWork.GOES_ON : BackgroundWork.KILLED);
                     }
+                    if (work == null) {
+                        run.stopAnswers.forEach(Runnable::run);
+                    } else if (run.isStopped()) { // the command has ended just before its stop, which covers all its
+                        // processes
+                        work.stop(StopReason.SHUTDOWN, Long.MAX_VALUE);
+                    }
                 }));
         if (work != null) {
             work.ended().thenAccept(exit -> child.leaveBackground(work, () -> on(() -> backgroundEnded(run, exit))));
@@ -226,6 +245,7 @@ final class JobRunner {
         inBackground.decrementAndGet();
         machine.background(
                 run.entry, exit.kind() == Exit.Kind.STOPPED ? BackgroundWork.KILLED : BackgroundWork.FINISHED);
+        run.stopAnswers.forEach(Runnable::run);
     }
 
     /** May be called on any thread. */
@@ -238,6 +258,22 @@ final class JobRunner {
                 child.isLeaving() || child.isOver() ? ByHand.NOT_HERE : machine.runNow(asker, turnOf(group), now());
         on(() -> {});
         return answer;
+    }
+
+    /** May be called on any thread. */
+    Optional<RunId> presentRun() {
+        return Optional.ofNullable(latest).map(run -> RunId.of(run.entry));
+    }
+
+    void stopRun(RunId id, String asker, Consumer<Verdict> answers) {
+        RunThread run = latest;
+        if (run == null || !machine.stopRun(id, asker)) {
+            answers.accept(Verdict.NOT_RUNNING);
+            return;
+        }
+        run.stopAnswers.add(() -> answers.accept(Verdict.ENDED));
+        answers.accept(Verdict.STOPS);
+        on(() -> {});
     }
 
     void stop() {

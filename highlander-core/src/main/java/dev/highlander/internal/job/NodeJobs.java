@@ -1,12 +1,12 @@
 package dev.highlander.internal.job;
 
+import dev.highlander.internal.job.record.Entries;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.Stall;
 import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.Stamp;
 import dev.highlander.job.JobStatus;
-import dev.highlander.job.RunRecord;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
@@ -223,10 +223,10 @@ public final class NodeJobs {
             }
         }
 
-        /** A run may take a while to end after its time limit. The log has its own line for that, until a tick has to wait. */
+        /** A run may take a while to end after its time limit or a stop. The log has its own line for that, until a tick has to wait. */
         private boolean isEnding(JobStatus status) {
             return status.running().isPresent()
-                    && status.history().get(0).outcome() == RunRecord.Outcome.TIMED_OUT
+                    && Entries.isToldToEnd(status.history().get(0))
                     && status.next().filter(locks.time().instant()::isAfter).isEmpty();
         }
 

@@ -2,10 +2,12 @@ package dev.highlander.internal.job;
 
 import dev.highlander.Standstill;
 import dev.highlander.Term;
+import dev.highlander.internal.job.RunNowMessage.Verdict;
 import dev.highlander.internal.job.record.AgentRecords;
 import dev.highlander.internal.job.record.FailedRuns;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.LastOutput;
+import dev.highlander.internal.job.record.RunId;
 import dev.highlander.internal.job.record.Ticks;
 import dev.highlander.internal.job.schedule.ByHand;
 import dev.highlander.internal.job.schedule.JobTerm;
@@ -29,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -299,6 +302,19 @@ public final class OpenJob {
                         .map(here -> here.runNow(asker))
                         .orElse(ByHand.NOT_HERE),
                 storage.agenda()::execute);
+    }
+
+    /** The run that is under way on this node, with or without the lock. */
+    public Optional<RunId> presentRun() {
+        return Optional.ofNullable(runner).flatMap(JobRunner::presentRun);
+    }
+
+    /** Stops one run. {@code answers} gets the decision on the agenda of the jobs, and later {@link Verdict#ENDED}. */
+    public void stopRun(RunId run, String asker, Consumer<Verdict> answers) {
+        storage.agenda()
+                .execute(() -> Optional.ofNullable(runner)
+                        .ifPresentOrElse(
+                                here -> here.stopRun(run, asker, answers), () -> answers.accept(Verdict.NOT_RUNNING)));
     }
 
     /** Makes a standby read the stored record again soon. */

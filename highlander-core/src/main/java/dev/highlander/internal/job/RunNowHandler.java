@@ -5,8 +5,10 @@ import dev.highlander.internal.job.RunNowMessage.Echo;
 import dev.highlander.internal.job.RunNowMessage.Find;
 import dev.highlander.internal.job.RunNowMessage.Kept;
 import dev.highlander.internal.job.RunNowMessage.Offer;
+import dev.highlander.internal.job.RunNowMessage.Order;
 import dev.highlander.internal.job.RunNowMessage.Proof;
 import dev.highlander.internal.job.RunNowMessage.Start;
+import dev.highlander.internal.job.RunNowMessage.Stop;
 import dev.highlander.internal.job.RunNowMessage.Ticket;
 import dev.highlander.internal.job.RunNowMessage.Verdict;
 import dev.highlander.internal.job.record.JobRecord;
@@ -29,16 +31,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers {@code RunNow}, checks the asker's right, and runs the job.
+ * Answers {@code RunNow}, checks the asker's right, and starts or stops a run.
  *
  * <p>A request starts at most one run. It carries a ticket of one handler, so a later holder ignores it. That handler remembers the
- * request for longer than the ticket is valid, and answers a repeated text as it did the first.
+ * request for longer than the ticket is valid, and answers a repeated text with its latest answer.
  */
 public final class RunNowHandler {
     public static final long TICKET_NANOS = 30_000_000_000L;
 
     private static final System.Logger LOG = System.getLogger("dev.highlander.requests");
     private static final int MOST_REMEMBERED = 1000;
+
+    /** Outlasts both the ticket and an asker's wait for the end of a run. */
+    private static final long REMEMBERED_NANOS = 3 * TICKET_NANOS;
 
     private final String id = UUID.randomUUID().toString();
     private final JobStorage storage;
@@ -62,9 +67,9 @@ public final class RunNowHandler {
                         .filter(job -> find.key().map(key -> isCalled(job, key)).orElse(true))
                         .map(job -> RunNowMessage.write(offer(find.call(), job)))
                         .toList()));
-            } else if (message instanceof Start start
-                    && start.ticket().handler().equals(id)) {
-                Call call = new Call(start, nodes.sender());
+            } else if (message instanceof Order order
+                    && order.ticket().handler().equals(id)) {
+                Call call = new Call(order, nodes.sender());
                 storage.agenda().execute(() -> take(call));
             } else if (message instanceof Echo echo) {
                 Call call = awaitingEcho.remove(echo.secret());
@@ -89,7 +94,15 @@ public final class RunNowHandler {
         Kept kept = storage.isStored() ? Kept.STORED : job.told().isPresent() ? Kept.TOLD : Kept.NOT_YET;
         String node = storage.locks().node().name();
         return new Offer(
-                call, new Ticket(id, now()), node, job.key(), job.spec().name(), job.isHere(), kept);
+                call,
+                new Ticket(id, now()),
+                node,
+                job.key(),
+                job.spec().name(),
+                job.isHere(),
+                kept,
+                true,
+                job.presentRun());
     }
 
     private List<OpenJob> matching(Key key, String name) {
@@ -106,13 +119,13 @@ public final class RunNowHandler {
     }
 
     private void take(Call call) {
-        Call earlier = calls.get(call.start.call());
+        Call earlier = calls.get(call.order.call());
         if (earlier != null) {
             earlier.sendAnswer();
         } else if (calls.size() < MOST_REMEMBERED) {
-            calls.put(call.start.call(), call);
-            storage.agenda().at(Time.plus(now(), 2 * TICKET_NANOS), () -> {
-                calls.remove(call.start.call());
+            calls.put(call.order.call(), call);
+            storage.agenda().at(Time.plus(now(), REMEMBERED_NANOS), () -> {
+                calls.remove(call.order.call());
                 awaitingEcho.remove(call.secret);
             });
             call.begin();
@@ -121,25 +134,28 @@ public final class RunNowHandler {
 
     /** One request. Its methods run on the agenda of the jobs, except {@link #consume}. */
     private final class Call {
-        final Start start;
+        final Order order;
         final CompletionStage<Optional<String>> login;
         final String secret = UUID.randomUUID().toString();
         private @Nullable Answer answer;
 
-        Call(Start start, CompletionStage<Optional<String>> login) {
-            this.start = start;
+        Call(Order order, CompletionStage<Optional<String>> login) {
+            this.order = order;
             this.login = login;
         }
 
         void begin() {
             ifStillPossible(job -> {
-                if (start.proof() != Proof.RECORD && job.spec().isStartedByAnybody() && !job.obeysOnlyStored()) {
-                    run();
+                if (order instanceof Start
+                        && order.proof() != Proof.RECORD
+                        && job.spec().isStartedByAnybody()
+                        && !job.obeysOnlyStored()) {
+                    obey();
                 } else {
                     storage.attempt(
                             false,
                             this::consume,
-                            refusal -> refusal.ifPresentOrElse(why -> withoutRecord(job, why), this::run),
+                            refusal -> refusal.ifPresentOrElse(why -> withoutRecord(job, why), this::obey),
                             () -> decide(answer(
                                     Verdict.STORE_FAILED, storage.problem().orElse(""))));
                 }
@@ -151,11 +167,11 @@ public final class RunNowHandler {
             if (!storage.isStoredNow()) {
                 return Optional.of(answer(Verdict.NOT_FOR_ANYBODY, ""));
             }
-            if (start.proof() != Proof.RECORD) {
+            if (order.proof() != Proof.RECORD) {
                 return Optional.of(answer(Verdict.NEEDS_RECORD, ""));
             }
             try {
-                return store.replace(start.recordId(), RunNowMessage.write(start), "")
+                return store.replace(order.recordId(), order.recordText(), "")
                         ? Optional.empty()
                         : Optional.of(answer(Verdict.RECORD_NOT_FOUND, ""));
             } catch (RuntimeException e) { // the records of the jobs may still work, so this is not their problem
@@ -167,7 +183,7 @@ public final class RunNowHandler {
             boolean hasNoStore = refusal.verdict() == Verdict.NOT_FOR_ANYBODY;
             if (hasNoStore && job.obeysOnlyStored()) {
                 decide(answer(Verdict.ONLY_STORED, ""));
-            } else if (hasNoStore && start.proof() == Proof.JOB) {
+            } else if (hasNoStore && order.proof() == Proof.JOB) {
                 awaitingEcho.put(secret, this);
                 storage.send(List.of(RunNowMessage.write(new Echo(secret))));
             } else {
@@ -178,23 +194,29 @@ public final class RunNowHandler {
         /** Both logins are empty if the lock service has none. An asker that has hung up has none either, and is refused. */
         void compare(Optional<String> own, Optional<String> asker) {
             if (own.equals(asker)) {
-                run();
+                obey();
             } else {
                 decide(answer(Verdict.OTHER_LOGIN, ""));
             }
         }
 
-        private void run() {
-            ifStillPossible(job -> onAgenda(job.runNow(start.asker()), how -> decide(answer(Verdict.of(how), ""))));
+        private void obey() {
+            ifStillPossible(job -> {
+                if (order instanceof Stop stop) {
+                    job.stopRun(stop.run(), stop.asker(), verdict -> decide(answer(verdict, "")));
+                } else {
+                    onAgenda(job.runNow(order.asker()), how -> decide(answer(Verdict.of(how), "")));
+                }
+            });
         }
 
         private void ifStillPossible(Consumer<OpenJob> next) {
             long now = now();
-            long issued = start.ticket().issued();
+            long issued = order.ticket().issued();
             if (issued > now || issued < now - TICKET_NANOS) {
                 decide(answer(Verdict.EXPIRED, ""));
             } else {
-                matching(start.key(), start.job()).stream()
+                matching(order.key(), order.job()).stream()
                         .filter(OpenJob::isHere)
                         .findFirst()
                         .ifPresentOrElse(next, () -> decide(answer(Verdict.NOT_HERE, "")));
@@ -202,15 +224,21 @@ public final class RunNowHandler {
         }
 
         private Answer answer(Verdict verdict, String detail) {
-            return new Answer(start.call(), start.key(), start.job(), verdict, MessageCodec.fitted(detail));
+            return new Answer(order.call(), order.key(), order.job(), verdict, MessageCodec.fitted(detail));
         }
 
         private void decide(Answer decision) {
             answer = decision;
             sendAnswer();
-            String line =
-                    start.asker() + " asked to run the job " + JobRecord.label(start.key(), start.job()) + " now; "
-                            + (decision.verdict().isAccepted() ? "accepted" : "refused [" + decision.verdict() + "]");
+            if (decision.verdict() != Verdict.ENDED) {
+                log(decision);
+            }
+        }
+
+        private void log(Answer decision) {
+            String line = order.asker() + " asked to " + (order instanceof Stop ? "stop" : "run") + " the job "
+                    + JobRecord.label(order.key(), order.job()) + " now; "
+                    + (decision.verdict().isAccepted() ? "accepted" : "refused [" + decision.verdict() + "]");
             onAgenda(
                     login,
                     sender -> LOG.log(

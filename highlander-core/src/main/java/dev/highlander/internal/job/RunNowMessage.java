@@ -3,6 +3,7 @@ package dev.highlander.internal.job;
 import static dev.highlander.internal.shared.MessageCodec.word;
 
 import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.job.record.RunId;
 import dev.highlander.internal.job.schedule.ByHand;
 import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.internal.shared.SharedRecord;
@@ -13,7 +14,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages that run a job by hand, in the format of {@link MessageCodec}. The names of enum constants are part of the format.
+ * Messages that start or stop a run by hand, in the format of {@link MessageCodec}. The names of enum constants are part of the format.
  * {@code call} identifies one request.
  */
 public sealed interface RunNowMessage {
@@ -39,8 +40,19 @@ public sealed interface RunNowMessage {
      * One job of one node, as an answer to {@link Find}.
      *
      * @param here whether this node runs the job now
+     * @param canStop whether this node understands {@link Stop}, which versions up to 0.4.0 do not
+     * @param run the run that a stop would end
      */
-    record Offer(String call, Ticket ticket, String node, Key key, String job, boolean here, Kept kept)
+    record Offer(
+            String call,
+            Ticket ticket,
+            String node,
+            Key key,
+            String job,
+            boolean here,
+            Kept kept,
+            boolean canStop,
+            Optional<RunId> run)
             implements RunNowMessage {
         public Offer {
             MessageCodec.check(node);
@@ -66,16 +78,65 @@ public sealed interface RunNowMessage {
         NONE
     }
 
-    /** Asks the issuer of {@code ticket} to run a job. {@code asker} is for its log and the history. */
-    record Start(String call, Ticket ticket, Key key, String job, Proof proof, String asker) implements RunNowMessage {
+    /** A request to the issuer of a ticket, which needs a right. */
+    sealed interface Order extends RunNowMessage {
+        String call();
+
+        Ticket ticket();
+
+        Key key();
+
+        String job();
+
+        Proof proof();
+
+        /** Names the asker in the log and the history. */
+        String asker();
+
+        /** The id under which this request is stored. A job has one for each kind, so requests never pile up. */
+        String recordId();
+
+        /** The text that the asker stores to prove its right. */
+        String recordText();
+    }
+
+    /** Asks to run a job. */
+    record Start(String call, Ticket ticket, Key key, String job, Proof proof, String asker) implements Order {
         public Start {
             JobRecord.checkName(job);
             MessageCodec.check(asker);
         }
 
-        /** The id under which this request is stored. A job has one, so requests never pile up. */
+        @Override
         public String recordId() {
             return SharedRecord.nameOf("job-start " + JobRecord.idOf(key, job));
+        }
+
+        @Override
+        public String recordText() {
+            return write(this);
+        }
+    }
+
+    /** Asks to stop one run. */
+    record Stop(String call, Ticket ticket, Key key, String job, Proof proof, String asker, RunId run)
+            implements Order {
+        /** Readers of 0.4.0 report a stored text as damaged unless it has a job or a start. No node has this start's ticket. */
+        private static final String EMPTY_START = ";job-start 0 0 0 none none none none";
+
+        public Stop {
+            JobRecord.checkName(job);
+            MessageCodec.check(asker);
+        }
+
+        @Override
+        public String recordId() {
+            return SharedRecord.nameOf("job-stop " + JobRecord.idOf(key, job));
+        }
+
+        @Override
+        public String recordText() {
+            return write(this) + EMPTY_START;
         }
     }
 
@@ -84,6 +145,12 @@ public sealed interface RunNowMessage {
         BEGINS,
         WAITS,
         ALREADY_WAITS,
+        /** The run is stopped as soon as that is recorded. */
+        STOPS,
+        /** Follows {@link #STOPS} when nothing of the run is left. */
+        ENDED,
+        /** The run that a stop names is not under way. */
+        NOT_RUNNING,
         NOT_HERE,
         EXPIRED,
         /** The holder has a store, and the asker has stored nothing. */
@@ -106,11 +173,11 @@ public sealed interface RunNowMessage {
         }
 
         public boolean isAccepted() {
-            return this == BEGINS || this == WAITS || this == ALREADY_WAITS;
+            return this == BEGINS || this == WAITS || this == ALREADY_WAITS || this == STOPS || this == ENDED;
         }
     }
 
-    /** The answer to {@link Start}. {@code detail} is a sentence for people, or empty. */
+    /** The answer to an {@link Order}. {@code detail} is a sentence for people, or empty. */
     record Answer(String call, Key key, String job, Verdict verdict, String detail) implements RunNowMessage {
         public Answer {
             JobRecord.checkName(job);
@@ -129,32 +196,50 @@ public sealed interface RunNowMessage {
         }
         if (message instanceof Offer offer) {
             return MessageCodec.message(
-                    "job-offer",
-                    offer.call,
-                    offer.ticket.handler,
-                    Long.toString(offer.ticket.issued),
-                    offer.node,
-                    offer.key.toString(),
-                    offer.job,
-                    offer.here ? "here" : "away",
-                    word(offer.kept));
+                            "job-offer",
+                            offer.call,
+                            offer.ticket.handler,
+                            Long.toString(offer.ticket.issued),
+                            offer.node,
+                            offer.key.toString(),
+                            offer.job,
+                            offer.here ? "here" : "away",
+                            word(offer.kept))
+                    + (offer.canStop
+                            ? offer.run.map(run -> " runs " + wordsOf(run)).orElse(" idle")
+                            : "");
         }
         if (message instanceof Start start) {
-            return MessageCodec.message(
-                    "job-start",
-                    start.call,
-                    start.ticket.handler,
-                    Long.toString(start.ticket.issued),
-                    start.key.toString(),
-                    start.job,
-                    word(start.proof),
-                    start.asker);
+            return wordsOf("job-start", start);
+        }
+        if (message instanceof Stop stop) {
+            return wordsOf("job-stop", stop) + " " + wordsOf(stop.run);
         }
         if (message instanceof Answer answer) {
             return MessageCodec.message(
                     "job-answer", answer.call, answer.key.toString(), answer.job, word(answer.verdict), answer.detail);
         }
         return MessageCodec.message("job-echo", ((Echo) message).secret);
+    }
+
+    private static String wordsOf(String first, Order order) {
+        return MessageCodec.message(
+                first,
+                order.call(),
+                order.ticket().handler,
+                Long.toString(order.ticket().issued),
+                order.key().toString(),
+                order.job(),
+                word(order.proof()),
+                order.asker());
+    }
+
+    private static String wordsOf(RunId run) {
+        return run.token() + " " + run.tick() + " " + run.attempt();
+    }
+
+    private static RunId runAt(String[] words, int at) {
+        return new RunId(Long.parseLong(words[at]), Long.parseLong(words[at + 1]), Integer.parseInt(words[at + 2]));
     }
 
     /** Reads the messages of a text. Ignores other kinds, including those of later versions. */
@@ -174,7 +259,9 @@ public sealed interface RunNowMessage {
                         Key.parse(words[5]),
                         words[6],
                         words[7].equals("here"),
-                        MessageCodec.constant(Kept.class, words[8]));
+                        MessageCodec.constant(Kept.class, words[8]),
+                        words.length > 9,
+                        words.length > 9 && words[9].equals("runs") ? Optional.of(runAt(words, 10)) : Optional.empty());
             case "job-start" ->
                 new Start(
                         words[1],
@@ -183,6 +270,15 @@ public sealed interface RunNowMessage {
                         words[5],
                         MessageCodec.constant(Proof.class, words[6]),
                         words[7]);
+            case "job-stop" ->
+                new Stop(
+                        words[1],
+                        new Ticket(words[2], Long.parseLong(words[3])),
+                        Key.parse(words[4]),
+                        words[5],
+                        MessageCodec.constant(Proof.class, words[6]),
+                        words[7],
+                        runAt(words, 8));
             case "job-answer" ->
                 new Answer(
                         words[1],

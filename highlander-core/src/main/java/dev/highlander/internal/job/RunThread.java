@@ -13,9 +13,11 @@ import dev.highlander.supervisor.CommandFailedException;
 import dev.highlander.supervisor.StopReason;
 import dev.highlander.time.Time;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a job's task, on a thread of its own. */
@@ -27,6 +29,9 @@ final class RunThread implements Run, CommandRun {
     private final Set<Thread> adopted = ConcurrentHashMap.newKeySet();
     volatile @Nullable Child background;
     volatile boolean hasKilledBackground;
+
+    /** Each of these tells an operator who has stopped this run that it has ended. */
+    final List<Runnable> stopAnswers = new CopyOnWriteArrayList<>();
 
     // Guarded by this.
     private @Nullable Thread thread;
@@ -177,6 +182,11 @@ final class RunThread implements Run, CommandRun {
     @Override
     public void noteKilledBackground() {
         hasKilledBackground = true;
+    }
+
+    @Override
+    public boolean isStopped() {
+        return !stopAnswers.isEmpty();
     }
 
     @Override

@@ -22,7 +22,8 @@ record MoveVerdict(RequestFindings before, MoveMachine machine, boolean stillSto
             String node = handover.node().orElseThrow();
             if (stillStops) {
                 String message = node + " did not stop " + key
-                        + " within a minute. It still gives the key up when its work has ended.";
+                        + " within a minute. It still gives the key up when its work has ended."
+                        + Sentences.howToStop(key);
                 return new Receipt(Outcome.LATE, message, List.of(), List.of(node), List.of(node), List.of(), false);
             }
             String done = before.request().target().isPresent() ? " has " + key : " leaves " + key + " to other nodes";

@@ -77,6 +77,11 @@ public final class Sentences {
                 .orElse("");
     }
 
+    /** Follows, after a blank, the news that a node has not stopped in time. */
+    static String howToStop(String key) {
+        return " If the run of a job hangs, end it with \"highlander stop " + key + "\".";
+    }
+
     public static Optional<String> silence(List<String> nodes) {
         return nodes.isEmpty()
                 ? Optional.empty()

@@ -67,7 +67,9 @@ record StandstillVerdict(
         }
         if (!stopping().isEmpty()) {
             return receipt(
-                    Outcome.LATE, Sentences.list(stopping()) + " did not stop everything within a minute." + stored());
+                    Outcome.LATE,
+                    Sentences.list(stopping()) + " did not stop everything within a minute." + stored()
+                            + Sentences.howToStop(before.isNode() ? "KEY" : name()));
         }
         if (!unsure().isEmpty()) {
             return receipt(

@@ -90,17 +90,19 @@ final class JobRules {
     }
 
     private static Optional<Concern> lateness(JobStatus job, String of, boolean hasFailed, Reading reading) {
-        Optional<RunRecord> overLimit = job.running().filter(run -> run.outcome() == Outcome.TIMED_OUT);
-        if (overLimit.isPresent()) {
-            return overLimit.map(run -> PROBLEM.of(
-                    "A run" + of + " goes on after its time limit. No later tick can begin until it ends.",
+        Optional<RunRecord> toldToEnd = job.running().filter(Entries::isToldToEnd);
+        if (toldToEnd.isPresent()) {
+            return toldToEnd.map(run -> PROBLEM.of(
+                    "A run" + of + " goes on after its " + (Entries.isStopped(run) ? "stop" : "time limit")
+                            + ". No later tick can begin until it ends.",
                     "If the run does not end soon, restart " + run.node()
                             + ". Change the job so that it ends when it is told to stop."));
         }
         Optional<Stall> stall = Stall.of(job, reading.at(), reading.keyRecords());
         String remedy = job.running()
-                .map(run -> "Check the run on " + run.node()
-                        + ". If it rightly takes this long, give the job a time limit.")
+                .map(
+                        run -> "Check the run on " + run.node()
+                                + ". If it hangs, use highlander stop. If it rightly takes this long, give the job a time limit.")
                 .orElse(
                         "Check that a node has this job, and that no other job of its key hangs. If it was removed, use highlander forget.");
         if (stall.equals(Optional.of(Stall.HANGS))) {

@@ -9,8 +9,10 @@ import dev.highlander.internal.job.RunNowMessage.Kept;
 import dev.highlander.internal.job.RunNowMessage.Offer;
 import dev.highlander.internal.job.RunNowMessage.Proof;
 import dev.highlander.internal.job.RunNowMessage.Start;
+import dev.highlander.internal.job.RunNowMessage.Stop;
 import dev.highlander.internal.job.RunNowMessage.Ticket;
 import dev.highlander.internal.job.RunNowMessage.Verdict;
+import dev.highlander.internal.job.record.RunId;
 import dev.highlander.lock.Key;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +25,8 @@ import org.junit.jupiter.api.Test;
 class RunNowMessageTest {
     private static final Key KEY = Key.of("billing");
     private static final String JOB = "send invoices";
+    private static final Stop STOP =
+            new Stop("7", new Ticket("8", 5), KEY, JOB, Proof.RECORD, "anna", new RunId(3, 60_000, 2));
 
     @Test
     void nodes_of_all_versions_understand_each_other() throws IOException {
@@ -32,12 +36,23 @@ class RunNowMessageTest {
                 new Echo("9"),
                 new Find("7", Optional.of(KEY)),
                 new Find("7", Optional.empty()),
-                new Offer("7", new Ticket("8", -5), "web:1", KEY, JOB, false, Kept.NOT_YET),
-                new Offer("7", new Ticket("8", 5), "web:1", KEY, JOB, true, Kept.STORED),
-                new Start("7", new Ticket("8", 5), KEY, JOB, Proof.RECORD, "anna on ops-1"));
+                new Offer("7", new Ticket("8", -5), "web:1", KEY, JOB, false, Kept.NOT_YET, false, Optional.empty()),
+                new Offer("7", new Ticket("8", 5), "web:1", KEY, JOB, true, Kept.STORED, false, Optional.empty()),
+                new Start("7", new Ticket("8", 5), KEY, JOB, Proof.RECORD, "anna on ops-1"),
+                new Offer("7", new Ticket("8", 5), "web:1", KEY, JOB, true, Kept.STORED, true, Optional.empty()),
+                new Offer("7", new Ticket("8", 5), "web:1", KEY, JOB, true, Kept.STORED, true, Optional.of(STOP.run())),
+                STOP,
+                new Answer("7", KEY, JOB, Verdict.STOPS, "x"),
+                new Answer("7", KEY, JOB, Verdict.ENDED, "x"),
+                new Answer("7", KEY, JOB, Verdict.NOT_RUNNING, "x"));
 
         assertThat(RunNowMessage.parse(String.join(";", lines))).isEqualTo(meanings);
         assertThat(meanings.stream().map(RunNowMessage::write)).isEqualTo(lines);
+    }
+
+    @Test
+    void a_stored_stop_has_a_start_so_that_no_reader_takes_it_for_a_damaged_job() {
+        assertThat(RunNowMessage.parse(STOP.recordText())).hasExactlyElementsOfTypes(Stop.class, Start.class);
     }
 
     @Test

@@ -127,12 +127,14 @@ public final class Page implements AutoCloseable {
 
     private static Request requestOf(String action, String name, @Nullable String to, @Nullable String job) {
         // A pause of one job would stop all jobs of its key, and a job can't be started on a chosen node.
-        if ((job != null && !action.equals("start")) || (to != null && !action.equals("move"))) {
+        if ((job != null && !action.equals("start") && !action.equals("stop"))
+                || (to != null && !action.equals("move"))) {
             throw new IllegalArgumentException(
-                    "Only the action start takes a job, and only move takes to. Leave it out.");
+                    "Only the actions start and stop take a job, and only move takes to. Leave it out.");
         }
         return switch (action) {
             case "start" -> job == null ? Request.runNow(Key.parse(name)) : Request.runNow(Key.parse(name), job);
+            case "stop" -> job == null ? Request.stop(Key.parse(name)) : Request.stop(Key.parse(name), job);
             case "pause" -> Request.pause(Key.parse(name));
             case "resume" -> Request.resume(Key.parse(name));
             case "step-down" -> Request.stepDown(Key.parse(name));
@@ -141,7 +143,7 @@ public final class Page implements AutoCloseable {
             case "undrain" -> Request.undrain(name);
             default ->
                 throw new IllegalArgumentException("There is no action " + action
-                        + ". Give start, pause, resume, step-down, move, drain or undrain.");
+                        + ". Give start, stop, pause, resume, step-down, move, drain or undrain.");
         };
     }
 

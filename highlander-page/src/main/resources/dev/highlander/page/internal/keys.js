@@ -109,7 +109,7 @@ function keyCard(rows, groups) {
 
 function keyCells(row) {
   const { key, job } = row;
-  const actions = [job && key.holder && actionButton({ action: 'start', name: key.key, job: job.name }), ...keyButtons(key)];
+  const actions = [...(job ? jobButtons(key, job) : []), ...keyButtons(key)];
   return [
     h('div.name', h('a', { href: linkTo(key.key) }, h('bdi', key.key), job && job.name !== key.key && [' / ', h('bdi', job.name)]),
       below(job ? scheduleOf(job) || 'job' : 'singleton')),

@@ -3,6 +3,7 @@
 // Each has a label, and says what will happen.
 const ACTIONS = {
   start: ['Run now', 'The holder runs the job once. The run overlaps no other run, and replaces no tick.'],
+  stop: ['Stop run', 'The run that is under way is cut short, and is not retried. The schedule goes on.'],
   pause: ['Pause', 'Everything under this key stops on all nodes, until somebody resumes it.'],
   resume: ['Resume', 'The nodes claim the key again.'],
   move: ['Move', 'The holder stops its copy, and the chosen node starts one.'],
@@ -24,6 +25,13 @@ function actionButton(request, targets) {
     'aria-label': `${label}: ${subject}`,
     do: () => confirmRequest(request, subject, targets),
   }, label);
+}
+
+// A run may go on without its lock, so a stop needs no holder.
+function jobButtons(key, job) {
+  const button = action => actionButton({ action, name: key.key, job: job.name });
+  const isRunning = job.state === 'running' || job.runs.some(run => run.began && !run.ended && run.outcome !== 'lost');
+  return [key.holder && button('start'), isRunning && button('stop')];
 }
 
 function confirmRequest(request, subject, targets, error) {

@@ -94,7 +94,7 @@ const factList = facts => h('dl.facts', facts.filter(([, value]) => value).map((
 
 function jobCard(key, job) {
   return h('section.card', { 'data-id': 'job ' + job.name },
-    h('div.heading', h('h2', 'Runs of ', h('bdi', job.name)), key.holder && actionButton({ action: 'start', name: key.key, job: job.name })),
+    h('div.heading', h('h2', 'Runs of ', h('bdi', job.name)), h('div.line', jobButtons(key, job))),
     factList([['Schedule', scheduleOf(job)], ['Next run', nextRunOf(key, job)], ['Last success', job.lastSuccess ? clock(job.lastSuccess) : 'none']]),
     !job.runs.length && h('p.remark', 'The job has not run yet.'),
     h('ul.runs', job.runs.map(run => {

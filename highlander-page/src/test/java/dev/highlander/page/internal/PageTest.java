@@ -189,11 +189,12 @@ class PageTest {
         state(page);
 
         assertThat(page.request("move", "relay", "b", null).status()).isEqualTo(200);
+        page.request("stop", "billing", null, "invoices");
         Reply late = page.request("drain", "b", null, null);
 
         assertThat(late.status()).isEqualTo(409);
         assertThat(json(late).at("/outcome").asString()).isEqualTo("late");
-        assertThat(requests).containsExactly("move relay --to b", "drain b");
+        assertThat(requests).containsExactly("move relay --to b", "stop billing --job invoices", "drain b");
         await().atMost(PATIENCE).until(() -> readings.get() > 1);
     }
 
@@ -211,6 +212,7 @@ class PageTest {
                 .extracting(Reply::status)
                 .containsOnly(400);
         assertThat(readOnly.request("pause", "relay", null, null).status()).isEqualTo(403);
+        assertThat(readOnly.request("stop", "relay", null, null).status()).isEqualTo(403);
         assertThat(readOnly.output("relay", null).status()).isEqualTo(403);
         assertThat(requests).isEmpty();
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.highlander.Highlander;
+import dev.highlander.Request;
 import dev.highlander.Singleton;
 import dev.highlander.WhenStuck;
 import dev.highlander.embedded.PostgresServer;
@@ -18,9 +19,10 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A job's run goes on without its lock, on real servers and with the default reservation. */
 @Execution(ExecutionMode.CONCURRENT)
@@ -32,8 +34,10 @@ final class ReservedRunTest {
     private final AtomicInteger finished = new AtomicInteger();
     private final CountDownLatch finish = new CountDownLatch(1);
 
-    @Test
-    void a_run_outlasts_a_promotion_beside_a_silent_primary_and_its_successor_waits_for_it() throws Exception {
+    @ParameterizedTest(name = "an operator stops it: {0}")
+    @ValueSource(booleans = {false, true})
+    void a_run_outlasts_a_promotion_beside_a_silent_primary_and_its_successor_waits_for_it(boolean isStopped)
+            throws Exception {
         try (PostgresServer old = PostgresServer.start(18);
                 PostgresServer replica =
                         PostgresServer.builder().major(18).standbyOf(old).start();
@@ -67,9 +71,14 @@ final class ReservedRunTest {
                 assertThat(nodes.nobodyElseStarted()).isTrue();
                 assertThat(job.term().orElseThrow().isHeld()).isTrue();
 
-                finish.countDown();
+                if (isStopped) {
+                    Highlander operator = Highlander.with(nodes.open(nodes.builder("operator")));
+                    eventually(() -> operator.request(Request.stop(KEY)).succeeded());
+                } else {
+                    finish.countDown();
+                }
                 assertThat(nodes.awaitStart().term().node()).isEqualTo("successor");
-                assertThat(finished).hasValue(1);
+                assertThat(finished).hasValue(isStopped ? 0 : 1);
                 assertThat(begun).hasValue(1);
             }
         }

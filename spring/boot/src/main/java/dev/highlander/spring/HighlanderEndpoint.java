@@ -37,7 +37,7 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 
 /**
  * Reports which instance holds each key, since when, and why a singleton does not run here, and how jobs have run. The endpoint
- * is read-only by default. With {@code management.endpoint.highlander.access=unrestricted} it can also move singletons and run jobs.
+ * is read-only by default. With {@code management.endpoint.highlander.access=unrestricted} it can also move singletons, and start and stop runs.
  */
 @Endpoint(id = "highlander", defaultAccess = Access.READ_ONLY)
 public final class HighlanderEndpoint {
@@ -116,11 +116,11 @@ public final class HighlanderEndpoint {
      * Sends a request to all instances, and waits up to a minute until they have carried it out.
      *
      * @param action as on the command line: {@code step-down}, {@code move}, {@code drain}, {@code undrain}, {@code pause},
-     *     {@code resume} or {@code start}
+     *     {@code resume}, {@code start} or {@code stop}
      * @param name the instance for {@code drain} and {@code undrain}, otherwise the key
      * @param to the instance that should get the key, only for {@code move}
      * @param force whether to take a name that nobody knows. The default is false
-     * @param job the job that {@code start} runs now, if the key has several
+     * @param job the job for {@code start} or {@code stop}, if the key has several
      * @throws InvalidEndpointRequestException if there is no such action, or another parameter does not fit it
      */
     @WriteOperation
@@ -149,10 +149,11 @@ public final class HighlanderEndpoint {
     }
 
     private static Request requestOf(String action, String name, @Nullable String to, @Nullable String job) {
-        if (job != null && !action.equals("start")) { // a pause of one job would stop all jobs of its key
-            throw invalid("The action " + action + " takes no job.", "job is only for the action start");
+        boolean isOfJob = action.equals("start") || action.equals("stop");
+        if (job != null && !isOfJob) { // a pause of one job would stop all jobs of its key
+            throw invalid("The action " + action + " takes no job.", "job is only for the actions start and stop");
         }
-        if (to != null && action.equals("start")) {
+        if (to != null && isOfJob) {
             throw invalid("A job runs on the holder of its key, not on " + to + ".", "to is only for the action move");
         }
         try {
@@ -169,10 +170,11 @@ public final class HighlanderEndpoint {
                 case "pause" -> Request.pause(Key.parse(name));
                 case "resume" -> Request.resume(Key.parse(name));
                 case "start" -> job == null ? Request.runNow(Key.parse(name)) : Request.runNow(Key.parse(name), job);
+                case "stop" -> job == null ? Request.stop(Key.parse(name)) : Request.stop(Key.parse(name), job);
                 default ->
                     throw invalid(
                             "There is no action " + action + ".",
-                            "action has to be step-down, move, drain, undrain, pause, resume or start");
+                            "action has to be step-down, move, drain, undrain, pause, resume, start or stop");
             };
         } catch (IllegalArgumentException e) {
             throw invalid(String.valueOf(e.getMessage()), "name has to be a key, or the name of an instance");

@@ -14,6 +14,9 @@ public final class Entries {
     /** Begins the detail of an open run that has a long time limit. The words are part of the format. */
     private static final Pattern LIMIT = Pattern.compile("^may take (\\d{1,12}) min(, )?");
 
+    /** Begins the detail of a run that an operator has stopped. The words are part of the format. */
+    private static final String STOPPED_BY = "it was told to stop by ";
+
     private Entries() {}
 
     /** Whether the entry says how a tick has turned out. */
@@ -46,6 +49,26 @@ public final class Entries {
     public static RunRecord ended(RunRecord run, Outcome outcome, long end, String detail) {
         Optional<Instant> ended = end == JobRecord.NEVER ? Optional.empty() : Optional.of(Instant.ofEpochMilli(end));
         return changed(run, outcome, ended, detail.isEmpty() ? withoutLimit(run.detail()) : JobRecord.fitted(detail));
+    }
+
+    /** Closes a run whose term has not recorded its end. */
+    public static RunRecord lost(RunRecord open) {
+        return ended(open, Outcome.LOST, JobRecord.NEVER, isStopped(open) ? "" : JobRecord.NO_END);
+    }
+
+    /** Notes who has stopped a run. A stop has no outcome of its own, because 0.4.0 drops entries with an unknown one. */
+    public static RunRecord stopped(RunRecord run, String asker) {
+        return changed(run, run.outcome(), run.ended(), JobRecord.fitted(STOPPED_BY + asker));
+    }
+
+    /** Whether an operator has stopped this run. It may still be open. */
+    public static boolean isStopped(RunRecord run) {
+        return run.detail().startsWith(STOPPED_BY);
+    }
+
+    /** Whether a run was told to end, by its time limit or by an operator. */
+    public static boolean isToldToEnd(RunRecord run) {
+        return run.outcome() == Outcome.TIMED_OUT || isStopped(run);
     }
 
     static RunRecord changed(RunRecord run, Outcome outcome, Optional<Instant> ended, String detail) {

@@ -184,8 +184,7 @@ public record JobRecord(
     }
 
     JobRecord withOpenAsLost() {
-        return open().map(run -> withOpenAs(Entries.ended(run, Outcome.LOST, NEVER, NO_END)))
-                .orElse(this);
+        return open().map(run -> withOpenAs(Entries.lost(run))).orElse(this);
     }
 
     private JobRecord withHistory(List<RunRecord> entries, RunRecord changed) {
@@ -224,7 +223,7 @@ public record JobRecord(
                     && (now - slack > waitsSince(now)
                             || aheadOfClock(waited, now).isPresent());
         }
-        if (open.outcome() == Outcome.TIMED_OUT || history.get(0).outcome() == Outcome.SKIPPED) {
+        if (Entries.isToldToEnd(open) || history.get(0).outcome() == Outcome.SKIPPED) {
             return true;
         }
         long usual = lastSuccess.map(Entries::millisOf).orElse(0L); // a delay begins only when the run has ended

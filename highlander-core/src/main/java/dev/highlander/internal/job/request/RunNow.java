@@ -11,16 +11,21 @@ import dev.highlander.internal.job.RunNowMessage.Answer;
 import dev.highlander.internal.job.RunNowMessage.Find;
 import dev.highlander.internal.job.RunNowMessage.Kept;
 import dev.highlander.internal.job.RunNowMessage.Offer;
+import dev.highlander.internal.job.RunNowMessage.Order;
 import dev.highlander.internal.job.RunNowMessage.Proof;
 import dev.highlander.internal.job.RunNowMessage.Start;
+import dev.highlander.internal.job.RunNowMessage.Stop;
 import dev.highlander.internal.job.RunNowMessage.Verdict;
 import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.job.record.RunId;
 import dev.highlander.internal.job.schedule.ByHand;
 import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.Requester;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.lock.Subscription;
 import dev.highlander.spi.Access;
+import dev.highlander.time.Time;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -31,18 +36,22 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Asks the holder of a key to run a job now, and waits for its answer on the calling thread.
+ * Asks the holder of a key to start or stop a run now, and waits on the calling thread: for the answer, and after a stop for the
+ * end of the run. A node whose run goes on without its lock counts as the holder.
  *
  * <p>The asker finds the holder, and takes its ticket. If the holder has a store, the asker writes the request there to prove its
  * right. It then repeats one text until the {@link RunNowHandler} answers, and never asks a second holder.
  */
 public final class RunNow {
     private static final long ANSWER_NANOS = RunNowHandler.TICKET_NANOS / 2;
+    private static final long END_NANOS = 60_000_000_000L;
     private static final long ROUND_NANOS = 1_000_000_000L;
 
     private final Request request;
     private final Key key;
     private final Access access;
+    private final boolean isStop;
+    private final RunNowReceipts receipts;
     /** The asker's own jobs with this key. */
     private final List<OpenJob> own;
 
@@ -50,6 +59,8 @@ public final class RunNow {
         this.request = request;
         this.key = Key.parse(request.name());
         this.access = access;
+        this.isStop = request.action() == Request.Action.STOP;
+        this.receipts = new RunNowReceipts(isStop);
         this.own = open.stream().filter(job -> isSame(job.key(), key)).toList();
     }
 
@@ -59,7 +70,7 @@ public final class RunNow {
         RunNow asking = new RunNow(request, access, open);
         List<OpenJob> here = asking.own.stream().filter(OpenJob::isHere).toList();
         if (!here.isEmpty()) {
-            return asking.runHere(here, Requester.self(access), asker);
+            return asking.askHere(here, Requester.self(access), asker);
         }
         DirectorySnapshot snapshot = DirectorySnapshot.of(access);
         return Requester.with(access, asker, requester -> asking.askHolder(requester, snapshot));
@@ -74,19 +85,36 @@ public final class RunNow {
         return names.stream().filter(name -> isSame(Key.of(name), wanted)).findFirst();
     }
 
-    private Receipt runHere(List<OpenJob> here, String node, String asker) throws InterruptedException {
+    private Receipt askHere(List<OpenJob> here, String node, String asker) throws InterruptedException {
         List<String> names = here.stream().map(job -> job.spec().name()).toList();
         String name = choose(names).orElse(null);
         if (name == null) {
             return RunNowReceipts.noSuchJob(request, names);
         }
         OpenJob job = here.get(names.indexOf(name));
+        return isStop ? stopHere(job, node, asker) : startHere(job, node, asker);
+    }
+
+    private Receipt stopHere(OpenJob job, String node, String asker) throws InterruptedException {
+        BlockingQueue<Verdict> answers = new LinkedBlockingQueue<>();
+        job.presentRun()
+                .ifPresentOrElse(run -> job.stopRun(run, asker, answers::add), () -> answers.add(Verdict.NOT_RUNNING));
+        Verdict verdict = answers.poll(ANSWER_NANOS, TimeUnit.NANOSECONDS);
+        if (verdict == Verdict.STOPS && answers.poll(END_NANOS, TimeUnit.NANOSECONDS) != null) {
+            verdict = Verdict.ENDED;
+        }
+        return verdict == null
+                ? receipts.silent(job.label(), node, false)
+                : receipts.of(job.label(), node, verdict, "");
+    }
+
+    private Receipt startHere(OpenJob job, String node, String asker) throws InterruptedException {
         BlockingQueue<ByHand> answer = new LinkedBlockingQueue<>();
         job.runNow(asker).thenAccept(answer::add);
         ByHand how = answer.poll(ANSWER_NANOS, TimeUnit.NANOSECONDS);
         return how == null
-                ? RunNowReceipts.silent(job.label(), node, false)
-                : RunNowReceipts.of(job.label(), node, Verdict.of(how), "");
+                ? receipts.silent(job.label(), node, false)
+                : receipts.of(job.label(), node, Verdict.of(how), "");
     }
 
     private Receipt askHolder(Requester requester, DirectorySnapshot snapshot) throws InterruptedException {
@@ -98,7 +126,7 @@ public final class RunNow {
                 .filter(offer -> offer.here() && isSame(offer.key(), key))
                 .toList();
         if (held.isEmpty()) {
-            return RunNowReceipts.noHolder(key, offers, requester.inquire(request, snapshot));
+            return receipts.noHolder(key, offers, requester.inquire(request, snapshot));
         }
         List<String> names = held.stream().map(Offer::job).distinct().toList();
         String name = choose(names).orElse(null);
@@ -109,38 +137,58 @@ public final class RunNow {
                 .filter(offer -> offer.job().equals(name))
                 .reduce((earlier, later) -> later)
                 .orElseThrow();
-        return start(latest, requester);
+        return isStop ? stop(latest, requester) : start(latest, requester);
     }
 
     private Receipt start(Offer offer, Requester requester) throws InterruptedException {
+        return send(
+                offer,
+                requester,
+                proof -> new Start(offer.call(), offer.ticket(), key, offer.job(), proof, requester.asker()));
+    }
+
+    private Receipt stop(Offer offer, Requester requester) throws InterruptedException {
+        RunId run = offer.run().orElse(null);
+        if (run == null) {
+            String label = JobRecord.label(offer.key(), offer.job());
+            return offer.canStop()
+                    ? receipts.of(label, offer.node(), Verdict.NOT_RUNNING, "")
+                    : RunNowReceipts.tooOldToStop(label, offer.node());
+        }
+        return send(
+                offer,
+                requester,
+                proof -> new Stop(offer.call(), offer.ticket(), key, offer.job(), proof, requester.asker(), run));
+    }
+
+    private Receipt send(Offer offer, Requester requester, Function<Proof, Order> orderWith)
+            throws InterruptedException {
         String id = JobRecord.idOf(key, offer.job());
-        Start stored = new Start(offer.call(), offer.ticket(), key, offer.job(), Proof.RECORD, requester.asker());
+        Order stored = orderWith.apply(Proof.RECORD);
         Optional<String> whyNotStored = offer.kept() == Kept.STORED ? write(stored) : Optional.of("");
         Proof otherwise = own.stream().anyMatch(job -> job.id().equals(id)) ? Proof.JOB : Proof.NONE;
-        Start start = whyNotStored.isEmpty()
-                ? stored
-                : new Start(offer.call(), offer.ticket(), key, offer.job(), otherwise, requester.asker());
+        Order order = whyNotStored.isEmpty() ? stored : orderWith.apply(otherwise);
 
-        Answer answer = await(start, requester).orElse(null);
+        Answer answer = await(order, requester).orElse(null);
         boolean isAccepted = answer != null && answer.verdict().isAccepted();
         boolean isWithdrawn = !isAccepted && whyNotStored.isEmpty() && withdraw(stored);
         String label = JobRecord.label(offer.key(), offer.job());
         if (answer == null) {
-            return RunNowReceipts.silent(label, offer.node(), isWithdrawn);
+            return receipts.silent(label, offer.node(), isWithdrawn);
         }
         String detail = answer.verdict() == Verdict.NEEDS_RECORD ? whyNotStored.orElse("") : answer.detail();
-        return RunNowReceipts.of(label, offer.node(), answer.verdict(), detail);
+        return receipts.of(label, offer.node(), answer.verdict(), detail);
     }
 
     /** Stores the request in place of an earlier one. Returns why that was not possible. */
-    private Optional<String> write(Start start) throws InterruptedException {
-        String id = start.recordId();
+    private Optional<String> write(Order order) throws InterruptedException {
+        String id = order.recordId();
         try {
             return access.withJobRecords(records -> records.absence()
                     .map(Object::toString)
                     .or(() -> {
                         String earlier = records.read(List.of(id)).getOrDefault(id, "");
-                        return records.replace(id, earlier, RunNowMessage.write(start))
+                        return records.replace(id, earlier, order.recordText())
                                 ? Optional.empty()
                                 : Optional.of("Another request for this job came at the same time. Ask again.");
                     }));
@@ -150,19 +198,38 @@ public final class RunNow {
     }
 
     /** Returns true if the holder has not taken the request, and never will. */
-    private boolean withdraw(Start start) throws InterruptedException {
+    private boolean withdraw(Order order) throws InterruptedException {
         try {
-            return access.withJobRecords(records -> records.replace(start.recordId(), RunNowMessage.write(start), ""));
+            return access.withJobRecords(records -> records.replace(order.recordId(), order.recordText(), ""));
         } catch (LocksUnavailableException e) {
             return false; // the record stays, and is useless once its ticket has expired
         }
     }
 
-    private static Optional<Answer> await(Start start, Requester requester) throws InterruptedException {
-        Function<String, Stream<Answer>> answersIn = text -> RunNowMessage.parse(text).stream()
-                .flatMap(each -> each instanceof Answer answer ? Stream.of(answer) : Stream.empty())
-                .filter(answer -> answer.call().equals(start.call()));
-        List<String> question = List.of(RunNowMessage.write(start));
-        return Requester.firstAnswer(requester.nodes(), question, ROUND_NANOS, ANSWER_NANOS, answersIn);
+    /** Listens throughout, because a node that shuts down tells the end of its run only once. */
+    private static Optional<Answer> await(Order order, Requester requester) throws InterruptedException {
+        BlockingQueue<Answer> answers = new LinkedBlockingQueue<>();
+        Subscription subscription = requester
+                .nodes()
+                .listen(text -> RunNowMessage.parse(text).stream()
+                        .flatMap(each -> each instanceof Answer answer ? Stream.of(answer) : Stream.empty())
+                        .filter(answer -> answer.call().equals(order.call()))
+                        .forEach(answers::add));
+        try (subscription) {
+            long began = Time.system().nanos();
+            Answer latest = null;
+            requester.nodes().send(RunNowMessage.write(order));
+            while (Time.system().nanos() - began < (latest == null ? ANSWER_NANOS : END_NANOS)) {
+                Answer next = answers.poll(ROUND_NANOS, TimeUnit.NANOSECONDS);
+                if (next == null) {
+                    requester.nodes().send(RunNowMessage.write(order));
+                } else if (next.verdict() == Verdict.STOPS) {
+                    latest = next;
+                } else {
+                    return Optional.of(next);
+                }
+            }
+            return Optional.ofNullable(latest);
+        }
     }
 }

@@ -12,20 +12,35 @@ import dev.highlander.lock.Key;
 import java.util.List;
 import java.util.Optional;
 
-/** Puts the result of a request to run a job into words. There is no I/O. */
+/** Puts the result of a request to start or stop a run into words. There is no I/O. */
 final class RunNowReceipts {
-    private RunNowReceipts() {}
+    private final boolean isStop;
+    private final String done;
+
+    RunNowReceipts(boolean isStop) {
+        this.isStop = isStop;
+        this.done = isStop ? "stopped" : "started";
+    }
 
     /** {@code detail} is the problem of the store, if the verdict is about that. */
-    static Receipt of(String job, String node, Verdict verdict, String detail) {
-        String refuses = node + " refuses to run " + job + ", because ";
+    Receipt of(String job, String node, Verdict verdict, String detail) {
+        String refuses = node + " refuses to " + (isStop ? "stop " : "run ") + job + ", because ";
         String message = switch (verdict) {
             case BEGINS -> job + " begins on " + node + ".";
             case WAITS -> job + " begins on " + node + " when the present run has ended.";
             case ALREADY_WAITS -> job + " already waits on " + node + " for an earlier request. This one adds no run.";
+            case STOPS ->
+                node + " has accepted the stop, but the run of " + job + " was not seen to end within a minute."
+                        + " The stop stays in force. Check the status, and stop the run again or restart " + node + ".";
+            case ENDED -> "The run of " + job + " on " + node + " has ended.";
+            case NOT_RUNNING ->
+                "Nothing was stopped, because the run of " + job + " on " + node
+                        + " has already ended, or none has begun."
+                        + " To end background work or to prevent further runs, pause the key.";
             case NOT_HERE ->
-                node + " is giving up the key, so " + job + " was not started. Ask again after the handover.";
-            case EXPIRED -> "The request reached " + node + " too late, so " + job + " was not started. Ask again.";
+                node + " is giving up the key, so " + job + " was not " + done + ". Ask again after the handover.";
+            case EXPIRED ->
+                "The request reached " + node + " too late, so " + job + " was not " + done + ". Ask again.";
             case NEEDS_RECORD -> refuses + "this program could not store the request. " + detail;
             case RECORD_NOT_FOUND ->
                 refuses + "it does not find the stored request. Another request for this job has replaced it,"
@@ -36,23 +51,29 @@ final class RunNowReceipts {
                         + " Ask on that node, or let the nodes store these records.";
             case NOT_FOR_ANYBODY ->
                 refuses + "it stores no records of jobs, so nothing checks this program's right."
-                        + " Let the nodes store these records, allow it with JobSpec.startedByAnybody()"
-                        + " (in a job file: started-by-anybody), or ask from a node that has the job.";
+                        + " Let the nodes store these records,"
+                        + (isStop
+                                ? ""
+                                : " allow it with JobSpec.startedByAnybody() (in a job file: started-by-anybody),")
+                        + " or ask from a node that has the job, for example on its page.";
             case OTHER_LOGIN ->
                 refuses + "the request came from another login than its own, and it stores no records of jobs."
                         + " Ask on that node, or let the nodes store these records.";
         };
+        if (verdict == Verdict.STOPS) {
+            return new Receipt(Outcome.LATE, message, List.of(), List.of(node), List.of(node), List.of(), false);
+        }
         return verdict.isAccepted()
                 ? new Receipt(Outcome.DONE, message, List.of(), List.of(node), List.of(), List.of(), false)
                 : failure(Outcome.NOT_DONE, message.strip(), List.of());
     }
 
-    /** @param isWithdrawn whether it is certain that the request starts nothing */
-    static Receipt silent(String job, String node, boolean isWithdrawn) {
+    /** @param isWithdrawn whether it is certain that the request has no effect */
+    Receipt silent(String job, String node, boolean isWithdrawn) {
         String message = node + " did not answer the request. "
                 + (isWithdrawn
-                        ? "The request is withdrawn, so " + job + " does not run for it."
-                        : job + " may have begun, or may begin within half a minute. The history tells.");
+                        ? "The request is withdrawn, so " + job + " is not " + done + " for it."
+                        : job + " may have been " + done + ", or may be within half a minute. The history tells.");
         return new Receipt(
                 isWithdrawn ? Outcome.NOT_DONE : Outcome.LATE,
                 message,
@@ -61,6 +82,14 @@ final class RunNowReceipts {
                 List.of(),
                 List.of(node),
                 false);
+    }
+
+    static Receipt tooOldToStop(String job, String node) {
+        return failure(
+                Outcome.NOT_DONE,
+                node + " can't stop a run of " + job + ", because it has a version of Highlander before 0.5.0."
+                        + " Restart or upgrade that node, which ends all its runs.",
+                List.of());
     }
 
     static Receipt noSuchJob(Request request, List<String> names) {
@@ -76,10 +105,10 @@ final class RunNowReceipts {
     }
 
     /** Says why no node has offered to run a job of {@code key}. */
-    static Receipt noHolder(Key key, List<Offer> offers, RequestFindings findings) {
+    Receipt noHolder(Key key, List<Offer> offers, RequestFindings findings) {
         List<String> silent = findings.silent();
-        String nothing = ", so nothing was started.";
-        if (findings.stood()) {
+        String nothing = ", so nothing was " + done + ".";
+        if (findings.stood() && !isStop) {
             return failure(Outcome.NOT_DONE, "The key " + key + " is paused" + nothing + " Resume it first.", silent);
         }
         if (!findings.isKnown()) {
@@ -102,9 +131,12 @@ final class RunNowReceipts {
                     + " It is settling or stopping, or has another version of the application. Ask again later.";
         } else {
             message = holder.get() + " runs no job with a schedule under the key " + key + nothing
-                    + " Tasks, services and commands can't be started by a request.";
+                    + (isStop
+                            ? " To stop a task, a service or a command, pause its key."
+                            : " Tasks, services and commands can't be started by a request.");
         }
-        return failure(Outcome.NOT_DONE, message, silent);
+        String unseen = isStop && hasJobs ? " If the status shows a run, its node is cut off or did not answer." : "";
+        return failure(Outcome.NOT_DONE, message + unseen, silent);
     }
 
     static Receipt failure(Outcome outcome, String message, List<String> silent) {

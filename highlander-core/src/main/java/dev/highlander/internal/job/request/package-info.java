@@ -1,5 +1,5 @@
 /**
- * Asks for the history of jobs, or for a run outside the schedule. The asker need not be a node. This package has no
+ * Asks for the history of jobs, or to start or stop a run. The asker need not be a node. This package has no
  * threads, so each call blocks until it has its answers or times out.
  *
  * <p>{@code History} reads the stored records, and asks the nodes for records that are not stored. {@code KnownJobs}
@@ -14,6 +14,8 @@
  *   <li>It repeats the request until the holder's {@code RunNowHandler} answers. {@code RunNowReceipts} puts the answer
  *       into words.
  * </ol>
+ *
+ * <p>A stop takes the same way. It names the run that came with the ticket, and is answered again when that run has ended.
  *
  * <p>Only Highlander's own modules may use this package.
  */

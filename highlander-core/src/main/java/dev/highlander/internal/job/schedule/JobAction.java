@@ -20,6 +20,9 @@ public sealed interface JobAction {
     /** Start the task, and answer with {@link JobMachine#ended}. */
     record Start(RunRecord run) implements JobAction {}
 
+    /** Stop the present run as at its time limit. The record already says who has asked for that. */
+    record Stop(RunRecord run) implements JobAction {}
+
     /** Log and count an outcome. */
     record Account(RunRecord entry) implements JobAction {}
 

@@ -6,6 +6,7 @@ import dev.highlander.internal.job.record.BackgroundWork;
 import dev.highlander.internal.job.record.Entries;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.JobRecord.Ending;
+import dev.highlander.internal.job.record.RunId;
 import dev.highlander.internal.job.record.Ticks;
 import dev.highlander.internal.job.schedule.Takeover.Found;
 import dev.highlander.job.RunRecord;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A term that has met the write of a later one writes no more.
  *   <li>While the key is uncertain, no tick begins or is accounted for. Another node may be running it.
  *   <li>Nothing begins until the previous run was seen to end, even if it has timed out.
+ *   <li>An operator's stop is recorded before it reaches the run. So no term retries that tick, even after a crash.
  *   <li>A stopping term leaves the tick that is due to its successor.
  * </ul>
  *
@@ -67,10 +69,22 @@ public class JobMachine {
     private @Nullable Beginning beginning;
     private @Nullable RunRecord running;
 
+    /** The operator who has first asked to stop the present run. */
+    private @Nullable String stoppedBy;
+
+    private PendingStop pendingStop = PendingStop.NONE;
+
     private long waitingSince = NEVER;
     private long endedAt;
     private long lastNow;
     private boolean hasClockGoneBack;
+
+    /** A write that was under way before a stop came does not record it. */
+    private enum PendingStop {
+        NONE,
+        UNWRITTEN,
+        IN_WRITE
+    }
 
     private record Asked(long at, String by) {}
 
@@ -151,6 +165,10 @@ public class JobMachine {
         hasWritten = true;
         actions.addAll(unconfirmed);
         unconfirmed.clear();
+        if (pendingStop == PendingStop.IN_WRITE) {
+            pendingStop = PendingStop.NONE;
+            actions.add(new JobAction.Stop(withStop(Objects.requireNonNull(running))));
+        }
         Beginning next = beginning;
         if (next == null) {
             return;
@@ -226,9 +244,25 @@ public class JobMachine {
         RunRecord run = running;
         if (run != null) {
             running = Entries.ended(run, Outcome.TIMED_OUT, NEVER, "");
-            actions.add(new JobAction.Account(running));
-            change(present().withOpenAs(running));
+            actions.add(new JobAction.Account(withStop(running)));
+            change(present().withOpenAs(withStop(running)));
         }
+    }
+
+    /** Asks to stop one run, which is also possible while the term stops. Returns false if that run is not the present one. */
+    public boolean stopRun(RunId id, String asker) {
+        RunRecord run = running;
+        if (run == null || !RunId.of(run).equals(id)) {
+            return false;
+        }
+        stoppedBy = stoppedBy == null ? asker : stoppedBy;
+        pendingStop = PendingStop.UNWRITTEN;
+        change(present().withOpenAs(withStop(run)));
+        return true;
+    }
+
+    private RunRecord withStop(RunRecord run) {
+        return stoppedBy == null ? run : Entries.stopped(run, stoppedBy);
     }
 
     public void ended(Outcome outcome, String detail, long now) {
@@ -241,14 +275,19 @@ public class JobMachine {
         endedAt = now;
         waitingSince = NEVER;
         RunRecord entry = Entries.ended(run, timedOut ? Outcome.TIMED_OUT : outcome, now, timedOut ? "" : detail);
+        if (timedOut || outcome == Outcome.LOST) { // otherwise it has ended by itself, before a stop could reach it
+            entry = withStop(entry);
+        }
         if (!timedOut) {
             actions.add(new JobAction.Account(entry));
         }
         change(present().withOpenAs(entry));
         if (!run.byHand()) {
             JobRecord next = isDelay ? present().withDue(term.ticks().after(now)) : present();
-            change(next.withRetryAt(term.retryAt(entry, now)));
+            change(next.withRetryAt(term.retryAt(withStop(entry), now)));
         }
+        stoppedBy = null;
+        pendingStop = PendingStop.NONE;
     }
 
     /** Reports the fate of the background work of a run that has ended. */
@@ -310,6 +349,9 @@ public class JobMachine {
         if (dirty && !writing && mayWrite()) {
             dirty = false;
             writing = true;
+            if (pendingStop == PendingStop.UNWRITTEN) {
+                pendingStop = PendingStop.IN_WRITE;
+            }
             actions.add(new JobAction.Write(
                     present(), Optional.ofNullable(beginning).map(Beginning::run)));
         }

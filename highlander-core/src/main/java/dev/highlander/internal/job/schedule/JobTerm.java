@@ -87,6 +87,7 @@ public record JobTerm(
     long retryAt(RunRecord run, long now) {
         boolean again = run.outcome() != Outcome.SUCCEEDED
                 && run.outcome() != Outcome.SKIPPED
+                && !Entries.isStopped(run)
                 && run.attempt() <= spec.retries();
         return again ? now + spec.retryPause().toMillis() : JobRecord.NEVER;
     }

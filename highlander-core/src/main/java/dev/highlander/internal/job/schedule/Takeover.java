@@ -116,7 +116,7 @@ public class Takeover {
         if (open == null) {
             return record;
         }
-        RunRecord lost = Entries.ended(open, Outcome.LOST, NEVER, JobRecord.NO_END);
+        RunRecord lost = Entries.lost(open);
         actions.add(new JobAction.Account(lost));
         return record.withOpenAs(lost).withRetryAt(open.byHand() ? record.retryAt() : term.retryAt(lost, now));
     }

@@ -16,6 +16,9 @@ class PromisedWordsTest {
         assertThat(CommandRuns.ALREADY_SUCCEEDED).isEqualTo("already succeeded");
         assertThat(CommandRuns.ONCE_PER).isEqualTo("--once-per ");
         assertThat(AgentRecords.REMOVED).isEqualTo("removed");
+        assertThat(Entries.stopped(Entries.begun(0, 1, false, "a", 1, 0, ""), "anna")
+                        .detail())
+                .isEqualTo("it was told to stop by anna");
     }
 
     @Test

@@ -115,11 +115,14 @@ class KnownJobsTest {
 
     @Test
     void a_record_that_a_node_has_and_the_reader_lacks_is_reported() {
-        known.offered(new Offer("7", new Ticket("8", 5), "a", KEY, "invoices", true, Kept.TOLD), Optional.empty());
+        known.offered(
+                new Offer("7", new Ticket("8", 5), "a", KEY, "invoices", true, Kept.TOLD, true, Optional.empty()),
+                Optional.empty());
         assertThat(only().problem().orElseThrow()).contains("has not arrived");
 
         known.offered(
-                new Offer("7", new Ticket("8", 5), "b", KEY, "invoices", true, Kept.STORED), Optional.of("No right."));
+                new Offer("7", new Ticket("8", 5), "b", KEY, "invoices", true, Kept.STORED, true, Optional.empty()),
+                Optional.of("No right."));
         assertThat(only().problem().orElseThrow()).contains("b stores the record", "No right.");
     }
 }

@@ -6,6 +6,7 @@ import static dev.highlander.job.RunRecord.Outcome.SKIPPED;
 import static dev.highlander.job.RunRecord.Outcome.SUCCEEDED;
 import static dev.highlander.job.RunRecord.Outcome.UNKNOWN;
 
+import dev.highlander.internal.job.record.Entries;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.schedule.JobSim.Job;
 import dev.highlander.internal.job.schedule.JobSim.Mode;
@@ -48,6 +49,9 @@ final class JobJudge {
         final NavigableSet<Long> begun = new TreeSet<>();
         final Map<Try, Outcome> tries = new HashMap<>();
         final Set<Try> recorded = new HashSet<>();
+        final Set<Try> toStop = new HashSet<>();
+        final Set<Try> recordedStops = new HashSet<>();
+        final Set<Try> stopped = new HashSet<>();
         /** The entries of the records for each tick, also after it has left their history. */
         final NavigableMap<Long, Outcome> accounts = new TreeMap<>();
 
@@ -93,6 +97,7 @@ final class JobJudge {
         }
         begins(job, Try.of(run));
         check(run.attempt() <= job.spec.retries() + 1, job, "is tried too often", tick);
+        check(!of(job).stopped.contains(new Try(tick, run.attempt() - 1, false)), job, "retries a stopped run", tick);
         if (run.attempt() == 1 && sim.mode != Mode.WRONG_CLOCKS) {
             check(tick <= term.node.clock(), job, "begins early", tick);
             check(job.spec.runsLateTicks() || tick >= term.since, job, "runs a late tick against its setting", tick);
@@ -108,6 +113,17 @@ final class JobJudge {
 
     private static boolean staysOwed(Job job) {
         return job.is(Kind.RATE) && job.spec.runsLateTicks();
+    }
+
+    void asksToStop(Job job, RunRecord run) {
+        of(job).toStop.add(Try.of(run));
+    }
+
+    void stops(Job job, RunRecord run) {
+        Try stopped = Try.of(run);
+        check(of(job).toStop.contains(stopped), job, "stops another run", stopped.tick);
+        check(of(job).recordedStops.contains(stopped), job, "stops unrecorded", stopped.tick);
+        of(job).stopped.add(stopped);
     }
 
     void ends(Job job, RunRecord run, Outcome outcome, SimulatedTerm term) {
@@ -176,6 +192,9 @@ final class JobJudge {
     void stored(Job job, JobRecord record) {
         List<RunRecord> history = record.history();
         record.open().ifPresent(run -> of(job).recorded.add(Try.of(run)));
+        record.open()
+                .filter(Entries::isStopped)
+                .ifPresent(run -> of(job).recordedStops.add(Try.of(run)));
         check(history.stream().filter(RunRecord::isOpen).count() <= 1, job, "has two open runs", sim.now);
         for (RunRecord run : history) {
             if (!run.byHand() && (run.outcome() == SUCCEEDED || run.outcome() == FAILED)) {

@@ -1,7 +1,9 @@
 package dev.highlander.internal.job.schedule;
 
+import dev.highlander.internal.job.record.Entries;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.JobRecord.Ending;
+import dev.highlander.internal.job.record.RunId;
 import dev.highlander.internal.job.record.Ticks;
 import dev.highlander.internal.job.schedule.JobSim.Mode;
 import dev.highlander.internal.job.schedule.Takeover.Found;
@@ -25,6 +27,9 @@ enum JobMutants implements JobSim.Parts {
     TAKES_THE_KEY_FOR_CERTAIN(Mode.STORE, ""),
     STARTS_WHATEVER_THE_WRITE_TOOK(Mode.STORE, ""),
     TAKES_A_TIMEOUT_FOR_THE_END(Mode.STORE, "overlaps"),
+    STOPS_BEFORE_THE_WRITE(Mode.STOPPED_RUNS, "stops unrecorded"),
+    FORGETS_A_STOP_AT_A_TAKEOVER(Mode.STOPPED_RUNS, "retries a stopped run"),
+    STOPS_WHATEVER_RUNS(Mode.STOPPED_RUNS, "stops another run"),
     IGNORES_THE_GROUP(Mode.STORE, "overlaps"),
     WAITS_FOR_NO_TEXT(Mode.ORDERLY_WITHOUT_STORE, ""),
     TRUSTS_ANY_STORED_RECORD(Mode.OLD_NODES, ""),
@@ -102,7 +107,17 @@ enum JobMutants implements JobSim.Parts {
             if (mistake == STARTS_BEFORE_THE_WRITE && write.begins().isPresent()) {
                 return List.of(write, new JobAction.Start(write.begins().get()));
             }
+            RunRecord stopped = write.record().open().filter(Entries::isStopped).orElse(null);
+            if (mistake == STOPS_BEFORE_THE_WRITE && stopped != null) {
+                return List.of(write, new JobAction.Stop(stopped));
+            }
             return List.of(write);
+        }
+
+        @Override
+        public boolean stopRun(RunId id, String asker) {
+            RunId present = record().flatMap(JobRecord::open).map(RunId::of).orElse(id);
+            return super.stopRun(mistake == STOPS_WHATEVER_RUNS ? present : id, asker);
         }
 
         @Override
@@ -222,6 +237,10 @@ enum JobMutants implements JobSim.Parts {
 
         @Override
         JobRecord withoutOpenRun(JobRecord record, long now, List<JobAction> actions) {
+            if (mistake == FORGETS_A_STOP_AT_A_TAKEOVER && record.open().isPresent()) {
+                RunRecord plain = Entries.ended(record.open().get(), Outcome.RUNNING, JobRecord.NEVER, "no stop");
+                return super.withoutOpenRun(record.withOpenAs(plain), now, actions);
+            }
             return mistake == LEAVES_A_LOST_RUN_OPEN ? record : super.withoutOpenRun(record, now, actions);
         }
 

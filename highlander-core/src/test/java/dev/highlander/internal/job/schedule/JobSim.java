@@ -53,6 +53,8 @@ final class JobSim {
         ZOMBIES,
         /** As {@link #STORE}, and the store restarts from old dumps. The holder may keep its key through that. */
         DUMPS,
+        /** As {@link #STORE}, and an operator stops runs. */
+        STOPPED_RUNS,
         /** Only orderly stops. */
         ORDERLY,
         ORDERLY_WITHOUT_STORE,

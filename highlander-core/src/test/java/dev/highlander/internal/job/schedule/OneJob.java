@@ -3,6 +3,7 @@ package dev.highlander.internal.job.schedule;
 import static dev.highlander.internal.job.record.JobRecord.NEVER;
 
 import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.job.record.RunId;
 import dev.highlander.internal.job.schedule.Takeover.Found;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.RunRecord;
@@ -27,6 +28,7 @@ final class OneJob {
     final List<String> started = new ArrayList<>();
 
     final List<String> logged = new ArrayList<>();
+    final List<String> stopped = new ArrayList<>();
     final List<String> warnings = new ArrayList<>();
 
     JobSpec spec;
@@ -127,6 +129,10 @@ final class OneJob {
         return on(() -> machine.stop(false, now));
     }
 
+    OneJob stopRun() {
+        return on(() -> machine.stopRun(RunId.of(record().open().orElseThrow()), "anna"));
+    }
+
     OneJob pause() {
         return on(() -> machine.stop(true, now));
     }
@@ -194,6 +200,8 @@ final class OneJob {
                 writes++;
             } else if (action instanceof JobAction.Start start) {
                 started.add(name(start.run()));
+            } else if (action instanceof JobAction.Stop stop) {
+                stopped.add(name(stop.run()));
             } else if (action instanceof JobAction.Account account) {
                 logged.add(describe(account.entry()));
             } else if (action instanceof JobAction.Warn warn) {

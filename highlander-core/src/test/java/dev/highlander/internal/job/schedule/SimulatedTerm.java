@@ -4,6 +4,7 @@ import static dev.highlander.internal.job.record.JobRecord.NEVER;
 import static dev.highlander.internal.job.schedule.JobSim.SECOND;
 
 import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.job.record.RunId;
 import dev.highlander.internal.job.schedule.JobSim.Job;
 import dev.highlander.internal.job.schedule.JobSim.Mode;
 import dev.highlander.internal.job.schedule.JobSim.Node;
@@ -225,6 +226,12 @@ final class SimulatedTerm {
                 write(write);
             } else if (action instanceof JobAction.Start start) {
                 start(start.run());
+            } else if (action instanceof JobAction.Stop) {
+                sim.judge.stops(job, run);
+                if (sim.isStormy() && sim.chance(20)) {
+                    node.after(0, () -> sim.crash(node));
+                }
+                interrupt();
             } else if (action instanceof JobAction.Account account) {
                 isAsked &= !account.entry().byHand() || account.entry().attempt() > 0;
                 sim.judge.logged(job, account.entry(), node.clock());
@@ -351,12 +358,21 @@ final class SimulatedTerm {
             ignoresInterrupts = hangs && sim.mode.hasFaults() && sim.chance(50);
             Outcome outcome = sim.areRunsWild() && sim.chance(20) ? Outcome.FAILED : Outcome.SUCCEEDED;
             endAfter(hangs ? sim.between(30 * SECOND, 100 * SECOND) : sim.between(1, job.longestRun), outcome);
+            if (sim.mode == Mode.STOPPED_RUNS && sim.chance(hangs ? 90 : 30)) {
+                stopSoon(entry);
+            }
             job.spec
                     .timeLimit()
                     .ifPresent(limit -> afterOfThisRun(limit.toMillis(), () -> {
                         interrupt();
                         on(machine::timedOut);
                     }));
+        }
+
+        /** The request may arrive when another run has begun. */
+        private void stopSoon(RunRecord entry) {
+            sim.judge.asksToStop(job, entry);
+            node.after(sim.between(1, 10 * SECOND), () -> on(() -> machine.stopRun(RunId.of(entry), "somebody")));
         }
 
         @SuppressWarnings("ReferenceEquality")

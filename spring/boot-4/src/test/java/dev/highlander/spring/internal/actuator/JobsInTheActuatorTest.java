@@ -41,6 +41,23 @@ class JobsInTheActuatorTest {
     }
 
     @Test
+    void the_endpoint_stops_a_run_and_waits_for_its_end() {
+        application.run(context -> {
+            HighlanderEndpoint endpoint = context.getBean(HighlanderEndpoint.class);
+            Semaphore never = new Semaphore(0);
+            context.getBean(Highlander.class).schedule("report", Schedule.oncePerTerm(), run -> never.acquire());
+            await().atMost(PATIENCE).until(never::hasQueuedThreads);
+
+            assertThat(endpoint.request("stop", "report", null, null, "report").outcome())
+                    .isEqualTo("DONE");
+
+            assertThat(never.hasQueuedThreads()).isFalse();
+            assertThat(endpoint.request("stop", "report", null, null, null).outcome())
+                    .isEqualTo("NOT_DONE");
+        });
+    }
+
+    @Test
     void the_endpoint_runs_a_job_now_and_shows_the_run() {
         application.run(context -> {
             HighlanderEndpoint endpoint = context.getBean(HighlanderEndpoint.class);

@@ -1,0 +1,39 @@
+package dev.highlander.cli;
+
+import dev.highlander.Request;
+import dev.highlander.lock.Key;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "stop",
+        customSynopsis = "highlander stop KEY [--job NAME] [--locks URL] [OPTIONS]%n",
+        header = "Stops the present run of a job, and waits for its end.",
+        description = {
+            "The run is stopped as at its time limit: Java code is interrupted, and all processes of a command get TERM, and KILL"
+                    + " after the grace or at a second stop. Its tick is not retried, and the schedule goes on.",
+            "",
+            "You need the right to write the records of jobs, even for a job that anybody may start.%n",
+        },
+        exitCodeList = {
+            "0:the run has ended",
+            "1:the job is unknown or not running, its node refuses or does not answer, or the run has not ended within a minute",
+            "64:the command line, a variable or the configuration file is wrong",
+            "69:the lock service can't be asked",
+            "70:a bug in highlander",
+        },
+        footer = {"  highlander stop backup", "  highlander stop billing --job invoices"})
+final class StopCommand extends RequestCommand {
+    @Parameters(arity = "0..1", paramLabel = "KEY", description = "The key.")
+    private @Nullable Key key;
+
+    @Option(names = "--job", paramLabel = "NAME", order = 1, description = "The job, if the key has several.")
+    private @Nullable String job;
+
+    @Override
+    Request request() {
+        return job == null ? Request.stop(given(key)) : Request.stop(given(key), job);
+    }
+}
