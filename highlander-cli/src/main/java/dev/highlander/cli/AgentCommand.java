@@ -77,23 +77,8 @@ final class AgentCommand extends PlaceCommand {
             description = "Run nothing. Print a job file for a crontab; - is standard input.")
     private boolean imports;
 
-    @Option(
-            names = "--user",
-            paramLabel = "NAME",
-            order = 3,
-            description = "With --import: the owner of the crontab. Default: the present user.")
-    private @Nullable String user;
-
-    @Option(
-            names = "--crontab-format",
-            paramLabel = "KIND",
-            order = 4,
-            converter = CrontabImport.OfFormat.class,
-            completionCandidates = CrontabImport.OfFormat.class,
-            description =
-                    "With --import: system if a user follows each schedule, as in /etc/cron.d, or else user. Default: guessed"
-                            + " from the path and the text.")
-    private CrontabImport.@Nullable Format format;
+    @Mixin
+    private final ImportOptions importing = new ImportOptions();
 
     @Mixin
     private final NodeOptions how = new NodeOptions();
@@ -149,7 +134,7 @@ final class AgentCommand extends PlaceCommand {
     }
 
     private int imported(Path crontab) {
-        CrontabImport result = CrontabImport.of(crontab, Optional.ofNullable(user), Optional.ofNullable(format));
+        CrontabImport result = importing.convert(crontab, error -> tell("ERROR", error));
         result.remarks().forEach(remark -> tell("WARN", remark));
         if (result.yaml().isEmpty()) {
             throw FailedException.usage("The crontab has no line that can become a job. Give another file.");

@@ -12,7 +12,7 @@ final class HelpOptions {
 
     /** The short help has these options of the mixins, and those that the command declares itself. */
     private static final String COMMON =
-            "--(locks|namespace|secret-file|node|lease|ledger|once-per|time-limit|grace|restart|http|token-file|control)";
+            "--(locks|namespace|secret-file|node|lease|ledger|once-per|time-limit|grace|restart|http|token-file|control|user|names-from)";
 
     private HelpOptions() {}
 

@@ -26,7 +26,10 @@ class ImportedFlagsTest {
                         .toList();
 
         String yaml = CrontabImport.of(
-                        Files.write(directory.resolve("tab"), lines), Optional.of("app"), Optional.empty())
+                        Files.write(directory.resolve("tab"), lines),
+                        Optional.of("app"),
+                        Optional.empty(),
+                        CrontabImport.Names.NONE)
                 .yaml();
 
         assertThat(yaml.lines().filter(line -> line.contains("shell: ")))

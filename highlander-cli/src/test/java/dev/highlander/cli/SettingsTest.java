@@ -41,6 +41,8 @@ class SettingsTest {
             Map.entry("import", List.of("false", "true", "false")),
             Map.entry("user", List.of("null", "a", "b")),
             Map.entry("crontab-format", List.of("null", "user", "system")),
+            Map.entry("names-from", List.of("null", "/a", "/b")),
+            Map.entry("same-machine", List.of("null", "a", "b")),
             Map.entry("output-directory", List.of("null", "/a", "/b")),
             Map.entry("token-file", List.of("null", "/a", "/b")),
             Map.entry("control", List.of("false", "true", "false")),

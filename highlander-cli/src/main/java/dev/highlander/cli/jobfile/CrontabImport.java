@@ -1,8 +1,10 @@
 package dev.highlander.cli.jobfile;
 
 import dev.highlander.cli.input.Converters;
+import dev.highlander.cli.input.Durations;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.input.PrintableText;
+import dev.highlander.lock.Key;
 import java.io.BufferedInputStream;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -11,6 +13,8 @@ import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
 
 /**
  * A job file that was made from a crontab.
@@ -19,6 +23,19 @@ import java.util.Optional;
  * @param remarks one line for each thing that was dropped or changed, such as {@code crontab:3: MAILTO is dropped. ...}
  */
 public record CrontabImport(String yaml, List<String> remarks) {
+    /** The name of a crontab on the standard input. */
+    static final String UNNAMED = "crontab";
+
+    /**
+     * The names that the user has chosen.
+     *
+     * @param earlier the job file whose names are kept
+     * @param sameMachine the shared key, even if the earlier file has another
+     */
+    public record Names(Optional<JobFile> earlier, Optional<Key> sameMachine) {
+        public static final Names NONE = new Names(Optional.empty(), Optional.empty());
+    }
+
     /** A system's crontab has a column of users, and a user's has none. */
     public enum Format {
         USER,
@@ -28,6 +45,17 @@ public record CrontabImport(String yaml, List<String> remarks) {
     public static final class OfFormat extends Converters.OfChoice<Format> {
         OfFormat() {
             super(Format.class);
+        }
+    }
+
+    public static final class OfSharedKey implements ITypeConverter<Key> {
+        @Override
+        public Key convert(String text) {
+            try {
+                return Values.machineKey(text);
+            } catch (IllegalArgumentException | TypeConversionException e) {
+                throw Durations.refusal(text, "is not a name for a shared key. Give one such as billing.");
+            }
         }
     }
 
@@ -42,9 +70,9 @@ public record CrontabImport(String yaml, List<String> remarks) {
      * @param format by default, the path or the text decides
      * @throws FailedException if the file can't be read
      */
-    public static CrontabImport of(Path file, Optional<String> user, Optional<Format> format) {
+    public static CrontabImport of(Path file, Optional<String> user, Optional<Format> format, Names names) {
         Path source = file.toString().equals("-") ? Path.of("/dev/stdin") : file;
-        String name = source.toString().equals("/dev/stdin") ? "crontab" : file.toString();
+        String name = source.toString().equals("/dev/stdin") ? UNNAMED : file.toString();
         String path = source.toAbsolutePath().normalize().toString();
         String owner = System.getProperty("user.name");
         Optional<Format> known = format;
@@ -59,7 +87,7 @@ public record CrontabImport(String yaml, List<String> remarks) {
                 ? System.in
                 : new BufferedInputStream(new FileInputStream(source.toFile()))) {
             return new CrontabReader(name, user.orElse(owner), ZoneId.systemDefault())
-                    .read(bytes.readNBytes(CrontabReader.MOST_BYTES + 1), known);
+                    .read(bytes.readNBytes(CrontabReader.MOST_BYTES + 1), known, names);
         } catch (IOException e) {
             throw FailedException.usage(
                     "The crontab can't be read: " + PrintableText.escaped(String.valueOf(e.getMessage()))

@@ -70,7 +70,7 @@ final class CrontabReader {
     }
 
     /** Without a {@code format}, a system's crontab is known by {@code root} in its column of users. */
-    CrontabImport read(byte[] bytes, Optional<Format> format) {
+    CrontabImport read(byte[] bytes, Optional<Format> format, CrontabImport.Names names) {
         List<String> lines = lines(bytes);
         boolean hasUsers = format.map(Format.SYSTEM::equals)
                 .orElseGet(() -> lines.stream().map(CronLine::possibleUser).anyMatch("root"::equals));
@@ -92,8 +92,14 @@ final class CrontabReader {
             jobs.forEach(job -> doubtFormat(job.line, CronLine.possibleUser(lines.get(job.line - 1)), hasUsers));
         }
         ALWAYS.forEach(remark -> remarks.add(Errors.WHOLE_FILE, remark));
-        ImportedNames.makeUnique(jobs, remarks);
-        return new CrontabImport(yaml(), remarks.lines(file));
+        String shared = ImportedNames.assign(jobs, origin(hasUsers), names, remarks);
+        return new CrontabImport(yaml(shared), remarks.lines(file));
+    }
+
+    /** A system's crontab has no user of its own. Cron's spool names a file after its user, and {@code crontab -l} prints that file. */
+    private List<String> origin(boolean hasUsers) {
+        String name = file.substring(file.lastIndexOf('/') + 1);
+        return hasUsers ? List.of("", name) : List.of(user, name.equals(user) ? CrontabImport.UNNAMED : name);
     }
 
     /** Cron reads bytes, so each line may have another encoding. */
@@ -180,7 +186,9 @@ final class CrontabReader {
                 throw tooLarge();
             }
             Errors errors = new Errors();
-            if (JobFileReader.read("jobs:\n" + yaml, true, errors).isEmpty()) {
+            job.definition =
+                    JobFileReader.read("jobs:\n" + yaml, true, errors).stream().findFirst();
+            if (job.definition.isEmpty()) {
                 throw new IllegalArgumentException(errors.first());
             }
         } catch (IllegalArgumentException e) {
@@ -212,8 +220,10 @@ final class CrontabReader {
             script = script.substring(0, script.length() - 1).strip();
             said.add("The & at the end is dropped, because it has put highlander run into the background.");
         }
-        job.key = options.getOrDefault("key", ImportedNames.name(script));
-        job.suffixes = ImportedNames.suffixes(script, line);
+        job.key = options.getOrDefault("key", LineName.of(script).whole());
+        job.suffixes = LineName.suffixes(LineName.publicWords(script), line);
+        job.formerKey = options.getOrDefault("key", LineName.former(script));
+        job.formerSuffixes = LineName.suffixes(ShellWord.split(script), line);
         job.hasGivenKey = unwrapped.isPresent();
         if (!line.input().isEmpty()) {
             said.add(
@@ -286,9 +296,9 @@ final class CrontabReader {
         });
     }
 
-    private String yaml() {
+    private String yaml(String shared) {
         ImportedJob defaults = new ImportedJob(0);
-        defaults.set(Setting.SAME_MACHINE, ImportedNames.ofCrontab(jobs));
+        defaults.set(Setting.SAME_MACHINE, shared);
         defaults.set(Setting.BACKGROUND, "keep");
         for (Setting<?> setting : List.of(Setting.USER, Setting.WORKING_DIRECTORY, Setting.ZONE)) {
             share(setting.name, jobs.stream().map(job -> job.settings).toList(), defaults.settings);

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** A job that an import writes. The values of its maps are already YAML. */
@@ -20,6 +21,16 @@ final class ImportedJob {
 
     /** Whether the key is that of {@code highlander run}, and was not made up. */
     boolean hasGivenKey;
+
+    /** Whether the key comes from the earlier job file. */
+    boolean hasEarlierKey;
+
+    // What 0.4.0 had in place of key and suffixes.
+    String formerKey = "";
+    List<String> formerSuffixes = List.of();
+
+    /** The job as an agent reads it, before its key is final. */
+    Optional<JobDefinition> definition = Optional.empty();
 
     ImportedJob(int line) {
         this.line = line;

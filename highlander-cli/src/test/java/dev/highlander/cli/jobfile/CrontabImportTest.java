@@ -2,8 +2,12 @@ package dev.highlander.cli.jobfile;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.jobfile.CrontabImport.Format;
+import dev.highlander.cli.jobfile.CrontabImport.Names;
+import dev.highlander.lock.Key;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,7 +33,7 @@ class CrontabImportTest {
     }
 
     private static CrontabImport convert(byte[] crontab, Optional<Format> format) {
-        return new CrontabReader("crontab", "app", ZoneId.of("Asia/Tokyo")).read(crontab, format);
+        return new CrontabReader("crontab", "app", ZoneId.of("Asia/Tokyo")).read(crontab, format, Names.NONE);
     }
 
     private List<JobDefinition> jobs(CrontabImport imported) throws IOException {
@@ -78,7 +83,7 @@ class CrontabImportTest {
                     zone: Asia/Tokyo
                     time-limit: 4h
 
-                  artisan-schedule-run:
+                  artisan-schedule-run-app:
                     shell: "cd /srv/app && php artisan schedule:run"
                     schedule: "*/5 * * * *"
                     zone: Asia/Tokyo
@@ -90,7 +95,7 @@ class CrontabImportTest {
 
                   # Line 8 of the crontab was dropped.
                   # Line 9 of the crontab was dropped.
-                  report:
+                  report-p:
                     command: [/bin/bash, -c, "/opt/report.sh -p hunter3"]
                     schedule: "@daily"
                     zone: Europe/Berlin
@@ -178,7 +183,7 @@ class CrontabImportTest {
     void joined_imports_keep_their_own_defaults() throws IOException {
         String first = convert("SECRET=1\n@daily dump\n@daily upload").yaml();
         List<JobDefinition> jobs = jobs(new CrontabImport(
-                first + convert("@daily other").yaml() + "---\njobs: {plain: {shell: x, every: 1h}}", List.of()));
+                first + convert("@daily root other").yaml() + "---\njobs: {plain: {shell: x, every: 1h}}", List.of()));
 
         assertThat(jobs).map(job -> job.environment().size()).containsExactly(1, 1, 0, 0);
         assertThat(jobs).map(JobDefinition::keepsBackground).containsExactly(true, true, true, false);
@@ -191,7 +196,7 @@ class CrontabImportTest {
     private List<String> users(String name, String crontab, Optional<String> user) throws IOException {
         Path file = directory.resolve(name);
         Files.createDirectories(file.getParent());
-        return jobs(CrontabImport.of(Files.writeString(file, crontab), user, Optional.empty())).stream()
+        return jobs(CrontabImport.of(Files.writeString(file, crontab), user, Optional.empty(), Names.NONE)).stream()
                 .map(job -> job.user().orElseThrow())
                 .toList();
     }
@@ -229,18 +234,146 @@ class CrontabImportTest {
         assertThat(scripts.keySet())
                 .map(key -> key.replaceFirst("-\\p{XDigit}{4}$", "-*"))
                 .containsExactlyInAnyOrder(
-                        "run-parts-cron-daily",
+                        "run-parts-cron-daily-report",
                         "clean-up",
                         "sync-all",
                         "sync-new",
-                        "dump-at-3h05",
+                        "dump-p",
                         "dump-password",
                         "cron-shop",
                         "cron-blog",
-                        "get-*",
-                        "get-*",
+                        "get-p-*",
+                        "get-p-*",
                         "backup-*",
                         "backup");
+    }
+
+    @Test
+    void a_line_has_the_same_name_alone_and_among_others() throws IOException {
+        List<String> lines = Stream.of(
+                        "/opt/sync.sh",
+                        "/opt/sync.sh --full",
+                        "/opt/sync.sh -f",
+                        "php /srv/shop/cron.php",
+                        "php /srv/blog/cron.php",
+                        "cd ~/wiki && php cron.php",
+                        "dump --all-databases --single-transaction --quick > /backup/a.sql.gz",
+                        "dump --all-databases --single-transaction --quick > /backup/b.sql.gz")
+                .map(script -> "@daily " + script + "\n")
+                .toList();
+        Map<String, String> all = scripts(String.join("", lines));
+
+        for (String line : lines) {
+            assertThat(all).containsAllEntriesOf(scripts(line));
+        }
+        assertThat(all).containsKeys("sync", "sync-full", "sync-f", "cron-shop", "cron-blog", "cron-wiki");
+    }
+
+    @Test
+    void neither_a_name_nor_a_remark_has_a_value_or_a_url() throws IOException {
+        CrontabImport imported = convert("""
+                @daily curl https://example.com/ping/hunter
+                @hourly curl https://example.com/ping/other
+                @daily mysql -phunter --password=hunter --user hunter
+                @daily get --token /hunter
+                @hourly get --token /other
+                @daily java -Durl=https://example.com/hunter -Dpw=a/hunter -jar app.jar
+                @daily PW=/hunter sh -c 'wget -q http://example.com/hunter'
+                """);
+
+        assertThat(jobs(imported))
+                .map(job -> job.key().toString())
+                .containsExactly(
+                        "curl-daily",
+                        "curl-hourly",
+                        "mysql-password-user",
+                        "get-token-daily",
+                        "get-token-hourly",
+                        "app",
+                        "wget-q");
+        assertThat(imported.remarks())
+                .noneMatch(remark -> remark.contains("hunter"))
+                .filteredOn(remark -> remark.matches("crontab:\\d.*--names-from.*"))
+                .hasSize(4);
+    }
+
+    @Test
+    void the_shared_key_depends_only_on_the_user_and_the_file_name() throws IOException {
+        assertThat(sharedKey("crontab", "ann", "@daily x"))
+                .isEqualTo(sharedKey("/tmp/crontab", "ann", "@daily y\n@daily z"))
+                .isEqualTo(sharedKey("/var/spool/cron/ann", "ann", "@daily x"))
+                .isNotEqualTo(sharedKey("crontab", "bob", "@daily x"))
+                .isNotEqualTo(sharedKey("billing", "ann", "@daily x"));
+        assertThat(sharedKey("billing", "ann", "@daily root x"))
+                .isEqualTo(sharedKey("billing", "bob", "@daily root y"));
+    }
+
+    private Key sharedKey(String file, String user, String crontab) throws IOException {
+        return jobs(convert(file, user, crontab, Names.NONE))
+                .get(0)
+                .sameMachine()
+                .orElseThrow();
+    }
+
+    private static CrontabImport convert(String file, String user, String crontab, Names names) {
+        return new CrontabReader(file, user, ZoneId.of("Asia/Tokyo"))
+                .read(crontab.getBytes(UTF_8), Optional.empty(), names);
+    }
+
+    @Test
+    void a_remark_lists_the_names_that_differ_from_those_of_0_4_0() {
+        String crontab = "@daily /opt/backup.sh\n@daily /opt/sync.sh --full\n";
+        Names asBefore = new Names(Optional.empty(), Optional.of(Key.of("crontab-8f31ef")));
+
+        assertThat(convert(crontab).remarks()).anyMatch(remark -> remark.matches(".*0.4.0.*: the shared key, line 2."));
+        assertThat(convert("crontab", "app", crontab.replace(" --full", ""), asBefore)
+                        .remarks())
+                .noneMatch(remark -> remark.contains("0.4.0"));
+    }
+
+    @Test
+    void the_earlier_job_file_gives_its_names_to_moved_and_edited_lines() throws IOException {
+        Optional<JobFile> earlier =
+                Optional.of(JobFile.read(Files.writeString(directory.resolve("earlier.yaml"), """
+                jobs:
+                  foreign: {shell: other, every: 1h, same-machine: other-crontab}
+                ---
+                defaults: {same-machine: billing, user: app}
+                jobs:
+                  sync: {shell: sync --full, schedule: "0 1 * * *"}
+                  early: {shell: poll, schedule: "0 2 * * *"}
+                  late: {shell: poll, schedule: "0 3 * * *", enabled: false}
+                  piped: {command: [bash, -o, pipefail, -c, "dump | gzip"], schedule: "0 4 * * *"}
+                  edited: {shell: report --old, schedule: "0 5 * * *"}
+                  of-a: {shell: vacuum, schedule: "0 6 * * *", environment: {DB: a}}
+                  of-b: {shell: vacuum, schedule: "0 6 * * *", environment: {DB: b}}
+                """), false));
+        String crontab = """
+                0 1 * * * sync
+                0 9 * * * poll
+                0 3 * * * poll
+                0 2 * * * poll
+                0 1 * * * sync --full
+                30 4 * * * dump | gzip
+                0 5 * * * report --new
+                DB=b
+                0 6 * * * vacuum
+                """;
+        CrontabImport imported = convert("crontab", "app", crontab, new Names(earlier, Optional.empty()));
+
+        assertThat(jobs(imported))
+                .allMatch(job -> job.sameMachine().equals(Optional.of(Key.of("billing"))))
+                .map(job -> job.key().toString().replaceFirst("sync-.*", "sync-*"))
+                .containsExactly("sync-*", "poll", "late", "early", "sync", "piped", "edited", "of-b");
+        assertThat(imported.remarks().toString())
+                .contains("job of-a", "job edited")
+                .doesNotContain("0.4.0");
+        assertThat(convert("crontab", "app", crontab, new Names(earlier, Optional.of(Key.of("mine"))))
+                        .yaml())
+                .contains("same-machine: mine");
+        assertThatThrownBy(() -> convert("crontab", "app", crontab, new Names(earlier, Optional.of(Key.of("Late")))))
+                .isInstanceOf(FailedException.class)
+                .hasMessageContaining("--same-machine");
     }
 
     @Test
@@ -255,7 +388,7 @@ class CrontabImportTest {
                         "sudo -u app -g staff flock l sync.sh",
                         "timeout -s KILL 1h ionice -c idle env -u TZ sync.sh",
                         "( flock -n 9; sync.sh ) 9>/tmp/l"))
-                .map(ImportedNames::name)
+                .map(script -> LineName.of(script).stem)
                 .containsOnly("sync");
     }
 

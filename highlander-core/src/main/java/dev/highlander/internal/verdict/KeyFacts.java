@@ -187,6 +187,15 @@ final class KeyFacts {
         return Optional.of(waiting.stream().filter(candidates()::contains).toList());
     }
 
+    /** The holder of this job's shared key, if its file lacks the job. No other agent of the group may run the job then. */
+    Optional<String> holderWithoutJob() {
+        List<String> lacking = file.map(JobFiles.Job::missingOn).orElse(List.of());
+        return shared.stream()
+                .flatMap(facts -> facts.holders().stream())
+                .filter(lacking::contains)
+                .findFirst();
+    }
+
     boolean isPaused() {
         return pause.or(() -> shared.flatMap(facts -> facts.pause)).isPresent();
     }

@@ -151,7 +151,20 @@ final class KeyRules {
         return since.plus(time).isBefore(reading.at());
     }
 
+    private boolean isLeftOut() {
+        return state == KeyState.WANTED && facts.holderWithoutJob().isPresent();
+    }
+
     private void judgeState() {
+        if (isLeftOut()) {
+            add(
+                    PROBLEM,
+                    "It runs nowhere, because " + facts.holderWithoutJob().orElseThrow()
+                            + " holds its shared key and lacks the job.",
+                    "Give that agent the same job file, and reload it. If the files come from different crontabs, import"
+                            + " one again with a --same-machine of its own.");
+            return;
+        }
         String holder = Sentences.list(facts.holders());
         Concern noCopy = PROBLEM.of("No copy is running.", "Read the logs of the nodes that have the key.");
         switch (state) {
@@ -313,7 +326,7 @@ final class KeyRules {
     }
 
     private void judgeFiles(JobFiles.Job job) {
-        if (!job.missingOn().isEmpty()) {
+        if (!job.missingOn().isEmpty() && !isLeftOut()) {
             add(
                     NOTE,
                     "It is not in the file of " + Sentences.list(job.missingOn()) + ".",

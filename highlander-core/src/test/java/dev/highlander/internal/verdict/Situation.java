@@ -187,6 +187,10 @@ final class Situation {
                                 RELAY, hash, Optional.empty(), kind, "why", Optional.of(Key.of("shared"))))));
     }
 
+    Situation sharedKeyOn(String node) {
+        return listed(Key.of("shared"), node, KeyDirectory.State.HELD, OptionalLong.of(1));
+    }
+
     Situation otherAgent(boolean refused) {
         return with(listings, new Listing("z", refused, List.of()));
     }

@@ -140,6 +140,22 @@ class VerdictTest {
                 row("one agent can't run it", running().agent("b", "1", UNFIT), "warning running warning"),
                 row("a refused file", running().otherAgent(true), "problem running"),
                 row("different files", running().agent("a", "1", READY).otherAgent(false), "well running note"),
+                row(
+                        "the holder of its shared key lacks it",
+                        nothing().agent("a", "1", READY).otherAgent(false).sharedKeyOn("z"),
+                        "problem wanted problem"),
+                row(
+                        "a standby of its shared key lacks it",
+                        nothing().agent("a", "1", READY).otherAgent(false).sharedKeyOn("a"),
+                        "well wanted note"),
+                row(
+                        "the holder lacks a paused job",
+                        nothing()
+                                .agent("a", "1", READY)
+                                .otherAgent(false)
+                                .sharedKeyOn("z")
+                                .paused("relay"),
+                        "well paused note"),
                 row("two versions", running().agent("a", "1", READY).agent("a", "2", READY), "warning running warning"),
                 row("killed just after a heartbeat", running().standby("b").silent("a"), "well silent note"),
                 row("silent for long", running().standby("b").silent("a").lasting(121), "problem silent problem"),
@@ -207,6 +223,20 @@ class VerdictTest {
         assertThat(dying.missesHolderOf(taken.keys())).isTrue();
         assertThat(taken.missesHolderOf(taken.keys())).isFalse();
         assertThat(vacant.missesHolderOf(dying.keys())).isFalse();
+    }
+
+    @Test
+    void the_remedy_for_two_crontabs_with_one_shared_key_names_the_option() {
+        assertThat(nothing()
+                        .agent("a", "1", READY)
+                        .otherAgent(false)
+                        .sharedKeyOn("z")
+                        .verdict()
+                        .concerns())
+                .map(Concern::remedy)
+                .singleElement()
+                .asString()
+                .contains("--same-machine");
     }
 
     @Test

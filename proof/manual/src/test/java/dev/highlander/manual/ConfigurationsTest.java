@@ -53,7 +53,8 @@ class ConfigurationsTest {
                     .filter(each -> !each.matches("|#.*|\\w+ *=.*"))
                     .toList()) {
                 Path file = Files.writeString(directory.resolve("crontab"), line + "\n");
-                CrontabImport imported = CrontabImport.of(file, Optional.of("app"), Optional.empty());
+                CrontabImport imported =
+                        CrontabImport.of(file, Optional.of("app"), Optional.empty(), CrontabImport.Names.NONE);
                 findings.addAll(
                         imported.yaml().isEmpty()
                                 ? List.of(crontab + ": " + imported.remarks())
