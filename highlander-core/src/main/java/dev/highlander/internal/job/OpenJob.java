@@ -8,6 +8,8 @@ import dev.highlander.internal.job.record.FailedRuns;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.LastOutput;
 import dev.highlander.internal.job.record.RunId;
+import dev.highlander.internal.job.record.Notice;
+import dev.highlander.internal.job.record.Notices;
 import dev.highlander.internal.job.record.Ticks;
 import dev.highlander.internal.job.schedule.ByHand;
 import dev.highlander.internal.job.schedule.JobTerm;
@@ -55,6 +57,7 @@ public final class OpenJob {
     private final JobSpec spec;
     private final String id;
     private final Settings settings;
+    private final Notices notices;
     private final Map<Outcome, Long> counts = new ConcurrentHashMap<>();
 
     /** The latest record from any source, or a guess until there is one. */
@@ -92,6 +95,7 @@ public final class OpenJob {
         this.storage = storage;
         this.key = key;
         this.spec = spec;
+        this.notices = new Notices(new Ticks(spec.schedule()));
         this.id = JobRecord.idOf(key, spec.name());
         this.settings = settings;
         Schedule schedule = spec.schedule();
@@ -368,6 +372,14 @@ public final class OpenJob {
 
     void remember(JobRecord last) {
         remembered = last;
+    }
+
+    /** Gives notice of the outcomes that {@code written} has, and the {@code earlier} record lacks. */
+    void recorded(Supplier<Optional<JobRecord>> earlier, JobRecord written) {
+        if (spec.task() instanceof Notice.Listener listener) {
+            earlier.get().ifPresent(notices::found);
+            notices.written(written).forEach(listener::recorded);
+        }
     }
 
     void count(RunRecord entry) {

@@ -26,8 +26,9 @@ public record JobFiles(List<Agent> agents, List<Job> jobs) {
      *
      * @param jobs the number of jobs in its file
      * @param refused whether its last reload was refused
+     * @param noticesFail whether a mail or a script of {@code on-failure} has failed
      */
-    public record Agent(String node, int jobs, boolean refused) {}
+    public record Agent(String node, int jobs, boolean refused, boolean noticesFail) {}
 
     /**
      * A job that at least one agent has.
@@ -71,7 +72,8 @@ public record JobFiles(List<Agent> agents, List<Job> jobs) {
                 .flatMap(listing -> listing.jobs().stream().map(job -> new Listed(listing.node(), job)))
                 .collect(Collectors.groupingBy(each -> each.job.key().normal()));
         List<Agent> agents = listings.stream()
-                .map(listing -> new Agent(listing.node(), listing.jobs().size(), listing.refused()))
+                .map(listing ->
+                        new Agent(listing.node(), listing.jobs().size(), listing.refused(), listing.noticesFail()))
                 .toList();
         Stream<Job> jobs = byKey.values().stream().map(same -> compare(same, agents, held));
         return new JobFiles(agents, jobs.sorted(Comparator.comparing(Job::key)).toList());

@@ -32,12 +32,18 @@ import org.jspecify.annotations.Nullable;
  * <p>Agents of all versions share this format. A listing is a compressed text of {@link MessageCodec}, sent in parts.
  *
  * @param refused whether the last reload was refused. The jobs are then those of the file before
+ * @param noticesFail whether a mail or a script of {@code on-failure} has failed. Versions before 0.5.0 ignore it
  */
-public record Listing(String node, boolean refused, List<Job> jobs) {
+public record Listing(String node, boolean refused, List<Job> jobs, boolean noticesFail) {
     private static final String QUESTION = "agent-list";
     private static final String PART = "agent-part";
+    private static final String NOTICES_FAIL = "notices-fail";
     private static final int PART_LENGTH = Messages.MAX_LENGTH - 200;
     private static final int MOST_BYTES = 4 << 20;
+
+    public Listing(String node, boolean refused, List<Job> jobs) {
+        this(node, refused, jobs, false);
+    }
 
     /** The state of a job on one agent. The names are part of the format. */
     public enum Kind {
@@ -78,6 +84,7 @@ public record Listing(String node, boolean refused, List<Job> jobs) {
     /** Compresses this listing once, and returns the function that gives the answer to a call. */
     public Function<String, List<String>> answers() {
         StringBuilder text = new StringBuilder(MessageCodec.message("agent", node, refused ? "refused" : "applied"));
+        text.append(noticesFail ? " " + NOTICES_FAIL : "");
         jobs.forEach(job -> text.append(';')
                 .append(MessageCodec.message(
                         "has", job.key.toString(), job.hash, job.schedule.orElse(""), job.kind.name(), job.why))
@@ -142,7 +149,11 @@ public record Listing(String node, boolean refused, List<Job> jobs) {
                         words.length > 6 ? Optional.of(Key.parse(words[6])) : Optional.empty())
                 : null;
         Function<String[], @Nullable Listing> head = words -> words[0].equals("agent")
-                ? new Listing(MessageCodec.fitted(words[1]), words[2].equals("refused"), MessageCodec.read(text, job))
+                ? new Listing(
+                        MessageCodec.fitted(words[1]),
+                        words[2].equals("refused"),
+                        MessageCodec.read(text, job),
+                        words.length > 3 && words[3].equals(NOTICES_FAIL))
                 : null;
         return MessageCodec.read(text.split(";", 2)[0], head).stream().findFirst();
     }

@@ -68,6 +68,11 @@ final class NodeRules {
                 .forEach(agent -> all.add(PROBLEM.of(
                         agent.node() + " has refused its job file, and runs the jobs of the file before.",
                         "Its log has the errors. Fix them, and reload the agent.")));
+        reading.files().agents().stream()
+                .filter(JobFiles.Agent::noticesFail)
+                .forEach(agent -> all.add(WARNING.of(
+                        agent.node() + " can't send a notice of mail-to or on-failure, so a failure may reach nobody.",
+                        "Its log names the job and the cause. Fix that, and reload the agent.")));
         List<String> silent = new ArrayList<>(reading.nodes().silent());
         silentHolders(keys).forEach(silent::remove); // the concerns of their keys name them
         Sentences.silence(silent).map(Concern::incomplete).ifPresent(all::add);

@@ -68,6 +68,10 @@ class ListingTest {
 
     @Test
     void agents_of_all_versions_understand_each_other() {
+        assertThat(Listing.answersTo(
+                                "7", List.of("agent-part 7 8 0 1 eJxLTE_NK1FIVEgsKMjJTE1RyMsvyUxOLdZNS8zMAQCVWwpu"))
+                        .listings())
+                .containsExactly(new Listing("a", false, List.of(), true));
         assertThat(Listing.callIn("agent-list 7")).contains("7");
         assertThat(Listing.answersTo(
                                 "7",

@@ -195,6 +195,10 @@ final class Situation {
         return with(listings, new Listing("z", refused, List.of()));
     }
 
+    Situation unsentNotice() {
+        return with(listings, new Listing("z", false, List.of(), true));
+    }
+
     Situation deadAgent() {
         deadAgents.put(RELAY, List.of("b"));
         return this;

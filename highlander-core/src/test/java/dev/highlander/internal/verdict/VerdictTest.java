@@ -139,6 +139,7 @@ class VerdictTest {
                 row("no agent can run it", nothing().agent("a", "1", UNFIT), "problem unfit problem"),
                 row("one agent can't run it", running().agent("b", "1", UNFIT), "warning running warning"),
                 row("a refused file", running().otherAgent(true), "problem running"),
+                row("a notice can't be sent", running().unsentNotice(), "warning running"),
                 row("different files", running().agent("a", "1", READY).otherAgent(false), "well running note"),
                 row(
                         "the holder of its shared key lacks it",

@@ -4,6 +4,8 @@ import static dev.highlander.internal.job.record.JobRecord.NEVER;
 
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.RunId;
+import dev.highlander.internal.job.record.Notices;
+import dev.highlander.internal.job.record.Ticks;
 import dev.highlander.internal.job.schedule.Takeover.Found;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.RunRecord;
@@ -31,6 +33,10 @@ final class OneJob {
     final List<String> stopped = new ArrayList<>();
     final List<String> warnings = new ArrayList<>();
 
+    /** The notices of all nodes. Each term is on a new node. */
+    final List<String> noticed = new ArrayList<>();
+
+    private Notices notices;
     JobSpec spec;
     JobMachine machine;
     Optional<JobRecord> stored = Optional.empty();
@@ -80,6 +86,7 @@ final class OneJob {
     OneJob termAt(long second, long newToken, OptionalLong previous) {
         now = millis(second);
         token = newToken;
+        notices = new Notices(new Ticks(spec.schedule()));
         unanswered = null;
         machine = new JobMachine(new JobTerm(
                 Key.of("key"),
@@ -163,6 +170,10 @@ final class OneJob {
 
     OneJob answer(boolean mayBegin) {
         isStoreSlow = false;
+        stored.ifPresent(notices::found);
+        notices.written(unanswered.record())
+                .forEach(notice -> noticed.add((notice.isNew() ? describe(notice.entry()) : name(notice.entry()))
+                        + (notice.isGivenUp() ? " given up" : "")));
         stored = Optional.of(JobRecord.parse(unanswered.record().content()).orElseThrow());
         unanswered = null;
         return on(() -> machine.written(mayBegin, now));
