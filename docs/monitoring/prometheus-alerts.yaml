@@ -49,6 +49,9 @@ groups:
         labels: {code: OUTPUT_FAILING}
         expr: highlander_agent_output_failing == 1
       - record: highlander:node_problem
+        labels: {code: NOTICES_FAILING}
+        expr: highlander_agent_notices_failing == 1
+      - record: highlander:node_problem
         labels: {code: PINGS_FAILING}
         expr: increase(highlander_agent_failed_pings_total[1h]) > 0
 
@@ -142,7 +145,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has the problem {{ $labels.code }}."
-          description: "The log and the health of the node say what to do. NOT_READY means that it can't reach its lock service, or is refused. RESERVATION_FAILING means that it can't read or store a reservation. For FILE_REFUSED and JOB_UNFIT, run highlander agent --check. OUTPUT_FAILING means that an agent can't keep output, and PINGS_FAILING that a ping of the last hour was lost. For LEASE_NEARLY_USED_UP, look for long garbage collections, a busy machine or a slow database. After a CONFLICT, two nodes have held the key, so check the work of both. All other codes are those of the lock service."
+          description: "The log and the health of the node say what to do. NOT_READY means that it can't reach its lock service, or is refused. RESERVATION_FAILING means that it can't read or store a reservation. For FILE_REFUSED and JOB_UNFIT, run highlander agent --check. OUTPUT_FAILING means that an agent can't keep output, NOTICES_FAILING that mail-to or on-failure has failed, and PINGS_FAILING that a ping of the last hour was lost. For LEASE_NEARLY_USED_UP, look for long garbage collections, a busy machine or a slow database. After a CONFLICT, two nodes have held the key, so check the work of both. All other codes are those of the lock service."
 
       # last_over_time() bridges a failed scrape or a restart, which would otherwise begin the day again.
       - alert: HighlanderLongPauseOrDrain

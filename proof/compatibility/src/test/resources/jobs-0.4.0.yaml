@@ -9,3 +9,9 @@ jobs:
     shell: worker &
     schedule: "@hourly"
     background: keep
+  zeros:
+    command: report
+    schedule: "@daily"
+    catch-up: 0
+    time-limit: 0
+    retries: 0

@@ -54,3 +54,9 @@ jobs:
     command: backup
     schedule: "@daily"
     outlast: 5m
+  telling:
+    command: backup
+    schedule: "@daily"
+    mail-to: [root, ops@example.com]
+    mail-on: failure
+    on-failure: logger failed

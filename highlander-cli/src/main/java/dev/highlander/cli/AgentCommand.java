@@ -3,6 +3,7 @@ package dev.highlander.cli;
 import dev.highlander.cli.agent.Account;
 import dev.highlander.cli.agent.AgentProcess;
 import dev.highlander.cli.agent.Host;
+import dev.highlander.cli.agent.Mail;
 import dev.highlander.cli.agent.OutputFiles;
 import dev.highlander.cli.agent.OutputLog;
 import dev.highlander.cli.guard.AgentGuards;
@@ -145,6 +146,9 @@ final class AgentCommand extends PlaceCommand {
     }
 
     private int checkMachine(JobFile jobs, Host host) {
+        jobs.jobs()
+                .forEach(job -> Mail.hindrance(job)
+                        .ifPresent(why -> tell("WARN", jobs.lineAbout(job, job.key() + " can't send mail. " + why))));
         List<String> hindrances = jobs.jobs().stream()
                 .flatMap(job -> host.hindrance(job).stream()
                         .map(why -> jobs.lineAbout(job, job.key() + " can't run on this machine. " + why)))

@@ -46,6 +46,7 @@ public final class Agent {
     private final Highlander highlander;
     private final Account account;
     private final Publisher publisher;
+    private final NoticeSender notices;
     private final ExecutorService stoppers = Executors.newCachedThreadPool(Daemons.factory("highlander-stop"));
 
     /** The latest file that was not refused. Only the thread of reloads uses it. */
@@ -114,6 +115,10 @@ public final class Agent {
 
         this.account = account;
         this.publisher = new Publisher(parts, this::listing, this::isScheduled, this::claimed, this::renewTerms);
+        this.notices = new NoticeSender(
+                NoticeSender.LIMIT_SECONDS,
+                (key, line) -> parts.narrator.about(key.toString()).say(line),
+                publisher::listingChanged);
     }
 
     /** Ends the terms of the scheduled jobs, after their present runs. */
@@ -145,6 +150,7 @@ public final class Agent {
                 .forEach(key -> parts.narrator.about(key.toString()).say(changes.complaint(key)));
         boolean isWhole = !changes.refusesAnEditOf(accepted);
         accepted = file;
+        notices.jobs(file.jobs());
         carryOut(changes);
         parts.narrator.mention(changes.summary());
         return isWhole;
@@ -226,7 +232,7 @@ public final class Agent {
     }
 
     private void start(Key key, Host.Setup setup) {
-        AgentJob job = new AgentJob(setup, parts, publisher::listingChanged);
+        AgentJob job = new AgentJob(setup, parts, notices, publisher::listingChanged);
         Slot slot = new Slot(
                 job,
                 job.start(
@@ -279,6 +285,7 @@ public final class Agent {
                 .join();
         parts.locks.close(); // only now, because the last output needs the connection
         parts.guards.close();
+        notices.finish();
     }
 
     /** Stops the scheduled runs, if this agent obeys a drain of {@code node}. Returns at once. */
@@ -321,7 +328,11 @@ public final class Agent {
                                     ? AgentJob.listed(job, Listing.Kind.READY, "")
                                     : slot.job.listed());
         });
-        return new Listing(parts.locks().node().name(), !fileErrors.isEmpty(), jobs);
+        return new Listing(
+                parts.locks().node().name(),
+                !fileErrors.isEmpty(),
+                jobs,
+                !noticeProblems().isEmpty());
     }
 
     /** Those of the jobs, and those of their shared keys. */
@@ -340,6 +351,10 @@ public final class Agent {
     /** The jobs of the file that can't run on this machine, each with the reason. */
     synchronized Map<Key, String> unfit() {
         return new LinkedHashMap<>(unfit);
+    }
+
+    List<String> noticeProblems() {
+        return notices.problems();
     }
 
     /** The errors of the last reload. */

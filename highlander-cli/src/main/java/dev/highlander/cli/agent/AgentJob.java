@@ -12,6 +12,7 @@ import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.run.ChangeHook;
 import dev.highlander.cli.run.Launch;
 import dev.highlander.internal.job.CommandRun;
+import dev.highlander.internal.job.record.Notice;
 import dev.highlander.internal.placement.Mobility;
 import dev.highlander.internal.singleton.OfAgent;
 import dev.highlander.internal.singleton.SameMachineGroup;
@@ -41,6 +42,7 @@ final class AgentJob implements ScheduledCommand.Listener {
     private final GuardedCommand command;
     private final Optional<ChangeHook> hook;
     private final Optional<Pings> pings;
+    private final JobNotices notices;
     private final Runnable whenListedAnew;
     private volatile @Nullable ScheduledCommand scheduled;
     private volatile @Nullable Singleton singleton;
@@ -48,13 +50,14 @@ final class AgentJob implements ScheduledCommand.Listener {
     private volatile Instant began = Instant.EPOCH;
 
     /** {@code whenListedAnew} runs after each change of {@link #listed()}. */
-    AgentJob(Host.Setup setup, Agent.Parts parts, Runnable whenListedAnew) {
+    AgentJob(Host.Setup setup, Agent.Parts parts, NoticeSender sender, Runnable whenListedAnew) {
         this.job = setup.job();
         this.whenListedAnew = whenListedAnew;
         this.listed = listed(job, Listing.Kind.READY, "");
         this.parts = parts;
         this.narrator = parts.narrator().about(job.key().toString());
-        this.surroundings = new JobSurroundings(setup, parts, narrator, this::holds);
+        this.notices = new JobNotices(job, sender);
+        this.surroundings = new JobSurroundings(setup, parts, narrator, this::holds, notices::copied);
         this.launch = job.child().launch(job.program(), job.words(), surroundings);
         GuardedCommand.Task task = GuardedCommand.Task.of(
                 job.key(),
@@ -173,6 +176,7 @@ final class AgentJob implements ScheduledCommand.Listener {
     @Override
     public void ended(Run run, boolean succeeded) {
         var unused = surroundings.flush();
+        notices.ended(run);
         Timing timing = job.timing().orElseThrow();
         boolean hasTries =
                 !succeeded && !run.isByHand() && !((CommandRun) run).isStopped() && run.attempt() <= timing.retries();
@@ -183,6 +187,11 @@ final class AgentJob implements ScheduledCommand.Listener {
         if (own != null && hasTries && job.sameMachine().isEmpty() && !job.keepsBackground()) {
             own.stepDown(ASIDE);
         }
+    }
+
+    @Override
+    public void recorded(Notice notice) {
+        notices.give(notice, surroundings);
     }
 
     /** Stops a scheduled run, which the end of the singleton would wait for. */

@@ -37,6 +37,10 @@ final class AgentPage implements StatusServer.Page {
                 "highlander.agent.output.failing",
                 "1 while the output of jobs can't be kept",
                 () -> parts.keeper().problems().isEmpty() ? 0 : 1);
+        metrics.gauge(
+                "highlander.agent.notices.failing",
+                "1 while a notice of mail-to or on-failure can't be sent",
+                () -> agent.noticeProblems().isEmpty() ? 0 : 1);
         metrics.counter(
                 "highlander.agent.dropped.lines",
                 "Lines of output that were left out of the log",
@@ -53,6 +57,7 @@ final class AgentPage implements StatusServer.Page {
         }
         agent.unfit().keySet().forEach(key -> problems.add(key + " can't run on this machine; the log says why"));
         problems.addAll(parts.keeper().problems());
+        problems.addAll(agent.noticeProblems());
         return health.fields(agent.singletons(), problems);
     }
 

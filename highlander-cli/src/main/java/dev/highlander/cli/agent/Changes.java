@@ -38,7 +38,7 @@ record Changes(
 
     private boolean has(JobDefinition version) {
         JobDefinition job = jobs.get(version.key().normal());
-        return job != null && job.hash().equals(version.hash());
+        return job != null && job.meansTheSameAs(version);
     }
 
     List<Key> removed() {

@@ -13,13 +13,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongPredicate;
+import java.util.function.UnaryOperator;
 
 /**
  * Starts a job as its user, and sends its output to the log and to the keeper.
  *
  * @param holds whether the term with a token still has the key
+ * @param copied adds the copy for notices to the output of a start
  */
-record JobSurroundings(Host.Setup setup, Agent.Parts parts, Narrator narrator, LongPredicate holds)
+record JobSurroundings(
+        Host.Setup setup, Agent.Parts parts, Narrator narrator, LongPredicate holds, UnaryOperator<OutputStream> copied)
         implements Surroundings {
     @Override
     public ProcessBuilder prepare(List<String> words) {
@@ -28,7 +31,17 @@ record JobSurroundings(Host.Setup setup, Agent.Parts parts, Narrator narrator, L
 
     @Override
     public Handover handover() throws IOException {
-        return new StartScript(setup.directory(), setup.present());
+        return new StartScript(setup.directory(), setup.present(), new byte[0]);
+    }
+
+    /** Starts a program like a script of {@code on-change}, but with an input. No guard watches it. */
+    Process startNotice(List<String> words, Map<String, String> facts, byte[] input) throws IOException {
+        StartScript variables = new StartScript(setup.directory(), setup.present(), input);
+        ProcessBuilder builder = prepare(words);
+        builder.environment().putAll(facts);
+        Process process = startLogged(builder);
+        variables.to(process, facts);
+        return process;
     }
 
     /**
@@ -95,7 +108,8 @@ record JobSurroundings(Host.Setup setup, Agent.Parts parts, Narrator narrator, L
     public OutputStream output(Map<String, String> variables) {
         long token = Long.parseLong(variables.getOrDefault("HIGHLANDER_TOKEN", "0"));
         OutputStream kept = parts.keeper().started(setup.job(), token, () -> holds.test(token));
-        return new JobOutput(setup.job().key().toString(), parts.log(), narrator::say, kept, System::nanoTime);
+        return copied.apply(
+                new JobOutput(setup.job().key().toString(), parts.log(), narrator::say, kept, System::nanoTime));
     }
 
     /** Completes when the output so far is kept. */

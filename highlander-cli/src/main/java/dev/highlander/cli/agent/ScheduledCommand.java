@@ -8,6 +8,7 @@ import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.run.Launch;
 import dev.highlander.internal.job.CommandRun;
 import dev.highlander.internal.job.CutShortException;
+import dev.highlander.internal.job.record.Notice;
 import dev.highlander.job.JobTask;
 import dev.highlander.job.Run;
 import dev.highlander.lock.Lease;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * The task of a scheduled job: runs its command once. It returns when all of the command's processes have ended, or with
  * {@code background: keep} when it has handed the remaining ones to core.
  */
-final class ScheduledCommand implements JobTask {
+final class ScheduledCommand implements JobTask, Notice.Listener {
     private static final long OUTPUT_NANOS = 1_000_000_000L;
     /** Background work may keep the output open, so there is no end to wait for. */
     private static final long OPEN_OUTPUT_NANOS = 100_000_000L;
@@ -49,8 +50,8 @@ final class ScheduledCommand implements JobTask {
     private volatile boolean agentEnds;
     private volatile boolean isHurried;
 
-    /** Hears of each run, on its thread. */
-    interface Listener {
+    /** Hears of each run on its thread, and of each outcome once it is recorded. */
+    interface Listener extends Notice.Listener {
         void begins();
 
         void ended(Run run, boolean succeeded);
@@ -93,6 +94,11 @@ final class ScheduledCommand implements JobTask {
         } finally {
             listener.ended(run, succeeded);
         }
+    }
+
+    @Override
+    public void recorded(Notice notice) {
+        listener.recorded(notice);
     }
 
     private void once(Run run) throws Exception {

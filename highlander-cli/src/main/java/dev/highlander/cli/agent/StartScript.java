@@ -27,8 +27,11 @@ final class StartScript implements Surroundings.Handover {
 
     private final Path directory;
     private final Map<String, String> variables;
+    private final byte[] input;
 
-    StartScript(Path directory, Map<String, String> variables) {
+    /** The program gets {@code input} on its standard input. */
+    StartScript(Path directory, Map<String, String> variables, byte[] input) {
+        this.input = input;
         this.directory = directory;
         this.variables = variables;
     }
@@ -68,7 +71,19 @@ final class StartScript implements Surroundings.Handover {
                         .append('\n');
             }
         });
-        return text + "cd -- " + quoted(directory.toString()) + " && unset OLDPWD && exec \"$@\" </dev/null; }\n";
+        return text + "cd -- " + quoted(directory.toString()) + " && unset OLDPWD && " + start() + "; }\n";
+    }
+
+    /** The input can't follow the script in the pipe, because a shell may read ahead. No process shows the arguments of a built-in. */
+    private String start() {
+        if (input.length == 0) {
+            return "exec \"$@\" </dev/null";
+        }
+        StringBuilder octal = new StringBuilder();
+        for (byte each : input) {
+            octal.append('\\').append(Integer.toOctalString(Byte.toUnsignedInt(each)));
+        }
+        return "printf '" + octal + "' 2>/dev/null | exec \"$@\"";
     }
 
     private static String quoted(String text) {

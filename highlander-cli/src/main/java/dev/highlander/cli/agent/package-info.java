@@ -10,13 +10,14 @@
  *   <li>The command starts under a guard, and {@code JobSurroundings} makes it run as its user.
  *   <li>{@code JobOutput} passes the output to {@code OutputLog}, and to {@code OutputKeeper}, which keeps its last
  *       part.
+ *   <li>Once the outcome is recorded, {@code JobNotices} gives its mail and its {@code on-failure} to the {@code NoticeSender}.
  *   <li>If a reload changes the entry, the old version stops before the new one claims the key. {@code Changes} compares
  *       the versions, and {@code SharedKeys} claims the key of each {@code same-machine}.
  * </ol>
  *
  * <p>Commands are started and stopped on the threads of their singletons. Reloads run one at a time on a separate
- * thread. {@code OutputLog}, {@code OutputWriter}, {@code Pings} and {@code Publisher} have threads of their own, so a
- * slow reader or server delays no job.
+ * thread. {@code OutputLog}, {@code OutputWriter}, {@code Pings}, {@code NoticeSender} and {@code Publisher} have threads
+ * of their own, so a slow reader or server delays no job.
  */
 @NullMarked
 package dev.highlander.cli.agent;

@@ -9,9 +9,10 @@ import java.util.regex.Pattern;
  * A line of a crontab that runs a command.
  *
  * @param user empty unless the crontab has a column for it
+ * @param options the letters of the options that cronie and the BSDs allow before the command
  * @param input the lines after the first {@code %}, which cron gives to the command as its standard input
  */
-record CronLine(String schedule, String user, String script, List<String> input) {
+record CronLine(String schedule, String user, String options, String script, List<String> input) {
     /** cronie allows a dash at the start, which keeps the line out of its log. */
     private static final Pattern FORM = Pattern.compile("(?s)-?(@\\w++|[\\d*]\\S*+(?:\\s++\\S++){4})\\s++(.+)");
 
@@ -19,6 +20,8 @@ record CronLine(String schedule, String user, String script, List<String> input)
     private static final List<Integer> SIZES = List.of(60, 24, 31, 12, 8);
 
     private static final Pattern STEP = Pattern.compile("(?<=/)\\d{1,9}\\b");
+
+    private static final Pattern OPTIONS = Pattern.compile("^(?:-[nqs]++\\s++)++");
 
     /** Throws an {@link IllegalArgumentException} if {@code line} has no schedule and command. */
     static CronLine parse(String line, boolean hasUser) {
@@ -28,10 +31,14 @@ record CronLine(String schedule, String user, String script, List<String> input)
             throw new IllegalArgumentException("It is neither a variable nor a schedule with "
                     + (hasUser ? "a user and " : "") + "a command. Correct it, and import again.");
         }
-        List<String> lines = atPercents(rest[rest.length - 1]);
+        String command = rest[rest.length - 1];
+        Matcher options = OPTIONS.matcher(command);
+        int start = options.find() ? options.end() : 0;
+        List<String> lines = atPercents(command.substring(start));
         return new CronLine(
                 parts.group(1).replaceAll("\\s+", " "),
                 hasUser ? rest[0] : "",
+                command.substring(0, start).replaceAll("[-\\s]", ""),
                 lines.get(0).strip(),
                 lines.subList(1, lines.size()));
     }

@@ -20,7 +20,7 @@ import picocli.CommandLine.TypeConversionException;
  * A job file that was made from a crontab.
  *
  * @param yaml its text, which {@link JobFile#read} accepts; empty if no line can become a job
- * @param remarks one line for each thing that was dropped or changed, such as {@code crontab:3: MAILTO is dropped. ...}
+ * @param remarks one line for each thing that was dropped or changed, such as {@code crontab:3: MAILFROM is dropped. ...}
  */
 public record CrontabImport(String yaml, List<String> remarks) {
     /** The name of a crontab on the standard input. */

@@ -36,7 +36,7 @@ final class CrontabReader {
             "(?!(cd|if|for|while|case|set|exec|eval|export|source|command|umask|ulimit|highlander)$)[A-Za-z_][\\w.-]*");
 
     private static final Set<String> OF_CRON =
-            Set.of("MAILTO", "MAILFROM", "CONTENT_TYPE", "CONTENT_TRANSFER_ENCODING", "RANDOM_DELAY");
+            Set.of("MAILFROM", "CONTENT_TYPE", "CONTENT_TRANSFER_ENCODING", "RANDOM_DELAY");
     private static final Set<String> OF_RUN =
             OptionNames.ALL.stream().map(Settings::variable).collect(Collectors.toUnmodifiableSet());
 
@@ -62,6 +62,8 @@ final class CrontabReader {
     private final List<ImportedJob> jobs = new ArrayList<>();
     private final Errors remarks = new Errors(Integer.MAX_VALUE);
     private long size;
+    /** The recipients of the next lines; absent before the first {@code MAILTO}, and blank for none. */
+    private Optional<String> mailTo = Optional.empty();
 
     CrontabReader(String file, String user, ZoneId zone) {
         this.file = file;
@@ -149,13 +151,15 @@ final class CrontabReader {
         if (!Values.VARIABLE.matcher(name).matches()) {
             remarks.add(
                     line, "The variable is dropped, because its name is not valid in a shell. " + Values.VARIABLE_RULE);
+        } else if (name.equals("MAILTO")) {
+            mailTo = Optional.of(recipients(line, value));
         } else if (OF_CRON.contains(name)) {
             remarks.add(
                     line,
                     name + " is dropped. "
                             + (name.equals("RANDOM_DELAY")
                                     ? "Jobs start at their ticks, so change the minutes to spread them."
-                                    : "The agent sends no mail: read the output with highlander logs, and use ping for alerts."));
+                                    : "The agent's mail comes from the job's user, as plain text in UTF-8."));
         } else {
             variables.put(name, value);
             if (OF_RUN.contains(name)) {
@@ -169,12 +173,69 @@ final class CrontabReader {
         }
     }
 
+    private String recipients(int line, String text) {
+        try {
+            return text.isBlank()
+                    ? ""
+                    : String.join(
+                            ", ",
+                            Values.recipients(String.join(",", text.strip().split("[,\\s]+", 0))));
+        } catch (IllegalArgumentException e) {
+            remarks.add(
+                    line,
+                    "No mail is sent, because a recipient is neither a user nor a plain address. Add mail-to by hand.");
+            return "";
+        }
+    }
+
+    /** With {@code -n}, a line asks for mail even without {@code MAILTO}. Cron then writes to the line's user. */
+    private void mail(ImportedJob job, CronLine line, String owner, List<String> said) {
+        boolean onlyFailures = line.options().contains("n");
+        String to = mailTo.orElseGet(() -> onlyFailures ? recipients(job.line, owner) : "");
+        if (!job.settings.containsKey(Setting.SCHEDULE.name)) {
+            if (!to.isEmpty()) {
+                said.add("A daemon sends no mail. Use on-change to hear of its end.");
+            }
+        } else if (!to.isEmpty()) {
+            job.set(Setting.MAIL_TO, to);
+            if (onlyFailures) {
+                job.set(Setting.MAIL_ON, "failure");
+            }
+            remarks.add(
+                    Errors.WHOLE_FILE,
+                    "The job file needs agents of 0.5.0 or newer, because it has mail-to. Each machine also needs /usr/sbin/sendmail.");
+        } else if (mailTo.isEmpty()) {
+            remarks.add(
+                    Errors.WHOLE_FILE,
+                    "Without MAILTO, cron mails a line's output to its user, but the agent does not. Add mail-to if you read that mail.");
+        }
+    }
+
+    private static void checkOptionsOfCron(CronLine line, List<String> said) {
+        if (line.script().startsWith("-")) {
+            throw new IllegalArgumentException(
+                    "Its command is missing, or follows an option of cron other than -n, -q and -s. Correct it, and import again.");
+        }
+        if (line.options().contains("q")) {
+            said.add("-q is dropped. Give the agent --quiet to keep successful runs out of its log.");
+        }
+        if (line.options().contains("s")) {
+            said.add("-s is dropped, because the runs of a job never overlap.");
+        }
+        if (line.script().matches("(?s)(ID=\\S+\\s+)?(AFTER|FREQ)=.*")) {
+            said.add(
+                    "AFTER and FREQ become variables of the command. If they are options of dcron, correct the schedule.");
+        }
+    }
+
     private void job(int number, String text, boolean hasUser) {
         ImportedJob job = new ImportedJob(number);
         List<String> said = new ArrayList<>();
         try {
             CronLine line = CronLine.parse(text, hasUser);
+            checkOptionsOfCron(line, said);
             command(job, line, said);
+            mail(job, line, hasUser ? line.user() : user, said);
             if (text.contains("\\\\")) {
                 said.add(
                         "Two backslashes in the command become one, as in Debian's cron. Double them again if your cron keeps both.");
@@ -300,7 +361,7 @@ final class CrontabReader {
         ImportedJob defaults = new ImportedJob(0);
         defaults.set(Setting.SAME_MACHINE, shared);
         defaults.set(Setting.BACKGROUND, "keep");
-        for (Setting<?> setting : List.of(Setting.USER, Setting.WORKING_DIRECTORY, Setting.ZONE)) {
+        for (Setting<?> setting : List.of(Setting.USER, Setting.WORKING_DIRECTORY, Setting.ZONE, Setting.MAIL_TO)) {
             share(setting.name, jobs.stream().map(job -> job.settings).toList(), defaults.settings);
         }
         List<Map<String, String>> environments =

@@ -48,13 +48,29 @@ public record JobDefinition(
         boolean isUndeclaredDaemon,
         Optional<Key> sameMachine,
         Optional<Duration> outlast,
+        Audience audience,
         Optional<Timing> timing) {
+    /**
+     * Whether a reload has nothing to change. The hash alone does not show that, because it is the same for {@code catch-up: 0} as
+     * for the default, which was zero until 0.4.0.
+     */
+    public boolean meansTheSameAs(JobDefinition other) {
+        return hash.equals(other.hash) && timing.flatMap(Timing::catchUp).equals(other.timing.flatMap(Timing::catchUp));
+    }
+
     /** The name of the command in messages. The text of a script may hold secrets, and the name of its shell says nothing. */
     public String program() {
         boolean isScript = words.size() == 3
                 && words.get(0).matches("(.*/)?(ba|da|k|z)?sh")
                 && words.get(1).equals("-c");
         return isScript ? "the script" : words.get(0);
+    }
+
+    /** Who hears of the runs of a scheduled command. */
+    public record Audience(List<String> mailTo, boolean mailsOnlyFailures, Optional<String> onFailure) {
+        public boolean isEmpty() {
+            return mailTo.isEmpty() && onFailure.isEmpty();
+        }
     }
 
     /** The settings of a scheduled command. See {@link JobSpec}. */

@@ -4,6 +4,7 @@ import dev.highlander.cli.run.ChildOptions;
 import dev.highlander.internal.crypto.Sha256;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Key;
+import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -80,6 +81,7 @@ final class JobEntry {
         boolean keepsBackground = get(Setting.BACKGROUND).orElse(false) && hashed(true);
         var outlast = get(Setting.OUTLAST);
         outlast.ifPresent(time -> hashed(List.of(Setting.OUTLAST.name, time)));
+        var audience = audience();
         return new JobDefinition(
                 key,
                 name.line(),
@@ -100,6 +102,7 @@ final class JobEntry {
                 !isScheduled && own.get(Setting.RESTART).isEmpty() && !own.isWrong(Setting.RESTART),
                 sameMachine,
                 outlast,
+                audience,
                 timing);
     }
 
@@ -161,10 +164,31 @@ final class JobEntry {
                 hashed(get(Setting.TIME_LIMIT).filter(limit -> !limit.isZero())),
                 retries,
                 hashed(get(Setting.RETRY_PAUSE).filter(pause -> retries > 0).orElse(Values.STANDARD.retryPause())),
-                hashed(get(Setting.CATCH_UP)),
+                catchUp(),
                 hashed(get(Setting.OVERLAP).orElse(Values.STANDARD.overlap())),
                 hashed(get(Setting.STARTED_BY_ANYBODY).orElse(false)),
                 hashed(get(Setting.PING)));
+    }
+
+    /** Zero has the hash of the default, as in 0.4.0. */
+    private Optional<Duration> catchUp() {
+        hashed(get(Setting.CATCH_UP).filter(limit -> !limit.isZero()));
+        return get(Setting.CATCH_UP);
+    }
+
+    private JobDefinition.Audience audience() {
+        if (isScheduled
+                && own.get(Setting.MAIL_ON).isPresent()
+                && !source(Setting.MAIL_TO).has(Setting.MAIL_TO)) {
+            refuse(Setting.MAIL_ON, "has no meaning without mail-to. Give both, or remove it.");
+        }
+        List<String> mailTo = get(Setting.MAIL_TO).orElse(List.of());
+        boolean onlyFailures = !mailTo.isEmpty() && get(Setting.MAIL_ON).orElse(false);
+        if (!mailTo.isEmpty()) {
+            hashed(List.of(Setting.MAIL_TO.name, String.join(",", mailTo), onlyFailures));
+        }
+        get(Setting.ON_FAILURE).ifPresent(script -> hashed(List.of(Setting.ON_FAILURE.name, script)));
+        return new JobDefinition.Audience(mailTo, onlyFailures, get(Setting.ON_FAILURE));
     }
 
     private <T> T hashed(T value) {

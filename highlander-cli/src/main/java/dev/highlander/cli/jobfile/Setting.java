@@ -63,6 +63,11 @@ final class Setting<T> {
     static final Setting<Boolean> BACKGROUND = text("background", Scope.SCHEDULED, Values::keepsBackground);
     static final Setting<Boolean> STARTED_BY_ANYBODY = text("started-by-anybody", Scope.SCHEDULED, Values::flag);
     static final Setting<URI> PING = text("ping", Scope.SCHEDULED, Values::ping);
+    static final Setting<List<String>> MAIL_TO =
+            new Setting<>("mail-to", Scope.SCHEDULED, (given, errors) -> Values.recipients(given));
+    static final Setting<Boolean> MAIL_ON = text("mail-on", Scope.SCHEDULED, Values::mailsOnlyFailures);
+    static final Setting<String> ON_FAILURE =
+            new Setting<>("on-failure", Scope.SCHEDULED, (given, errors) -> Values.script(given));
 
     static final Setting<URI> ADDRESS = text("address", Scope.DAEMON, Location::parseAddress);
     static final Setting<String> GRACE = child("grace", Scope.ALL);

@@ -24,6 +24,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reads the values of a job's keys. Each method throws an {@link IllegalArgumentException} or a {@link Refusal}. */
 final class Values {
@@ -39,6 +41,10 @@ final class Values {
 
     private static final int MOST_NODES = 100;
     private static final Pattern USER = Pattern.compile("[\\p{L}\\d_][\\p{L}\\d_.@\\\\$-]{0,255}");
+    /** Excludes all that sendmail may take for an option, a program, a file or another header. */
+    private static final Pattern RECIPIENT = Pattern.compile("\\w[\\w.+='-]{0,127}(@\\w[\\w.-]{0,254})?");
+
+    private static final int MOST_RECIPIENTS = 100;
     private static final Set<String> NOTHING = Set.of("", "~", "null", "Null", "NULL");
 
     private Values() {}
@@ -189,6 +195,37 @@ final class Values {
                 .distinct()
                 .sorted()
                 .toList();
+    }
+
+    static List<String> recipients(Yaml.Pair given) {
+        List<Yaml> items = given.value() instanceof Yaml.Items list ? list.items() : List.of(given.value());
+        return recipients(items.stream()
+                .map(item -> text(new Yaml.Pair(given.key(), item)).text())
+                .collect(Collectors.joining(",")));
+    }
+
+    static List<String> recipients(String text) {
+        List<String> all = Stream.of(text.split(",", MOST_RECIPIENTS + 1))
+                .map(String::strip)
+                .toList();
+        if (all.size() > MOST_RECIPIENTS) {
+            throw new IllegalArgumentException(
+                    "The list is too long. Name at most " + MOST_RECIPIENTS + " recipients.");
+        }
+        for (String each : all) {
+            if (!RECIPIENT.matcher(each).matches()) {
+                throw Durations.refusal(
+                        each, "is neither a user nor a plain address. Write recipients like root, ops@example.com.");
+            }
+        }
+        return all.stream().distinct().sorted().toList();
+    }
+
+    static boolean mailsOnlyFailures(String text) {
+        if (!text.matches("(?i)output|failure")) {
+            throw Durations.refusal(text, "is unknown. Write output or failure.");
+        }
+        return text.equalsIgnoreCase("failure");
     }
 
     static String user(String text) {

@@ -62,16 +62,25 @@ class OtherUsersTest extends Agents {
                   on-change: 'echo >/dev/stderr && note ${HIGHLANDER_CHANGE:+hook}'
                   working-directory: DIR/own
                   environment-file: DIR/web.env
-                  environment:
+                  environment: &variables
                     LD_DEBUG: libs
                     LD_DEBUG_OUTPUT: DIR/own/own/process
                     PATH: /of-the-job:DIR:/usr/bin:/bin
                     HIGHLANDER_GUARD: of-the-job
+                broken:
+                  user: nobody
+                  shell: echo cause; exit 1
+                  every: 1d
+                  on-failure: note $(cat) </dev/null
+                  working-directory: DIR/own
+                  environment-file: DIR/web.env
+                  environment: *variables
                 admin: {user: root, shell: 'echo "$(id -un) $LD_BIND_NOW"; exec sleep 600', environment: {LD_BIND_NOW: kept}}
                 """);
         Wrapper agent = agentBy(List.of("env", "PATH=" + tools + ":" + System.getenv("PATH")), "a");
         assertThat(agent.awaitOut("admin: ")).isEqualTo("admin: root kept");
         agent.awaitErr("web: running");
+        agent.awaitErr("broken: the run has failed");
         agent.signal("TERM");
         assertThat(agent.await()).isZero();
 
@@ -82,7 +91,7 @@ class OtherUsersTest extends Agents {
                 .hasSizeGreaterThanOrEqualTo(3)
                 .allSatisfy(line -> assertThat(line).startsWith("in / ").doesNotContain("of-the-job", "LD_", "SECRET"));
         assertThat(Files.readAllLines(own.resolve("notes")))
-                .containsAll(Stream.of("command", "ready", "hook")
+                .containsAll(Stream.of("command", "ready", "hook", "cause")
                         .map(process -> process + " nobody nobody /of-the-job /dev/null")
                         .toList());
     }

@@ -424,6 +424,11 @@ class UnseenAlertsTest {
         timeline.then(ofMinutes(61), failing)
                 .fires("HighlanderNodeProblem OUTPUT_FAILING", "HighlanderNodeProblem PINGS_FAILING");
         timeline.then(ofMinutes(10), failing).fires("HighlanderNodeProblem OUTPUT_FAILING");
+
+        Files.writeString(jobs, good + "  unheard: {shell: exit 1, every: 1d, on-failure: exit 1}\n");
+        agent.reload();
+        timeline.then(ofMinutes(10), agent.await(scrape -> scrape.sum("highlander_agent_notices_failing") == 1))
+                .fires("HighlanderNodeProblem OUTPUT_FAILING", "HighlanderNodeProblem NOTICES_FAILING");
         timeline.then(ofMinutes(10), healthy);
         timeline.verify(directory);
     }

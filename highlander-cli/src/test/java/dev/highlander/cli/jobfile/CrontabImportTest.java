@@ -51,7 +51,7 @@ class CrontabImportTest {
     @Test
     void a_crontab_becomes_a_job_file_and_each_loss_is_named() {
         CrontabImport imported = convert("""
-                MAILTO=ops@example.com
+                MAILFROM=ops@example.com
                 PATH = "/opt/bin:/bin"
                 HIGHLANDER_LOCKS=postgres://app:hunter2@db/app
                 # every night
@@ -112,7 +112,7 @@ class CrontabImportTest {
                         "crontab:11: CRON_TZ",
                         "time-limit",
                         "pipefail",
-                        "crontab:1: MAILTO is dropped",
+                        "crontab:1: MAILFROM is dropped",
                         "crontab:3: HIGHLANDER_LOCKS is left out",
                         "no use for them: --once-per.",
                         "to the agent itself: --ledger, --locks, --verbose.",
@@ -121,6 +121,42 @@ class CrontabImportTest {
                         "crontab:8: The line is dropped. @reboot",
                         "crontab:9: The line is dropped. schedule: ")
                 .doesNotContain("hunter");
+    }
+
+    @Test
+    void mail_goes_to_the_recipients_above_each_line() throws IOException {
+        CrontabImport imported = convert("""
+                @daily /a
+                @daily -n /b
+                MAILTO="root, ops@example.com"
+                @daily /c
+                @daily -q -n /d
+                @reboot highlander run --key relay /relay
+                MAILTO=""
+                @daily -n /e
+                MAILTO=|hunter2
+                @daily /f
+                """);
+
+        assertThat(jobs(imported))
+                .map(job -> job.audience().mailTo() + (job.audience().mailsOnlyFailures() ? " -n" : ""))
+                .containsExactly(
+                        "[]", "[app] -n", "[ops@example.com, root]", "[ops@example.com, root] -n", "[]", "[]", "[]");
+        assertThat(String.join("\n", imported.remarks()))
+                .containsOnlyOnce("0.5.0")
+                .contains("Without MAILTO", "crontab:6: A daemon", "crontab:9: ")
+                .doesNotContain("hunter");
+        assertThat(convert("MAILTO=\n@daily -n /a").remarks()).noneMatch(remark -> remark.contains("0.5.0"));
+    }
+
+    @Test
+    void an_option_of_another_cron_never_becomes_the_command() throws IOException {
+        String crontab = "@daily root -n /a -n\n@daily root -sq\t-n /b\n@daily root -x /c\n@daily root -n\n";
+
+        assertThat(scripts(crontab).values()).containsExactlyInAnyOrder("/a -n", "/b");
+        assertThat(String.join(
+                        "\n", convert(crontab + "@daily root ID=d AFTER=b /d").remarks()))
+                .contains(":2: -q", ":2: -s", ":3: The line is dropped", ":4: The line is dropped", ":5: AFTER");
     }
 
     @Test
@@ -458,12 +494,12 @@ class CrontabImportTest {
                     .collect(Collectors.joining())
                     .strip();
             String quoted = "'" + text.replace("'", "") + "'";
+            String command = (text.startsWith("-") ? "./" : "") + text + " x"; // a dash would begin an option of cron
 
-            List<JobDefinition> jobs = jobs(convert("#" + text + "\nV=\"" + text + "\"\n@daily " + text + " x\n" + text
+            List<JobDefinition> jobs = jobs(convert("#" + text + "\nV=\"" + text + "\"\n@daily " + command + "\n" + text
                     + "\n@daily highlander run --key " + quoted + " y\n"));
 
-            assertThat(jobs.get(0).words().get(2))
-                    .isEqualTo((text + " x").strip().replace("\\\\", "\\"));
+            assertThat(jobs.get(0).words().get(2)).isEqualTo(command.strip().replace("\\\\", "\\"));
             assertThat(jobs.get(0).environment()).containsEntry("V", text);
         }
     }

@@ -179,7 +179,10 @@ class JobFileTest {
                 "zone: Asia/Tokyo",
                 "time-limit: 1h",
                 "catch-up: 1h",
-                "catch-up: 0",
+                "mail-to: a",
+                "mail-to: [a, b]",
+                "mail-to: a, mail-on: failure",
+                "on-failure: a",
                 "outlast: 0",
                 "outlast: 5m",
                 "retries: 1",
@@ -220,6 +223,32 @@ class JobFileTest {
                 jobs:
                   a: {avoided-nodes: "b, a", grace: 5s, schedule: "0  0 * * mon", command: [/bin/sh, -c, x]}
                 """).get(0).hash()).isEqualTo(hash);
+    }
+
+    @Test
+    void a_catch_up_of_zero_keeps_its_hash_and_still_counts_as_a_change() throws IOException {
+        JobDefinition plain = fileWith("every: 1h").jobs().get(0);
+        JobDefinition zero = fileWith("every: 1h\ncatch-up: 0").jobs().get(0);
+
+        assertThat(zero.hash()).isEqualTo(plain.hash());
+        assertThat(zero.meansTheSameAs(plain)).isFalse();
+    }
+
+    @Test
+    void a_recipient_is_never_an_option_a_program_a_file_or_a_header() throws IOException {
+        for (String wrong :
+                List.of("-t", "|cat", "/tmp/box", "a, -t", "a -t", "a\nBcc: b", "\"|cat\"", ":include:/a", "a,")) {
+            assertThat(fileWith("every: 1h\nmail-to: " + Yaml.quoted(wrong)).errors())
+                    .as(wrong)
+                    .hasSize(1);
+        }
+        assertThat(fileWith("every: 1h\nmail-on: failure").errors()).hasSize(1);
+        assertThat(fileWith("every: 1h\nmail-to: root, o'neil+db@example.com")
+                        .jobs()
+                        .get(0)
+                        .audience()
+                        .mailTo())
+                .containsExactly("o'neil+db@example.com", "root");
     }
 
     static Stream<Arguments> mistakes() {

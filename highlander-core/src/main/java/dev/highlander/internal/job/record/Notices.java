@@ -47,8 +47,7 @@ public final class Notices {
                     .ifPresent(entry -> notices.add(
                             new Notice(entry, true, Notice.isFailure(entry.outcome()) && givesUp(entry, record))));
         }
-        // A run that is taken back returns the entry that it has pushed out of the history, so remember more than that
-        // has.
+        // An entry returns to the history if the run that has pushed it out is taken back, so remember more.
         known.removeAll(ended);
         known.addAll(0, ended);
         known.subList(Math.min(known.size(), 3 * JobRecord.MOST_ENTRIES), known.size())

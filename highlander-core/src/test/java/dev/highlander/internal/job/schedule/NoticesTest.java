@@ -53,6 +53,13 @@ class NoticesTest {
     }
 
     @Test
+    void a_run_that_an_operator_has_stopped_has_no_try_left() {
+        OneJob job = new OneJob(EACH_MINUTE.retries(1)).until(60).stopRun().end(LOST);
+
+        assertThat(job.noticed).containsExactly("60 LOST given up");
+    }
+
+    @Test
     void missed_ticks_count_once_although_they_share_an_entry_and_a_pause_is_no_failure() {
         OneJob job = new OneJob(HOURLY).termAt(7300).leapTo(10900).pause().termAt(14500);
 

@@ -3,8 +3,8 @@ package dev.highlander.internal.job.schedule;
 import static dev.highlander.internal.job.record.JobRecord.NEVER;
 
 import dev.highlander.internal.job.record.JobRecord;
-import dev.highlander.internal.job.record.RunId;
 import dev.highlander.internal.job.record.Notices;
+import dev.highlander.internal.job.record.RunId;
 import dev.highlander.internal.job.record.Ticks;
 import dev.highlander.internal.job.schedule.Takeover.Found;
 import dev.highlander.job.JobSpec;

@@ -1,0 +1,113 @@
+package dev.highlander.cli.agent;
+
+import dev.highlander.cli.agent.NoticeSender.Channel;
+import dev.highlander.cli.jobfile.JobDefinition;
+import dev.highlander.internal.job.record.Notice;
+import dev.highlander.job.Run;
+import dev.highlander.job.RunRecord;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Turns the recorded outcomes of one job into mails and runs of {@code on-failure}. */
+final class JobNotices {
+    /** The script's output goes to the agent's log. */
+    private static final String SHELL = "exec >&2; eval \"$1\"";
+
+    private static final CompletableFuture<RunOutput.Copy> NO_OUTPUT =
+            CompletableFuture.completedFuture(RunOutput.Copy.EMPTY);
+
+    private final JobDefinition job;
+    private final NoticeSender sender;
+
+    // Guarded by this.
+    private @Nullable RunOutput present;
+    /** The runs that may still need a notice: at most one of a tick, and one by hand, which may come before that tick's retry. */
+    private final Map<Try, CompletableFuture<RunOutput.Copy>> outputs = new HashMap<>();
+
+    private record Try(Instant tick, int attempt, boolean byHand) {}
+
+    JobNotices(JobDefinition job, NoticeSender sender) {
+        this.job = job;
+        this.sender = sender;
+    }
+
+    /** Returns the stream for the output of a run that starts. */
+    synchronized OutputStream copied(OutputStream output) {
+        if (job.audience().isEmpty()) {
+            return output;
+        }
+        present = new RunOutput(output);
+        return present;
+    }
+
+    synchronized void ended(Run run) {
+        if (present != null) {
+            outputs.keySet().removeIf(earlier -> earlier.byHand == run.isByHand());
+            outputs.put(new Try(run.tick(), run.attempt(), run.isByHand()), present.finish());
+            present = null;
+        }
+    }
+
+    void give(Notice notice, JobSurroundings surroundings) {
+        CompletableFuture<RunOutput.Copy> output = outputOf(notice);
+        JobDefinition.Audience audience = job.audience();
+        boolean mailsOutput =
+                !audience.mailsOnlyFailures() && notice.entry().began().isPresent();
+        if (notice.isNew() && !audience.mailTo().isEmpty() && (notice.isFailure() || mailsOutput)) {
+            sender.send(Channel.mailOf(job.key()), () -> mail(notice, output.join(), surroundings));
+        }
+        if (notice.isGivenUp() && audience.onFailure().isPresent()) {
+            List<String> words = List.of(
+                    "/bin/sh",
+                    "-c",
+                    SHELL,
+                    "highlander-on-failure",
+                    audience.onFailure().get());
+            sender.send(
+                    Channel.scriptOf(job.key()),
+                    () -> Optional.of(surroundings.startNotice(
+                            words, facts(notice.entry()), output.join().bytes())));
+        }
+    }
+
+    private synchronized CompletableFuture<RunOutput.Copy> outputOf(Notice notice) {
+        Try run = new Try(
+                notice.entry().tick(), notice.entry().attempt(), notice.entry().byHand());
+        CompletableFuture<RunOutput.Copy> output = outputs.getOrDefault(run, NO_OUTPUT);
+        if (notice.isGivenUp() || !notice.isFailure()) {
+            outputs.remove(run);
+        }
+        return output;
+    }
+
+    private Optional<Process> mail(Notice notice, RunOutput.Copy output, JobSurroundings surroundings)
+            throws IOException {
+        if (!notice.isFailure() && output.bytes().length == 0) {
+            return Optional.empty();
+        }
+        List<String> to = job.audience().mailTo();
+        byte[] text = Mail.text(job.key().toString(), to, notice, output);
+        return Optional.of(surroundings.startNotice(Mail.command(to), Map.of(), text));
+    }
+
+    private Map<String, String> facts(RunRecord entry) {
+        return Map.of(
+                "HIGHLANDER_KEY", job.key().toString(),
+                "HIGHLANDER_NODE", entry.node(),
+                "HIGHLANDER_TICK", entry.tick().truncatedTo(ChronoUnit.SECONDS).toString(),
+                "HIGHLANDER_TICKS", Long.toString(entry.ticks()),
+                "HIGHLANDER_ATTEMPT", Integer.toString(entry.attempt()),
+                "HIGHLANDER_OUTCOME",
+                        entry.outcome().name().toLowerCase(Locale.ROOT).replace('_', '-'),
+                "HIGHLANDER_DETAIL", entry.detail());
+    }
+}

@@ -1,0 +1,116 @@
+package dev.highlander.cli.agent;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.highlander.cli.jobfile.JobDefinition;
+import dev.highlander.internal.job.record.Notice;
+import dev.highlander.job.RunRecord;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.temporal.ChronoUnit;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The mail about one outcome. Unlike cron's, it does not show the command, which may hold secrets. */
+public final class Mail {
+    /** The path is fixed, so that no variable chooses the program. */
+    private static final String SENDMAIL = "/usr/sbin/sendmail";
+
+    private static final int LONGEST_LINE = 76;
+    /** As many characters as always fit in one encoded word of a header. */
+    private static final Pattern WORD = Pattern.compile("(?s).{1,9}");
+
+    private static final HexFormat HEX = HexFormat.of().withUpperCase();
+
+    private Mail() {}
+
+    /** Why this machine can't send the mail of {@code job}, as far as that is known without trying. */
+    public static Optional<String> hindrance(JobDefinition job) {
+        return job.audience().mailTo().isEmpty() || Files.isExecutable(Path.of(SENDMAIL))
+                ? Optional.empty()
+                : Optional.of(SENDMAIL + " is missing. Install a mail program that provides it.");
+    }
+
+    /** Without {@code -t}, sendmail takes no recipient from the text. With {@code -i}, a line with a dot does not end it. */
+    static List<String> command(List<String> recipients) {
+        return Stream.concat(
+                        Stream.of("/bin/sh", "-c", "exec \"$@\" >&2", "highlander-mail", SENDMAIL, "-i"),
+                        recipients.stream())
+                .toList();
+    }
+
+    /** Sendmail adds the sender and the date. */
+    static byte[] text(String key, List<String> recipients, Notice notice, RunOutput.Copy output) {
+        RunRecord entry = notice.entry();
+        String outcome = entry.outcome().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        String subject = key + " on " + entry.node() + ": " + outcome;
+        String facts = subject + (entry.detail().isEmpty() ? "" : " (" + entry.detail() + ")") + "\n" + occasion(entry)
+                + (notice.isFailure() && !notice.isGivenUp() ? " A retry is planned." : "")
+                + (output.leftOut() > 0 ? "\nThe first " + output.leftOut() + " bytes of the output are left out." : "")
+                + "\n\n";
+        return String.join(
+                        "\n",
+                        "To: " + String.join(",\n ", recipients),
+                        "Subject: " + header("[highlander] " + subject),
+                        "Auto-Submitted: auto-generated",
+                        "MIME-Version: 1.0",
+                        "Content-Type: text/plain; charset=UTF-8",
+                        "Content-Transfer-Encoding: quoted-printable",
+                        "",
+                        quoted(facts.getBytes(UTF_8)) + quoted(output.bytes()))
+                .getBytes(US_ASCII);
+    }
+
+    private static String occasion(RunRecord entry) {
+        String tick = entry.tick().truncatedTo(ChronoUnit.SECONDS).toString();
+        if (entry.byHand()) {
+            return "Asked for by hand at " + tick + ".";
+        }
+        return entry.ticks() > 1
+                ? entry.ticks() + " ticks from " + tick + "."
+                : "Tick of " + tick + (entry.attempt() > 1 ? ", try " + entry.attempt() : "") + ".";
+    }
+
+    /** Encodes by RFC 2047 unless the text is plain. */
+    private static String header(String text) {
+        return text.matches("[ -~]{0,900}") && !text.contains("=?")
+                ? text
+                : WORD.matcher(text)
+                        .results()
+                        .map(word -> "=?UTF-8?B?"
+                                + Base64.getEncoder()
+                                        .encodeToString(word.group().getBytes(UTF_8)) + "?=")
+                        .collect(Collectors.joining("\n "));
+    }
+
+    /** Encodes as quoted-printable, because mail programs refuse or damage long lines and control characters. */
+    private static String quoted(byte[] bytes) {
+        StringBuilder text = new StringBuilder();
+        int column = 0;
+        for (int i = 0; i < bytes.length; i++) {
+            byte next = bytes[i];
+            if (next == '\n') {
+                text.append('\n');
+                column = 0;
+                continue;
+            }
+            boolean endsLine = i + 1 == bytes.length || bytes[i + 1] == '\n';
+            boolean isPlain = (next == ' ' || next == '\t') ? !endsLine : next > ' ' && next <= '~' && next != '=';
+            String encoded = isPlain ? Character.toString(next) : "=" + HEX.toHexDigits(next);
+            if (column + encoded.length() >= LONGEST_LINE) {
+                text.append("=\n");
+                column = 0;
+            }
+            text.append(encoded);
+            column += encoded.length();
+        }
+        return text + (column > 0 ? "\n" : "");
+    }
+}

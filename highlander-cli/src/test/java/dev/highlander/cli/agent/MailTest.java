@@ -1,0 +1,89 @@
+package dev.highlander.cli.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.highlander.cli.Wrapper;
+import dev.highlander.cli.guard.Machine;
+import dev.highlander.cli.run.Program;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Sends mail through dma. The agent has its own mounts and no network, so the mail setup of this machine is out of its reach. */
+@Tag("thorough")
+@Execution(ExecutionMode.CONCURRENT)
+class MailTest extends Agents {
+    private static final String ISOLATE = """
+            set -e
+            cd "$0"
+            mkdir -p -m 755 sbin etc etc/dma spool mail
+            mkdir -p -m 777 spool/dma
+            echo 'MAILNAME localhost' >etc/dma/dma.conf
+            touch etc/aliases mail/root mail/nobody spool/dma/flush
+            chmod 666 etc/aliases etc/dma/dma.conf mail/* spool/dma/flush
+            mount -t overlay -o "lowerdir=$0/etc:/etc" overlay /etc
+            mount --bind spool /var/spool
+            mount --bind mail /var/mail
+            mount --bind sbin /usr/sbin
+            cd "$OLDPWD"
+            exec env --default-signal=HUP "$@"
+            """;
+
+    @Test
+    void output_and_failures_are_mailed_and_a_missing_sendmail_is_a_concern() throws Exception {
+        Machine.assumeRoot();
+        Optional<Path> dma = Program.find("dma", System.getenv());
+        assumeTrue(dma.isPresent(), "There is no dma on the PATH (Debian's package dma has it).");
+        Machine.assumeWorks("unshare", "-mn", "sh", "-c", ISOLATE, directory.toString(), "true");
+        write("early: {shell: 'true', every: 1d, mail-to: root}");
+        Wrapper agent = agentBy(List.of("unshare", "-mn", "sh", "-c", ISOLATE, directory.toString()), "a");
+        agent.awaitErr("/usr/sbin/sendmail");
+        agent.awaitErr("early: the run has succeeded");
+        eventually(() -> assertThat(askHere("status")).contains("mail-to"));
+
+        Files.copy(dma.get(), directory.resolve("sbin/sendmail"));
+        write("""
+                report: {shell: 'printf "Bcc: nobody\\n.\\na=\\0\\r \\nend"', user: nobody, environment: {PATH: /none}, EACH}
+                large: {shell: 'printf "%070000d\\n" 7; sleep 600 &', background: keep, keep-output: false, EACH}
+                silent: {shell: 'true', EACH}
+                chatty: {shell: echo fine, mail-on: failure, EACH}
+                broken: {shell: exit 3, mail-on: failure, retries: 1, retry-pause: 1s, EACH}
+                a=?b: {shell: echo encoded, EACH}
+                """.replace("EACH", "every: 1d, mail-to: root"));
+        agent.signal("HUP");
+        agent.awaitErr("silent: the run has succeeded");
+        agent.awaitErr("chatty: the run has succeeded");
+        eventually(() -> assertThat(mails()).hasSize(5));
+        eventually(() -> assertThat(askHere("status")).doesNotContain("mail-to"));
+        agent.signal("TERM");
+        assertThat(agent.await()).isZero();
+
+        eventually(() -> assertThat(mails())
+                .satisfiesExactlyInAnyOrder(
+                        mail -> assertThat(mail)
+                                .startsWith("nobody@")
+                                .contains("] report on a: succeeded\n", "\n\nBcc: nobody\n.\na=3D=00=0D=20\nend\n"),
+                        mail -> assertThat(mail.replace("=\n", ""))
+                                .contains(" 4465 bytes", "\n" + "0".repeat(65_534) + "7\n"),
+                        mail -> assertThat(mail).contains("] broken on a: failed\n", "exit status 3", "retry"),
+                        mail -> assertThat(mail)
+                                .contains("] broken on a: failed\n", "try 2")
+                                .doesNotContain("retry"),
+                        mail -> assertThat(mail).contains("Subject: =?UTF-8?B?", "encoded")));
+        assertThat(directory.resolve("mail/nobody")).isEmptyFile();
+    }
+
+    private List<String> mails() throws IOException {
+        return Stream.of(Files.readString(directory.resolve("mail/root")).split("(?m)^From ", -1))
+                .skip(1)
+                .toList();
+    }
+}

@@ -1,0 +1,49 @@
+package dev.highlander.cli.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.highlander.cli.agent.NoticeSender.Channel;
+import dev.highlander.lock.Key;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("thorough")
+class NoticeSenderTest {
+    private static final Channel MAIL = Channel.mailOf(Key.of("job"));
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    private final List<String> log = new CopyOnWriteArrayList<>();
+    private final NoticeSender sender = new NoticeSender(1, (key, line) -> log.add(line), () -> {});
+
+    @Test
+    void a_hung_program_is_killed_and_is_a_problem_until_a_notice_is_sent() throws Exception {
+        Process hung = new ProcessBuilder("sleep", "600").start();
+        sender.send(MAIL, () -> Optional.of(hung));
+        await().atMost(PATIENCE)
+                .until(() -> !hung.isAlive() && sender.problems().size() == 1);
+
+        Process good = new ProcessBuilder("true").start().onExit().get();
+        sender.send(MAIL, () -> Optional.of(good));
+        await().atMost(PATIENCE).until(() -> sender.problems().isEmpty());
+        assertThat(log).hasSize(1);
+    }
+
+    @Test
+    void a_slow_channel_has_a_bounded_queue_and_holds_up_no_other() {
+        CompletableFuture<Optional<Process>> slow = new CompletableFuture<>();
+        for (int i = 0; i < NoticeSender.MOST_WAITING + 2; i++) {
+            sender.send(MAIL, slow::join);
+        }
+        assertThat(log).hasSize(1);
+
+        sender.send(Channel.scriptOf(MAIL.key()), () -> Optional.of(new ProcessBuilder("/no/such/program").start()));
+        await().atMost(PATIENCE).until(() -> sender.problems().size() == 2);
+        slow.complete(Optional.empty());
+    }
+}
