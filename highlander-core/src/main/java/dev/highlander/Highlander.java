@@ -3,6 +3,7 @@ package dev.highlander;
 import dev.highlander.internal.access.NodeAccess;
 import dev.highlander.internal.job.JobsStart;
 import dev.highlander.internal.job.OpenJob;
+import dev.highlander.internal.job.request.Acknowledge;
 import dev.highlander.internal.job.request.Forget;
 import dev.highlander.internal.job.request.History;
 import dev.highlander.internal.job.request.RunNow;
@@ -416,6 +417,7 @@ public final class Highlander implements AutoCloseable {
             return switch (request.action()) {
                 case RUN_NOW, STOP ->
                     RunNow.request(request, access, runtime.jobs().open(), asker());
+                case ACKNOWLEDGE -> Acknowledge.request(request, access, asker());
                 case FORGET -> Forget.request(request, access, runtime.jobs().open());
                 default ->
                     Requester.with(

@@ -22,7 +22,8 @@ public final class Request {
         MOVE,
         RUN_NOW,
         FORGET,
-        STOP
+        STOP,
+        ACKNOWLEDGE
     }
 
     private final Action action;
@@ -176,6 +177,31 @@ public final class Request {
     }
 
     /**
+     * Turns the last failure of the only job of {@code key} into a note, so that it does not hide the next problem. A lost run or a missed
+     * tick counts as a failure too. The history stays as it is, and no node has to run.
+     *
+     * <p>The lock service must store the records of jobs, and the asker needs the right to write them, even for a job that is
+     * {@linkplain dev.highlander.job.JobSpec#startedByAnybody() started by anybody}.
+     */
+    public static Request acknowledge(Key key) {
+        return ofKey(Action.ACKNOWLEDGE, key, null);
+    }
+
+    public static Request acknowledge(String key) {
+        return acknowledge(Key.of(key));
+    }
+
+    /** Like {@link #acknowledge(Key)}, for a key with several jobs. */
+    public static Request acknowledge(Key key, String job) {
+        JobRecord.checkName(Objects.requireNonNull(job, "job"));
+        return ofKey(Action.ACKNOWLEDGE, key, job);
+    }
+
+    public static Request acknowledge(String key, String job) {
+        return acknowledge(Key.of(key), job);
+    }
+
+    /**
      * Removes the stored records of those jobs of {@code key} that no running node has, such as a job that was renamed or removed.
      * Their history is lost, and a job that comes back counts as new. The asker needs the right to write the records of jobs.
      *
@@ -223,7 +249,7 @@ public final class Request {
         return Optional.ofNullable(action == Action.MOVE ? target : null);
     }
 
-    /** The job to run, stop or forget, if one is named. */
+    /** The job that the request is about, if one is named. */
     public Optional<String> job() {
         return Optional.ofNullable(action == Action.MOVE ? null : target);
     }
@@ -238,7 +264,10 @@ public final class Request {
         String command = action == Action.RUN_NOW
                 ? "start"
                 : action.name().toLowerCase(Locale.ROOT).replace('_', '-');
-        if (action == Action.RUN_NOW || action == Action.STOP || action == Action.FORGET) {
+        if (action == Action.RUN_NOW
+                || action == Action.STOP
+                || action == Action.FORGET
+                || action == Action.ACKNOWLEDGE) {
             return command + " " + name + (target == null ? "" : " --job " + target);
         }
         return command + " " + name + (target == null ? "" : " --to " + target) + (forced ? " --force" : "");

@@ -52,6 +52,7 @@ final class Cli {
             "resume",
             "start",
             "stop",
+            "acknowledge",
             "forget",
             "unreserve",
             "agent",
@@ -88,6 +89,7 @@ final class Cli {
         commands.put("resume", ResumeCommand::new);
         commands.put("start", StartCommand::new);
         commands.put("stop", StopCommand::new);
+        commands.put("acknowledge", AcknowledgeCommand::new);
         commands.put("forget", ForgetCommand::new);
         commands.put("unreserve", UnreserveCommand::new);
         commands.put("history", HistoryCommand::new);

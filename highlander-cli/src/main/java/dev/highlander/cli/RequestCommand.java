@@ -36,9 +36,10 @@ abstract class RequestCommand extends PlaceCommand {
             throw FailedException.usage(e);
         }
         Place place = place();
-        boolean takesForce = request.action() != Request.Action.RUN_NOW
-                && request.action() != Request.Action.STOP
-                && request.action() != Request.Action.FORGET;
+        boolean takesForce = switch (request.action()) {
+            case RUN_NOW, STOP, ACKNOWLEDGE, FORGET -> false;
+            default -> true;
+        };
         return print(place.request(request, asker(), hurries()), place, takesForce);
     }
 

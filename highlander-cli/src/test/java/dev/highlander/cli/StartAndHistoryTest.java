@@ -9,11 +9,16 @@ import dev.highlander.Request;
 import dev.highlander.WhenStuck;
 import dev.highlander.cli.InProcess.Answer;
 import dev.highlander.embedded.PostgresServer;
+import dev.highlander.internal.job.record.Acknowledgement;
+import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.job.record.KeyRecords;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.JobTask;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.Schedule;
+import dev.highlander.lock.JobRecords;
+import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Node;
@@ -139,6 +144,45 @@ class StartAndHistoryTest {
             ask(url, command, "--key=billing").has(0, "billing");
         }
         ask(url, "status", "other").has(1, "other");
+    }
+
+    @Test
+    void a_role_that_may_write_records_acknowledges_one_failure() throws Exception {
+        PostgresServer server = PostgresServer.shared(18);
+        String database = server.newDatabase();
+        String url = server.libpqUrl(database);
+        String reader = stranger(server, database);
+        asksForRecords = true;
+        JobSpec failing = job("invoices", run -> {
+            throw new IllegalStateException("no paper");
+        });
+        Highlander a = holder(url, failing.startedByAnybody(), job("reminders", run -> {}));
+        execute(server, database, "grant select on highlander_jobs to of_" + database);
+        ask(reader, "start", "billing", "--job", "invoices").has(0, "begins");
+        awaitEnded(a, 1);
+
+        ask(reader, "acknowledge", "billing", "--job", "invoices").has(69, "highlander_jobs");
+        ask(url, "acknowledge", "biling").has(1, "billing");
+        ask(url, "acknowledge", "billing").has(1, "invoices, reminders");
+        ask(url, "acknowledge", "billing", "--job", "reminders").has(1, "billing/reminders");
+        ask(url, "status", "--check").has(1, "problem: billing");
+
+        JobRecords store = a.locks().jobRecords();
+        Map<String, String> before = store.read(List.of(JobRecord.idOf(Key.of("billing"), "invoices")));
+        ask(url, "acknowledge", "billing", "--job", "invoices").has(0, "billing/invoices");
+        assertThat(store.readAll()).containsAllEntriesOf(before);
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> ask(url, "status", "--check").has(0, "note: billing"));
+
+        ask(url, "start", "billing", "--job", "invoices").has(0, "begins");
+        awaitEnded(a, 2);
+        a.singletons().get(0).close();
+        ask(url, "status", "--check").has(1, "problem: billing");
+
+        String id = Acknowledgement.idOf(JobRecord.idOf(Key.of("billing"), "invoices"));
+        assertThat(KeyRecords.read(store).orElseThrow().texts()).containsKey(id);
+        ask(url, "forget", "billing", "--job", "invoices").has(0, "billing/invoices");
+        assertThat(KeyRecords.read(store).orElseThrow().texts()).doesNotContainKey(id);
     }
 
     @Test

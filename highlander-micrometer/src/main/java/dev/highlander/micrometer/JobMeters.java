@@ -35,7 +35,7 @@ final class JobMeters {
                         .toMillis());
         flag(
                 "stalled",
-                "Whether a run hangs, or no run has succeeded for over an hour after a tick; 0 during a pause",
+                "Whether a run hangs, or no run has succeeded for over an hour after a tick; 0 during a pause, or if the failure is acknowledged",
                 job -> NodeHealth.stallOf(singleton, job, time.instant()).isPresent());
         flag(
                 "overdue",

@@ -40,7 +40,7 @@ public final class PageOptions implements Settings.Aware {
             names = "--control",
             order = 53,
             description =
-                    "Let those who have the token start and stop runs, pause, resume and move keys, and drain and undrain nodes"
+                    "Let those who have the token start and stop runs, acknowledge failures, pause, resume and move keys, and drain and undrain nodes"
                             + " on the page. Default: the page is read-only.")
     private boolean control;
 

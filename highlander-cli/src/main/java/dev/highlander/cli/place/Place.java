@@ -7,6 +7,7 @@ import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.internal.access.DatabaseAccess;
 import dev.highlander.internal.job.record.LastOutput;
+import dev.highlander.internal.job.request.Acknowledge;
 import dev.highlander.internal.job.request.Forget;
 import dev.highlander.internal.job.request.History;
 import dev.highlander.internal.job.request.RunNow;
@@ -156,6 +157,9 @@ public final class Place {
         return ask(access -> {
             if (request.action() == Request.Action.RUN_NOW || request.action() == Request.Action.STOP) {
                 return RunNow.request(request, access, List.of(), asker);
+            }
+            if (request.action() == Request.Action.ACKNOWLEDGE) {
+                return Acknowledge.request(request, access, asker);
             }
             if (request.action() == Request.Action.FORGET) {
                 return Forget.request(request, access, List.of());

@@ -111,7 +111,8 @@ public record Requester(
         return switch (request.action()) {
             case DRAIN, UNDRAIN, PAUSE, RESUME -> change(request, snapshot);
             case STEP_DOWN, MOVE -> handOver(request, snapshot);
-            case RUN_NOW, STOP, FORGET -> throw new IllegalArgumentException("The jobs send this request themselves.");
+            case RUN_NOW, STOP, ACKNOWLEDGE, FORGET ->
+                throw new IllegalArgumentException("The jobs send this request themselves.");
         };
     }
 

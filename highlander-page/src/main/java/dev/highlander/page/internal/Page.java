@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -127,14 +128,16 @@ public final class Page implements AutoCloseable {
 
     private static Request requestOf(String action, String name, @Nullable String to, @Nullable String job) {
         // A pause of one job would stop all jobs of its key, and a job can't be started on a chosen node.
-        if ((job != null && !action.equals("start") && !action.equals("stop"))
+        if ((job != null && !Set.of("start", "stop", "acknowledge").contains(action))
                 || (to != null && !action.equals("move"))) {
             throw new IllegalArgumentException(
-                    "Only the actions start and stop take a job, and only move takes to. Leave it out.");
+                    "Only the actions start, stop and acknowledge take a job, and only move takes to. Leave it out.");
         }
         return switch (action) {
             case "start" -> job == null ? Request.runNow(Key.parse(name)) : Request.runNow(Key.parse(name), job);
             case "stop" -> job == null ? Request.stop(Key.parse(name)) : Request.stop(Key.parse(name), job);
+            case "acknowledge" ->
+                job == null ? Request.acknowledge(Key.parse(name)) : Request.acknowledge(Key.parse(name), job);
             case "pause" -> Request.pause(Key.parse(name));
             case "resume" -> Request.resume(Key.parse(name));
             case "step-down" -> Request.stepDown(Key.parse(name));
@@ -143,7 +146,7 @@ public final class Page implements AutoCloseable {
             case "undrain" -> Request.undrain(name);
             default ->
                 throw new IllegalArgumentException("There is no action " + action
-                        + ". Give start, stop, pause, resume, step-down, move, drain or undrain.");
+                        + ". Give start, stop, acknowledge, pause, resume, step-down, move, drain or undrain.");
         };
     }
 

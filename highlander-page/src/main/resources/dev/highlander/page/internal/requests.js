@@ -4,6 +4,7 @@
 const ACTIONS = {
   start: ['Run now', 'The holder runs the job once. The run overlaps no other run, and replaces no tick.'],
   stop: ['Stop run', 'The run that is under way is cut short, and is not retried. The schedule goes on.'],
+  acknowledge: ['Acknowledge', 'The last failure becomes a note. The next one is a problem again.'],
   pause: ['Pause', 'Everything under this key stops on all nodes, until somebody resumes it.'],
   resume: ['Resume', 'The nodes claim the key again.'],
   move: ['Move', 'The holder stops its copy, and the chosen node starts one.'],
@@ -31,7 +32,9 @@ function actionButton(request, targets) {
 function jobButtons(key, job) {
   const button = action => actionButton({ action, name: key.key, job: job.name });
   const isRunning = job.state === 'running' || job.runs.some(run => run.began && !run.ended && run.outcome !== 'lost');
-  return [key.holder && button('start'), isRunning && button('stop')];
+  const result = job.runs.find(run => !['skipped', 'running'].includes(run.outcome));
+  const hasFailed = isUrgent(job.level) && result && result.outcome !== 'succeeded';
+  return [key.holder && button('start'), isRunning && button('stop'), hasFailed && state.picture.history.storesRuns && button('acknowledge')];
 }
 
 function confirmRequest(request, subject, targets, error) {

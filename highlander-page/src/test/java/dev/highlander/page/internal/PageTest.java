@@ -190,11 +190,17 @@ class PageTest {
 
         assertThat(page.request("move", "relay", "b", null).status()).isEqualTo(200);
         page.request("stop", "billing", null, "invoices");
+        page.request("acknowledge", "billing", null, "invoices");
         Reply late = page.request("drain", "b", null, null);
 
         assertThat(late.status()).isEqualTo(409);
         assertThat(json(late).at("/outcome").asString()).isEqualTo("late");
-        assertThat(requests).containsExactly("move relay --to b", "stop billing --job invoices", "drain b");
+        assertThat(requests)
+                .containsExactly(
+                        "move relay --to b",
+                        "stop billing --job invoices",
+                        "acknowledge billing --job invoices",
+                        "drain b");
         await().atMost(PATIENCE).until(() -> readings.get() > 1);
     }
 
@@ -213,6 +219,8 @@ class PageTest {
                 .containsOnly(400);
         assertThat(readOnly.request("pause", "relay", null, null).status()).isEqualTo(403);
         assertThat(readOnly.request("stop", "relay", null, null).status()).isEqualTo(403);
+        assertThat(readOnly.request("acknowledge", "relay", null, null).status())
+                .isEqualTo(403);
         assertThat(readOnly.output("relay", null).status()).isEqualTo(403);
         assertThat(requests).isEmpty();
     }

@@ -116,11 +116,11 @@ public final class HighlanderEndpoint {
      * Sends a request to all instances, and waits up to a minute until they have carried it out.
      *
      * @param action as on the command line: {@code step-down}, {@code move}, {@code drain}, {@code undrain}, {@code pause},
-     *     {@code resume}, {@code start} or {@code stop}
+     *     {@code resume}, {@code start}, {@code stop} or {@code acknowledge}
      * @param name the instance for {@code drain} and {@code undrain}, otherwise the key
      * @param to the instance that should get the key, only for {@code move}
      * @param force whether to take a name that nobody knows. The default is false
-     * @param job the job for {@code start} or {@code stop}, if the key has several
+     * @param job the job for {@code start}, {@code stop} or {@code acknowledge}, if the key has several
      * @throws InvalidEndpointRequestException if there is no such action, or another parameter does not fit it
      */
     @WriteOperation
@@ -149,9 +149,11 @@ public final class HighlanderEndpoint {
     }
 
     private static Request requestOf(String action, String name, @Nullable String to, @Nullable String job) {
-        boolean isOfJob = action.equals("start") || action.equals("stop");
+        boolean isOfJob = action.equals("start") || action.equals("stop") || action.equals("acknowledge");
         if (job != null && !isOfJob) { // a pause of one job would stop all jobs of its key
-            throw invalid("The action " + action + " takes no job.", "job is only for the actions start and stop");
+            throw invalid(
+                    "The action " + action + " takes no job.",
+                    "job is only for the actions start, stop and acknowledge");
         }
         if (to != null && isOfJob) {
             throw invalid("A job runs on the holder of its key, not on " + to + ".", "to is only for the action move");
@@ -171,10 +173,12 @@ public final class HighlanderEndpoint {
                 case "resume" -> Request.resume(Key.parse(name));
                 case "start" -> job == null ? Request.runNow(Key.parse(name)) : Request.runNow(Key.parse(name), job);
                 case "stop" -> job == null ? Request.stop(Key.parse(name)) : Request.stop(Key.parse(name), job);
+                case "acknowledge" ->
+                    job == null ? Request.acknowledge(Key.parse(name)) : Request.acknowledge(Key.parse(name), job);
                 default ->
                     throw invalid(
                             "There is no action " + action + ".",
-                            "action has to be step-down, move, drain, undrain, pause, resume, start or stop");
+                            "action has to be step-down, move, drain, undrain, pause, resume, start, stop or acknowledge");
             };
         } catch (IllegalArgumentException e) {
             throw invalid(String.valueOf(e.getMessage()), "name has to be a key, or the name of an instance");

@@ -39,14 +39,16 @@ public record RequestReport(
             warnings.add("\"to\" was ignored. Use the action move to give a key to " + to + ".");
         }
         boolean isHandover = request.action() == Action.STEP_DOWN || request.action() == Action.MOVE;
-        boolean isRun = request.action() == Action.RUN_NOW || request.action() == Action.STOP;
-        String hint = receipt.outcome() == Receipt.Outcome.UNKNOWN_NAME && !isRun
+        boolean isOfJob = request.action() == Action.RUN_NOW
+                || request.action() == Action.STOP
+                || request.action() == Action.ACKNOWLEDGE;
+        String hint = receipt.outcome() == Receipt.Outcome.UNKNOWN_NAME && !isOfJob
                 ? " If the name is right, send the request with \"force\": true."
                 : "";
         return new RequestReport(
                 outcome(request.action(), receipt),
                 receipt.nodes(),
-                (isHandover || isRun) ? null : receipt.lasting(),
+                (isHandover || isOfJob) ? null : receipt.lasting(),
                 receipt.message() + hint,
                 List.copyOf(warnings),
                 receipt.busy(),
@@ -61,7 +63,7 @@ public record RequestReport(
         return switch (action) {
             case STEP_DOWN -> "NOT_HELD";
             case MOVE -> "NOT_WAITING";
-            case RUN_NOW, STOP -> "NOT_DONE";
+            case RUN_NOW, STOP, ACKNOWLEDGE -> "NOT_DONE";
             default -> receipt.nodes().isEmpty() && !receipt.lasting() ? "NO_ANSWER" : "NOT_DONE";
         };
     }

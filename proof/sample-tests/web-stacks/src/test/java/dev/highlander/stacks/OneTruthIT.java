@@ -19,7 +19,9 @@ import dev.highlander.internal.job.record.Stall;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.Stamp;
 import dev.highlander.job.RunRecord;
+import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
+import dev.highlander.spring.HighlanderEndpoint;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -42,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 
 /**
- * Leads a namespace on Postgres through five situations. In each, {@code status --check} and the three pages must say the same, and
+ * Leads a namespace on Postgres through several situations. In each, {@code status --check} and the three pages must say the same, and
  * only the fitting alerts may fire. One test has them all, because the processes are expensive.
  */
 @Tag("thorough")
@@ -93,9 +95,11 @@ class OneTruthIT {
             alerts.then(ofMinutes(5), running(1));
 
             aJobHasNotSucceededForHours();
+            itsFailureIsAcknowledged(spring.getBean(HighlanderEndpoint.class));
             allNodesAreDrained();
             aKeyIsPausedAndAJobWasRemoved();
             theOnlyNodeOfAKeyDies();
+            theOnlyNodeOfAJobStops();
             aDaemonCrashesInALoop();
         }
         alerts.verify(directory);
@@ -114,6 +118,15 @@ class OneTruthIT {
         Scrape stalled = scrape(agentAddress, it -> copies(it) == 2 && it.sum("highlander_job_stalled") == 1);
         allSay("problem", "backup", Stall.NOT_SUCCEEDED.sentence);
         alerts.then(ofMinutes(5), stalled).fires("HighlanderJobNotSucceeded");
+    }
+
+    private void itsFailureIsAcknowledged(HighlanderEndpoint actuator) throws Exception {
+        assertThat(actuator.request("acknowledge", "backup", null, null, "backup")
+                        .outcome())
+                .isEqualTo("DONE");
+
+        allSay("note", "backup", "acknowledged");
+        alerts.then(ofMinutes(5), scrape(agentAddress, it -> copies(it) == 2 && it.sum("highlander_job_stalled") == 0));
         reload(RELAY);
         alerts.then(ofMinutes(5), running(1));
     }
@@ -145,6 +158,29 @@ class OneTruthIT {
         allSay("problem", "mailer", "web-2");
         alerts.then(ofMinutes(5), running(1), Scrape.down(address)).fires("HighlanderNobodyReports");
         soon().until(() -> operator.request(Request.forget("mailer")).succeeded());
+        alerts.then(ofMinutes(5), running(1));
+    }
+
+    /** An earlier tick in the record stands in for the wait. */
+    private void theOnlyNodeOfAJobStops() throws Exception {
+        String address = "127.0.0.1:" + Ports.take();
+        Process other = startAgent("web-3", address, "orders: {shell: 'true', schedule: '0 0 29 2 *'}");
+        String id = JobRecord.idOf(Key.of("orders"), "orders");
+        JobRecords store = operator.locks().jobRecords();
+        soon().until(() -> store.readAll().containsKey(id));
+        alerts.then(ofMinutes(5), running(1), scrape(address, it -> copies(it) == 1));
+        other.destroy();
+        other.waitFor();
+        String text = store.readAll().get(id);
+        JobRecord overdue = JobRecord.parse(text)
+                .orElseThrow()
+                .withDue(System.currentTimeMillis() - ofMinutes(5).toMillis());
+        assertThat(store.replace(id, text, new SharedRecord(id, new Stamp(1, 1, "test"), overdue.content()).text()))
+                .isTrue();
+
+        allSay("problem", "orders", "overdue");
+        alerts.then(ofMinutes(5), running(1), Scrape.down(address)).fires("HighlanderNobodyReports");
+        soon().until(() -> operator.request(Request.forget("orders")).succeeded());
         alerts.then(ofMinutes(5), running(1));
     }
 
