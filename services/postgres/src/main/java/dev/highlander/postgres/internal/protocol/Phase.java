@@ -1,8 +1,42 @@
 package dev.highlander.postgres.internal.protocol;
 
 /**
- * The steps of a lock that this session has taken, from the grant to the unlock, in this order. An interrupted hold goes through
- * them again, without a settle and without a new token.
+ * The steps of a hold. The labels are requests, which {@link PostgresProtocol} sends, and the events that it gets.
+ *
+ * <pre>{@code
+ *                       Try succeeds
+ *                            |
+ *                            v      mark, and the ledger has to be read         Read
+ *        +--------------> GRANTED ------------------------------------> HEARD -------> READING
+ *        |                   | mark                                                       | reply
+ *        |                   v                                                            |
+ *        |                SETTLING  <-----------------------------------------------------+
+ *        |                   | Begin, once no earlier child can run
+ *        |                   v
+ *        |                BEGINNING
+ *        |                   | reply, with the token
+ *   Try succeeds             v
+ *   in the next            BEGUN    <---- a take-back comes here instead of to SETTLING, and keeps its token
+ *   session                  | Run
+ *        |                   v
+ *        |                ANNOUNCING
+ *        |                   | reply: the child may start
+ *        |    session ends   v        Clean, after the release            reply
+ *   INTERRUPTED <-------- STARTABLE ---------------------------> UNLOCKING -----> no hold
+ * }</pre>
+ *
+ * <p>A hold leaves this path in four ways:
+ *
+ * <ul>
+ *   <li>It is <em>given up</em>, because its claimant releases it or no longer wants the key. Once no request is under way for it, it goes
+ *       to UNLOCKING: by {@code Clean} if its term has begun, and otherwise by {@code Unlock}. Without a lock it simply ends.
+ *   <li>It is <em>lost</em>, for example because a take-back is too late. It goes to FORFEITED if the session has the lock, and otherwise
+ *       to GONE. It stays there until its claimant has stopped any child and releases it. A late grant turns GONE into FORFEITED.
+ *   <li>Its session ends. A hold whose child runs goes to INTERRUPTED, even in the middle of a take-back. Any other hold is lost.
+ *   <li>The server refuses a request for now. READING, BEGINNING and ANNOUNCING then go back one step.
+ * </ul>
+ *
+ * <p>A hold is <em>unconfirmed</em> from INTERRUPTED until its first check in STARTABLE. Meanwhile its child runs on the old deadline.
  */
 public enum Phase {
     /** The server has granted the lock. Messages from before the grant may still arrive. */

@@ -38,6 +38,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A running hold outlasts its session until its stop is due. The next session {@linkplain TakeBack takes its lock back}.
  *
+ * <p>This class starts and stops no child. It reports how long a hold is trusted: for a lease after the last confirmed check was sent. The
+ * claimant begins a stop 0.4 leases before that time. So with the default lease of 10 s, checks are 2 s apart, a stop begins 6 s after the
+ * last one, the child is dead after 10 s, and a settle lasts 12.5 s.
+ *
+ * <p>{@link Phase} has a diagram of a hold's steps, and {@code proof/spec/timelines.md} has five examples.
+ *
  * <p>One request is under way at a time. The runner reports {@link Event.Ready}, executes the request, and reports its
  * reply. Only then does it report the notifications that came with the reply, because the reply names the mark to listen
  * for. Any error ends the session.
@@ -109,20 +115,22 @@ public class PostgresProtocol {
     private final TrySchedule tries;
     private final TakeBack takeBack;
 
-    private final Set<Long> lasting = new HashSet<>();
-    /** The claims whose children stop when the session ends. */
-    private final Set<Long> stopping = new HashSet<>();
+    private final Set<Long> claimsThatOutliveProcess = new HashSet<>();
+
+    private final Set<Long> claimsThatStopOnOutage = new HashSet<>();
 
     private final Set<RunId> certified = new HashSet<>();
     private @Nullable Supplier<@Nullable Announcement> announcement;
+    /** Whether this session has yet to send {@code ask}. It has missed the {@code run} of each term that began before it connected. */
     private boolean asks;
     /** Whether some terms may have to send {@code run} again. */
     private boolean repeats;
 
     private long lastHold;
     /** The number of the mark that must arrive before the latest grants are checked for evidence; 0 if there is none. */
-    private long markDue;
+    private long awaitedMark;
 
+    /** The mark is due by this time. Otherwise the session does not get its notifications. */
     private long markBy;
     /** The greatest token that other nodes have announced to this session for keys that this node wants. */
     private long latestToken;
@@ -136,7 +144,9 @@ public class PostgresProtocol {
     private boolean connected;
     private boolean closing;
     private boolean keepsLedger;
+    /** Rule 7: when this session may write that a key without a row in the ledger has no child. */
     private long openAt = Long.MAX_VALUE;
+
     private long beatAt;
     /**
      * The last check was so slow that the next one is due. One other request goes first, or nothing but checks would be
@@ -203,7 +213,9 @@ public class PostgresProtocol {
             sawLease(other.millis());
         } else if (event instanceof Event.Overdue overdue) {
             Tenure held = tenures.get(overdue.hold());
-            if (held != null && tenures.isInterrupted(held)) {
+            if (held != null && tenures.isUnconfirmed(held)) {
+                // The stop is due. A later grant might follow another term, for which this hold's "clean" would be
+                // false evidence.
                 lose(held, Loss.EXPIRED);
             }
         } else if (event instanceof Event.Heard heard) {
@@ -232,10 +244,10 @@ public class PostgresProtocol {
         }
         Long id = claim; // boxed once for all collections
         if (!takesBack) {
-            stopping.add(id);
+            claimsThatStopOnOutage.add(id);
         }
         if (!diesWithProcess) {
-            lasting.add(id);
+            claimsThatOutliveProcess.add(id);
         }
         Contest contest = contest(lock);
         claims.put(id, contest.lock);
@@ -243,10 +255,11 @@ public class PostgresProtocol {
         wantNow(lock);
     }
 
+    /** A hold that the claimant knows of stays until it is released, because its child may still run. */
     private void withdraw(long claim) {
         LockId lock = claims.remove(claim);
-        lasting.remove(claim);
-        stopping.remove(claim);
+        claimsThatOutliveProcess.remove(claim);
+        claimsThatStopOnOutage.remove(claim);
         if (lock == null) {
             return;
         }
@@ -273,24 +286,24 @@ public class PostgresProtocol {
         }
     }
 
-    /** Ends one hold, and leaves the session alone. */
+    /** Tells the claimant to stop. The session keeps any lock until the release, so that a loss never hastens the next start. */
     private void lose(Tenure held, Loss why) {
         tenures.become(held, held.phase().hasLock() ? Phase.FORFEITED : Phase.GONE);
         actions.add(new Action.Lose(held.id, why));
     }
 
     /** The holds that have lost a session, and that no check has confirmed since. */
-    public List<Long> interrupted() {
+    public List<Long> unconfirmed() {
         List<Long> holds = new ArrayList<>();
-        for (Tenure held : tenures.interrupted()) {
+        for (Tenure held : tenures.unconfirmed()) {
             holds.add(held.id);
         }
         return holds;
     }
 
-    public boolean isInterrupted(LockId lock) {
+    public boolean isUnconfirmed(LockId lock) {
         Tenure held = tenure(lock);
-        return held != null && tenures.isInterrupted(held);
+        return held != null && tenures.isUnconfirmed(held);
     }
 
     private void close() {
@@ -365,10 +378,11 @@ public class PostgresProtocol {
 
     // The session.
 
+    /** {@code ceiling} is the longest lease that the ledger allows, and null without a ledger. */
     private void connected(int backendPid, @Nullable Lease ceiling, long now) {
         connected = true;
         backend = backendPid;
-        markDue = 0;
+        awaitedMark = 0;
         latestToken = 0;
         keepsLedger = ceiling != null;
         beginsAt = longerLease == null ? Long.MIN_VALUE : rules.beginsAt(longerLease, now);
@@ -391,6 +405,8 @@ public class PostgresProtocol {
 
     /** The session has ended. Its socket is closed, or is about to be. */
     private void disconnected(Loss why) {
+        // Rule 1: a whole term may begin unheard before the next session, so the last "clean" or "beat" proves nothing
+        // there.
         if (connected && !rules.evidenceOutlivesSession()) {
             lastHeard.forget();
             heardBeats.forget();
@@ -399,13 +415,18 @@ public class PostgresProtocol {
         unused.forget();
         tries.noneSoon();
         for (Tenure held : tenures.all()) {
-            boolean runs = held.phase() == Phase.STARTABLE || tenures.isInterrupted(held);
+            boolean runs = held.phase() == Phase.STARTABLE || tenures.isUnconfirmed(held);
             if (!held.told || held.isGivenUp()) {
+                // No child runs under this hold, and the server frees its lock.
                 remove(held);
             } else if (runs && held.takesBack && why == Loss.DISCONNECTED) {
+                // Rule 11: this term has not sent "clean", so whoever gets the lock must settle beyond the child's
+                // deadline.
                 tenures.become(held, Phase.INTERRUPTED);
                 actions.add(new Action.Interrupt(held.id));
             } else {
+                // This also ends a settle. It starts anew with the next grant, because another term may come in
+                // between.
                 if (held.phase() != Phase.FORFEITED && held.phase() != Phase.GONE) {
                     actions.add(new Action.Lose(held.id, why));
                 }
@@ -415,8 +436,9 @@ public class PostgresProtocol {
         loseUnguarded();
     }
 
+    /** Standbys skip their settle when the guard that a term has named dies. A hold without its lock then has no protection left. */
     private void loseUnguarded() {
-        for (Tenure held : tenures.interrupted()) {
+        for (Tenure held : tenures.unconfirmed()) {
             if (announcement != null && !rules.isStillGuarded(held.by, announcement.get())) {
                 lose(held, Loss.DISCONNECTED);
             }
@@ -431,11 +453,13 @@ public class PostgresProtocol {
             return;
         }
         if (message instanceof Message.Mark mark) {
-            if (rules.isOwnMark(sender, backend) && markDue > 0 && mark.number() == markDue) {
+            // Each session numbers its own marks, so the number alone does not identify one.
+            if (rules.isOwnMark(sender, backend) && awaitedMark > 0 && mark.number() == awaitedMark) {
                 marked(now);
             }
         } else if (message instanceof Message.Run run) {
             if (!rules.toleratesLease(run.leaseMillis(), lease, keepsLedger)) {
+                // Rule 9: the node with the shorter lease would not settle long enough for the other's child.
                 sawLease(run.leaseMillis());
                 distrust(ProtocolProblems.leaseDiffers(lease, run.leaseMillis()));
             } else {
@@ -460,6 +484,7 @@ public class PostgresProtocol {
         } else if (message instanceof Message.Back back && sender != backend) {
             makeWay(back.lock(), now);
         } else if (message instanceof Message.Free free) {
+            // Only a hint to try early. A standby that gives up its settle sends "free" too, so it is no evidence.
             if (phase(free.lock()) == Phase.INTERRUPTED) {
                 takeBack.freed(now);
             } else if (contests.containsKey(free.lock())) {
@@ -468,9 +493,13 @@ public class PostgresProtocol {
         }
     }
 
-    /** Rule 11: leaves a lock to the holder whose child still runs. If a later term runs here, its {@code run} stops that holder. */
+    /**
+     * Rule 11: leaves a lock to the holder whose child still runs. This only spares that child a stop, because the settle protects it anyway.
+     *
+     * <p>A term that has begun here keeps the lock. Its {@code run} has a greater token, and so stops the other holder.
+     */
     private void makeWay(LockId lock, long now) {
-        if (!contests.containsKey(lock) || isInterrupted(lock)) {
+        if (!contests.containsKey(lock) || isUnconfirmed(lock)) {
             return;
         }
         tries.leave(lock, now);
@@ -490,8 +519,8 @@ public class PostgresProtocol {
 
     private void remember(LockId lock, Said what) {
         Tenure held = tenure(lock);
-        if (held != null && tenures.isInterrupted(held) && what.token() > held.token) {
-            lose(held, Loss.REVOKED);
+        if (held != null && tenures.isUnconfirmed(held) && what.token() > held.token) {
+            lose(held, Loss.REVOKED); // a later term has begun, so there is nothing to take back
         }
         if (rules.replaces(lastHeard.of(lock), what)) {
             Contest contest = contests.get(lock);
@@ -535,11 +564,16 @@ public class PostgresProtocol {
         return lastHeard.lastProcess(lock);
     }
 
-    /** The mark has arrived, so this session has received all messages from before the latest grants. */
+    /**
+     * Decides how long the latest grants must settle. The server delivers notifications in the order of their commits, and the mark was sent
+     * with these grants, so this session has now received every earlier message. Before the mark, the last {@code clean} that it had heard
+     * could have been followed by a {@code run} that was still on its way.
+     */
     private void marked(long now) {
-        markDue = 0;
+        awaitedMark = 0;
         for (Tenure held : tenures.in(Phase.GRANTED)) {
-            if (tenures.isInterrupted(held)) {
+            if (tenures.isUnconfirmed(held)) {
+                // A take-back needs no settle, because the only child that can still run is its own.
                 tenures.become(held, keepsLedger ? Phase.HEARD : Phase.BEGUN);
                 continue;
             }
@@ -558,7 +592,7 @@ public class PostgresProtocol {
 
     private void read(LedgerView ledger, long now) {
         for (Tenure held : tenures.in(Phase.READING)) {
-            if (!tenures.isInterrupted(held)) {
+            if (!tenures.isUnconfirmed(held)) {
                 if (held.previous == 0) {
                     held.previous = rules.previous(ledger, held.lock);
                 }
@@ -567,6 +601,7 @@ public class PostgresProtocol {
             } else if (rules.keepsTerm(ledger.last().get(held.lock), held.token)) {
                 tenures.become(held, Phase.BEGUN);
             } else {
+                // A failover has lost the term's row. The next holder could read that as "no child", and start at once.
                 lose(held, Loss.REVOKED);
             }
         }
@@ -595,11 +630,13 @@ public class PostgresProtocol {
         if (!connected) {
             return null;
         }
-        if (markDue > 0 && now > markBy) {
+        if (awaitedMark > 0 && now > markBy) {
+            // A session that misses its own mark may also have missed a "run".
             distrust(ProtocolProblems.deaf());
             return null;
         }
         loseUnguarded();
+        // A check goes before all other work, because only checks keep the running children alive.
         boolean due = now >= beatAt;
         Request other = due && !(othersFirst && nothingRuns()) ? null : nextOther(now);
         othersFirst = false;
@@ -612,6 +649,16 @@ public class PostgresProtocol {
         return tenures.view(Phase.STARTABLE).stream().allMatch(held -> held.isGivenUp());
     }
 
+    /**
+     * Chooses among the requests other than checks.
+     *
+     * <p>Safety needs only the order <em>within one hold</em>, which the phases enforce: the mark before {@code Read}, the settle before
+     * {@code Begin}, and the reply to {@code Run} before the start. It also needs that no {@code Try} is sent while a mark is awaited, so
+     * that a mark vouches only for the grants of its own statement.
+     *
+     * <p>The ranking <em>between holds</em> only saves time. Locks that other nodes wait for come first, then the holds that are nearest
+     * to their start, and new locks last. A take-back goes before new terms, because its child stops if it is late.
+     */
     private @Nullable Request nextOther(long now) {
         int batch = Math.max(BATCH, Math.min(LARGEST_BATCH, tenures.size() / PART));
         List<Tenure> clean = tenures.givenUp(batch, held -> rules.saysClean(held.phase()));
@@ -624,6 +671,8 @@ public class PostgresProtocol {
             }
             return new Request.Clean(termsOf(clean));
         }
+        // Rule 3: these holds send no "clean". An earlier child may still run, and the next holder would start beside
+        // it.
         List<Tenure> unlock = tenures.givenUp(batch, held -> WITHOUT_TERM.contains(held.phase()));
         if (!unlock.isEmpty()) {
             unlock.forEach(held -> tenures.become(held, Phase.UNLOCKING));
@@ -644,12 +693,13 @@ public class PostgresProtocol {
         if (repeated != null) {
             return repeated;
         }
+        // Rule 7: the ledger is read only under the lock. Otherwise a term could begin between the read and the grant.
         List<Tenure> unread = tenures.in(Phase.HEARD, batch, held -> true);
         if (!unread.isEmpty()) {
             unread.forEach(held -> tenures.become(held, Phase.READING));
             return new Request.Read(locksOf(unread));
         }
-        Request again = markDue > 0 ? null : takeBack.next(batch, now);
+        Request again = awaitedMark > 0 ? null : takeBack.next(batch, now);
         if (again != null) {
             return again;
         }
@@ -683,7 +733,7 @@ public class PostgresProtocol {
     private Request run(Tenure first) {
         Announcement present = announcement == null ? null : announcement.get();
         for (Tenure held : tenures.view(Phase.BEGUN)) {
-            if (!held.lasts && !tenures.isInterrupted(held)) {
+            if (!held.lasts && !tenures.isUnconfirmed(held)) {
                 held.by = present;
             }
         }
@@ -716,14 +766,14 @@ public class PostgresProtocol {
     }
 
     private @Nullable Request nextTry(int batch, long now) {
-        if (markDue > 0) {
+        if (awaitedMark > 0) {
             return null;
         }
         List<LockId> locks = tries.next(contests.keySet(), this::isOpen, batch, now);
         return locks.isEmpty() ? null : new Request.Try(locks);
     }
 
-    /** Whether this node wants the lock and does not hold it. */
+    /** Whether this node wants the lock and does not hold it. Advisory locks stack, so a second grant would need a second unlock. */
     private boolean isOpen(LockId lock) {
         Contest contest = contests.get(lock);
         return contest != null && contest.held == null;
@@ -738,7 +788,7 @@ public class PostgresProtocol {
             return beatAt;
         }
         long wake = Math.min(beatAt, openAt);
-        if (markDue > 0) {
+        if (awaitedMark > 0) {
             wake = Math.min(wake, markBy + 1);
         } else if (!contests.isEmpty()) {
             wake = Math.min(wake, Math.min(tries.wakeAt(), takeBack.wakeAt()));
@@ -812,9 +862,13 @@ public class PostgresProtocol {
         }
     }
 
+    /**
+     * Rule 6: a good check extends all confirmed holds. It says nothing about a hold in the middle of a take-back, because a session passes its
+     * checks without that lock too, and because standbys count from the old session's last check until they hear the second {@code run}.
+     */
     private void beat(Request.Beat beat, Reply.Checked checked, Sent sent, long now) {
         if (rules.confirms(checked)) {
-            for (Tenure held : tenures.interrupted()) {
+            for (Tenure held : tenures.unconfirmed()) {
                 if (rules.isConfirmedBy(held.phase())) {
                     tenures.confirm(held);
                     actions.add(new Action.Confirm(held.id));
@@ -834,6 +888,7 @@ public class PostgresProtocol {
     }
 
     private void got(Reply.Got got, Sent sent, long now) {
+        // A replica grants advisory locks too, but they exclude nobody on the primary.
         if (!got.primary()) {
             distrust(ProtocolProblems.inRecovery());
             return;
@@ -842,7 +897,9 @@ public class PostgresProtocol {
             Contest contest = contest(lock);
             Tenure earlier = contest.held;
             if (earlier != null && !earlier.phase().hasLock()) {
-                tenures.become(earlier, tenures.isInterrupted(earlier) ? Phase.GRANTED : Phase.FORFEITED);
+                // A take-back. If the hold was lost while the try was under way, its stop has begun and is never
+                // cancelled.
+                tenures.become(earlier, tenures.isUnconfirmed(earlier) ? Phase.GRANTED : Phase.FORFEITED);
                 continue;
             }
             boolean wanted = !contest.claims.isEmpty();
@@ -853,17 +910,18 @@ public class PostgresProtocol {
                     lock,
                     rules.trustedFrom(sent, now),
                     rules.settlesFrom(sent, now),
-                    lasting.contains(claim));
-            held.takesBack = !stopping.contains(claim);
+                    claimsThatOutliveProcess.contains(claim));
+            held.takesBack = !claimsThatStopOnOutage.contains(claim);
             contest.held = held;
             tenures.add(held);
             if (!wanted) {
                 giveUp(held);
             }
+            // An idle session checks less often than a hold needs.
             beatAt = Math.min(beatAt, sent.at() + lease.heartbeat());
         }
         if (!got.locks().isEmpty()) {
-            markDue = got.mark();
+            awaitedMark = got.mark();
             markBy = now + lease.replyLimit();
         }
         tries.got(got.locks());
@@ -903,12 +961,13 @@ public class PostgresProtocol {
         }
     }
 
+    /** Rule 2: a child starts only after its {@code run} is committed. Otherwise the last message about its lock could still be a {@code clean}. */
     private void ran(Request.Run run, Reply.Did did, long now) {
         expect(run.locks(), did.locks());
         for (Tenure held : tenures.in(Phase.ANNOUNCING)) {
             tenures.become(held, Phase.STARTABLE);
-            if (tenures.isInterrupted(held)) {
-                beatAt = now;
+            if (tenures.isUnconfirmed(held)) {
+                beatAt = now; // even a deposed primary answers "run", so only a check extends the hold
             } else if (!held.isGivenUp()) {
                 held.isUsed = true;
                 actions.add(new Action.Start(held.id, held.token));
@@ -931,6 +990,10 @@ public class PostgresProtocol {
         }
     }
 
+    /**
+     * Ends the session with all its holds, because the server has contradicted this node. Nothing is taken back: a server or pooler that has
+     * lost one lock may have lost messages too.
+     */
     private void distrust(Problem why) {
         disconnected(Loss.REVOKED);
         actions.add(new Action.Distrust(why));

@@ -27,7 +27,7 @@ final class TakeBack {
 
     /** Call this before the holds of that session are interrupted. */
     void sessionEnded(int backend, long now) {
-        if (tenures.interrupted().isEmpty()) {
+        if (tenures.unconfirmed().isEmpty()) {
             former.clear();
         }
         former.add(backend);

@@ -73,7 +73,7 @@ final class Tenures {
     private final Map<Long, Tenure> tenures = new LinkedHashMap<>();
     private final Map<Phase, Set<Tenure>> byPhase = new EnumMap<>(Phase.class);
     private final Set<Tenure> givenUp = new LinkedHashSet<>();
-    private final Set<Tenure> interrupted = new LinkedHashSet<>();
+    private final Set<Tenure> unconfirmed = new LinkedHashSet<>();
     private List<LockId> shared = List.of();
     private @Nullable String digest;
 
@@ -97,7 +97,7 @@ final class Tenures {
         tenures.remove(held.id);
         byPhase(held.phase()).remove(held);
         givenUp.remove(held);
-        interrupted.remove(held);
+        unconfirmed.remove(held);
         digest = null;
     }
 
@@ -107,30 +107,30 @@ final class Tenures {
         held.phase = next;
         byPhase(next).add(held);
         if (next == Phase.INTERRUPTED) {
-            interrupted.add(held);
+            unconfirmed.add(held);
         } else if (next == Phase.FORFEITED || next == Phase.GONE) {
-            interrupted.remove(held);
+            unconfirmed.remove(held);
         }
     }
 
     /** Whether the hold has lost a session, and no check has confirmed it since. It may have its lock again. */
-    boolean isInterrupted(Tenure held) {
-        return interrupted.contains(held);
+    boolean isUnconfirmed(Tenure held) {
+        return unconfirmed.contains(held);
     }
 
     /** Returns a copy. */
-    List<Tenure> interrupted() {
-        return List.copyOf(interrupted);
+    List<Tenure> unconfirmed() {
+        return List.copyOf(unconfirmed);
     }
 
     void confirm(Tenure held) {
-        interrupted.remove(held);
+        unconfirmed.remove(held);
     }
 
     void giveUp(Tenure held) {
         held.givenUp = true;
         givenUp.add(held);
-        interrupted.remove(held);
+        unconfirmed.remove(held);
     }
 
     @Nullable

@@ -5,7 +5,7 @@
  * <p>{@code PostgresProtocol} decides, and {@code PostgresRules} has the rules that safety rests on, numbered as in
  * {@code proof/spec/README.md}. The session's thread calls the protocol, and executes one {@code Request} at a time.
  *
- * <p>One term goes like this:
+ * <p>{@code proof/spec/timelines.md} shows five exchanges between two nodes. One term goes like this:
  *
  * <ol>
  *   <li>{@code TrySchedule} decides when the session tries the key's advisory lock ({@code Request.Try}).

@@ -151,18 +151,18 @@ public final class Conversation {
     }
 
     boolean runsKeys() {
-        return protocol.count(Phase.STARTABLE) > 0 || !protocol.interrupted().isEmpty();
+        return protocol.count(Phase.STARTABLE) > 0 || !protocol.unconfirmed().isEmpty();
     }
 
     /** Whether an interrupted hold can still be taken back. */
     public boolean takesBack() {
         reportOverdue();
-        return !protocol.interrupted().isEmpty();
+        return !protocol.unconfirmed().isEmpty();
     }
 
     /** Rule 11: a key must be back before its stop begins. Only the hold knows that time, because a suspend moves it. */
     private void reportOverdue() {
-        for (long hold : protocol.interrupted()) {
+        for (long hold : protocol.unconfirmed()) {
             Trust left = claimants.trust(hold);
             if (left == null || left.deadBy() - lease.stopBudget() - lease.margin() <= time.nanos()) {
                 on(new Event.Overdue(hold));
@@ -172,9 +172,9 @@ public final class Conversation {
 
     /** The locks of a request whose holds are interrupted. */
     List<LockId> interruptedOf(Request request) {
-        return protocol.interrupted().isEmpty()
+        return protocol.unconfirmed().isEmpty()
                 ? List.of()
-                : request.locks().stream().filter(protocol::isInterrupted).toList();
+                : request.locks().stream().filter(protocol::isUnconfirmed).toList();
     }
 
     /** The number of granted locks whose terms have yet to start. */
@@ -270,7 +270,7 @@ public final class Conversation {
         } catch (RefusedException e) {
             // The exception only asks to close the socket, which is closed already.
         }
-        keysByLock.keySet().removeIf(lock -> !protocol.isInterrupted(lock));
+        keysByLock.keySet().removeIf(lock -> !protocol.isUnconfirmed(lock));
         refused.clear();
         endings.clear();
     }

@@ -92,7 +92,7 @@ final class ExploreImage extends Image {
         rule(SKIP, "TakeBack.lease", "TakeBack.tenures", "TakeBack.former", "Back.former", "Conversation.takenBack");
         rule(when(ExploreImage::takesBack, DUE), "TakeBack.roundAt");
         rule(when(ExploreImage::takesBack, PLAIN), "TakeBack.tried", "TakeBack.untried");
-        rule(SKIP, "PostgresProtocol.stopping", "Granted.isInterrupted");
+        rule(SKIP, "PostgresProtocol.claimsThatStopOnOutage", "Granted.isInterrupted");
         rule(when(held -> phaseOf(held).equals("STARTABLE"), PLAIN), "Tenure.takesBack");
         // Only jobs read it.
         rule(SKIP, "Tenure.previous", "ServiceHold.previousToken", "LedgerRow.token");
@@ -104,10 +104,10 @@ final class ExploreImage extends Image {
         rule(when(ExploreImage::isTimed, PLAIN), "ExploreNode.sent");
         // Counters: the next number is one that nobody has.
         rule(SKIP, "PostgresProtocol.lastHold", "ExploreNode.lastClaim", "Claimants.lastClaim");
-        rule(NUMBER, "PostgresProtocol.markDue");
+        rule(NUMBER, "PostgresProtocol.awaitedMark");
         // Whether a token is made in time to be used changes nothing but the time that it takes.
         rule(SKIP, "PostgresProtocol.latestToken", "Begin.after");
-        rule(when(owner -> (Long) get(owner, "markDue") > 0, DUE), "PostgresProtocol.markBy");
+        rule(when(owner -> (Long) get(owner, "awaitedMark") > 0, DUE), "PostgresProtocol.markBy");
         rule(DUE, "PostgresProtocol.beatAt", "TrySchedule.pollAt");
         rule(when(ExploreImage::isNew, PLAIN), "Tenure.settlesFrom", "Tenure.sent");
         rule(when(held -> phaseOf(held).equals("SETTLING"), DUE), "Tenure.startNotBefore");

@@ -169,9 +169,9 @@ final class ExploreNode implements ExploreSingleton.Outside {
         asked = null;
         sent = null;
         talk = Talk.LISTENING;
-        boolean wasInterrupted = protocol.isInterrupted(LOCK);
+        boolean wasInterrupted = protocol.isUnconfirmed(LOCK);
         conversation.replied(request, reply, at, came);
-        if (wasInterrupted && !protocol.isInterrupted(LOCK) && protocol.phase(LOCK) == Phase.STARTABLE) {
+        if (wasInterrupted && !protocol.isUnconfirmed(LOCK) && protocol.phase(LOCK) == Phase.STARTABLE) {
             seen.add(Seen.TAKEN_BACK);
         }
         talkOn();

@@ -19,18 +19,24 @@ final class SimCalm {
     final SimJudge judge;
     final SimNode holder;
     private final SimWeather weather;
+    private final Lease lease;
     private boolean started;
     private Runnable atCheck;
 
     SimCalm(long seed, SimOptions all, int count) {
+        this(seed, all, count, Simulation.LEASE);
+    }
+
+    SimCalm(long seed, SimOptions all, int count, Lease lease) {
+        this.lease = lease;
         world = new SimWorld(seed, false);
         SimOptions options =
                 all.only(Set.of("node-1", "node-2", "node-3", all.kept() == SimKeeping.Kept.ALWAYS ? "ledger" : ""));
-        weather = new SimWeather(world.chances("weather", 0), Simulation.LEASE, options);
+        weather = new SimWeather(world.chances("weather", 0), lease, options);
         weather.clearUp();
-        server = new SimServer(world, weather, Simulation.LEASE, options);
+        server = new SimServer(world, weather, lease, options);
         server.watchedBy(new Checks());
-        SimKeeping keeping = SimKeeping.of(options, world.chances("ledger", 0), Simulation.LEASE, count);
+        SimKeeping keeping = SimKeeping.of(options, world.chances("ledger", 0), lease, count);
         judge = new SimJudge(world);
         nodes = Stream.of("node-1", "node-2", "node-3")
                 .limit(count)
@@ -42,7 +48,7 @@ final class SimCalm {
             node.start();
         }
         untilNext();
-        pass(world.chances("fault", 0).upTo(2 * Simulation.LEASE.nanos()));
+        pass(world.chances("fault", 0).upTo(2 * lease.nanos()));
         holder = nodes.stream().filter(SimNode::hasChild).findFirst().orElseThrow();
     }
 
@@ -71,7 +77,7 @@ final class SimCalm {
         while (atCheck != null) {
             world.stepUntil(Long.MAX_VALUE, () -> {});
         }
-        return holder.singletons().get(0).latestHold().trueDeadBy() - Simulation.LEASE.nanos();
+        return holder.singletons().get(0).latestHold().trueDeadBy() - lease.nanos();
     }
 
     /** Lets time pass until a child starts, and gives that time. */
@@ -81,7 +87,7 @@ final class SimCalm {
     }
 
     long until(BooleanSupplier isReached) {
-        long patience = world.now() + 10 * Simulation.LEASE.nanos();
+        long patience = world.now() + 10 * lease.nanos();
         while (!isReached.getAsBoolean()) {
             assertThat(world.stepUntil(patience, () -> {})).as("time is up").isFalse();
         }

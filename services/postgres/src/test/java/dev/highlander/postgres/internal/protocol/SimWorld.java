@@ -52,7 +52,8 @@ final class SimWorld {
 
     private final long seed;
     private final PriorityQueue<Event> queue = new PriorityQueue<>(64);
-    private final List<String> timeline;
+    private List<String> timeline;
+    private long tracedSince;
     private long now;
     private long order;
     private long events;
@@ -145,6 +146,12 @@ final class SimWorld {
 
     // The account.
 
+    /** Begins an account whose times count from now. */
+    void traceFromNow() {
+        timeline = new ArrayList<>();
+        tracedSince = now;
+    }
+
     boolean isTracing() {
         return timeline != null;
     }
@@ -161,7 +168,7 @@ final class SimWorld {
 
     private void add(char mark, String who, String what) {
         if (timeline != null) {
-            timeline.add(String.format(Locale.ROOT, "%9.3f %c %-8s %s", now / 1e9, mark, who, what));
+            timeline.add(String.format(Locale.ROOT, "%9.3f %c %-8s %s", (now - tracedSince) / 1e9, mark, who, what));
         }
     }
 

@@ -140,14 +140,14 @@ class TakeBackRulesTest {
 
         @Test
         void keeps_its_hold_when_the_connection_is_lost() {
-            assertThat(node.protocol.isInterrupted(KEY)).isFalse();
+            assertThat(node.protocol.isUnconfirmed(KEY)).isFalse();
 
             node.disconnected(Loss.DISCONNECTED);
 
             assertThat(node.told()).containsExactly(new Action.Interrupt(hold));
-            assertThat(node.protocol.interrupted()).containsExactly(hold);
-            assertThat(node.protocol.isInterrupted(KEY)).isTrue();
-            assertThat(node.protocol.isInterrupted(OTHER_KEY)).isFalse();
+            assertThat(node.protocol.unconfirmed()).containsExactly(hold);
+            assertThat(node.protocol.isUnconfirmed(KEY)).isTrue();
+            assertThat(node.protocol.isUnconfirmed(OTHER_KEY)).isFalse();
         }
 
         @Test
@@ -170,7 +170,7 @@ class TakeBackRulesTest {
             node.disconnected(Loss.REVOKED);
 
             assertThat(node.the(Action.Lose.class)).isEqualTo(new Action.Lose(hold, Loss.REVOKED));
-            assertThat(node.protocol.interrupted()).isEmpty();
+            assertThat(node.protocol.unconfirmed()).isEmpty();
         }
 
         @Test
@@ -187,12 +187,12 @@ class TakeBackRulesTest {
             reconnect();
             getLocksAgain(KEY);
             answerRun();
-            assertThat(node.protocol.isInterrupted(KEY)).isTrue();
+            assertThat(node.protocol.isUnconfirmed(KEY)).isTrue();
 
             answerCheck();
 
             assertThat(node.the(Action.Confirm.class).hold()).isEqualTo(hold);
-            assertThat(node.protocol.interrupted()).isEmpty();
+            assertThat(node.protocol.unconfirmed()).isEmpty();
         }
 
         @Test
@@ -204,7 +204,7 @@ class TakeBackRulesTest {
             answerCheck();
 
             assertThat(node.nothingTold()).isTrue();
-            assertThat(node.protocol.interrupted()).containsExactly(hold);
+            assertThat(node.protocol.unconfirmed()).containsExactly(hold);
         }
 
         @Test
@@ -278,7 +278,7 @@ class TakeBackRulesTest {
             node.on(new Event.Overdue(hold));
 
             assertThat(node.told()).containsExactly(new Action.Lose(hold, Loss.EXPIRED));
-            assertThat(node.protocol.interrupted()).isEmpty();
+            assertThat(node.protocol.unconfirmed()).isEmpty();
             assertThat(node.protocol.standing(KEY)).isEqualTo(Presence.Standing.WAITING);
             assertThat(node.next()).isNull();
         }

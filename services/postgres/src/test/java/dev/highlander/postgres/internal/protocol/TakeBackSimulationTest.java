@@ -226,7 +226,7 @@ final class TakeBackSimulationTest {
             Outage.STANDBY_FIRST.strike(run);
             run.pass(LEASE / 20);
             return run.judge.starts() == 2
-                    && run.holder.protocol().interrupted().isEmpty();
+                    && run.holder.protocol().unconfirmed().isEmpty();
         };
         UnaryOperator<String> hasty = said -> said.startsWith("run ") ? said.replaceFirst("run", "clean") : said;
 
