@@ -15,7 +15,7 @@ final class Life {
     Server server;
     /** Null unless the server seems to have changed. */
     @Nullable
-    Move move;
+    ServerChange change;
     /** Whether a connection or a heartbeat has failed under a hold, and no heartbeat was confirmed since. */
     boolean isInterrupted;
 
@@ -55,12 +55,12 @@ final class Life {
     }
 
     Request.Beat nextBeat(Server on, Mark mark) {
-        return new Request.Beat(id, on.incarnation(), move == null ? lowestBeat : 0, ++lastBeat, mark.sign(freed));
+        return new Request.Beat(id, on.incarnation(), change == null ? lowestBeat : 0, ++lastBeat, mark.sign(freed));
     }
 
     void arriveAt(Server target) {
         server = target;
-        move = null;
+        change = null;
         hasMoved = true;
         unproven = null;
     }

@@ -8,6 +8,6 @@ import org.jspecify.annotations.Nullable;
  * @param target the new server, or null before the look at it
  * @param hasReadKeys whether the holds were compared with the rows of that server. Releases make another read necessary
  */
-record Move(@Nullable Server target, boolean hasReadKeys) {
-    static final Move BEGUN = new Move(null, false);
+record ServerChange(@Nullable Server target, boolean hasReadKeys) {
+    static final ServerChange BEGUN = new ServerChange(null, false);
 }

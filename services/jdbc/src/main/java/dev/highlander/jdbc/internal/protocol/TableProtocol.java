@@ -28,7 +28,21 @@ import org.jspecify.annotations.Nullable;
  * <p>A node has one row, its <em>life</em>, and confirms it by heartbeats. All its keys name that row as their holder. Each
  * heartbeat raises a counter in the row, the <em>beat</em>. If the beat does not change for too long, any other node
  * deletes the row, which frees all of its keys. One request is under way at a time. {@link TableRules} has the rules that
- * safety rests on.
+ * safety rests on, numbered as in {@code proof/spec/table.md}.
+ *
+ * <pre>{@code
+ *          Look, Enter            Beat                after W, or at once on a settled server
+ * no life ------------> entered -------> first wait ------------------------------------------> takes keys
+ *    ^                                       ^                                                   |      ^
+ *    |                                       | Look, ReadOwn,                       a connection |      | Beat
+ *    |                                       | Release, Beat                               fails v      |
+ *    |                                     moving <----------- a Beat changes no row ----------- interrupted
+ *    |
+ *    +---- from anywhere: the lease ends, or rows are lost. Leave deletes the old row when its children are down
+ * }</pre>
+ *
+ * <p>This class keeps the life and its holds. {@link WantedKeys} has the claims, {@link Beats} watches the other lives, and
+ * {@link Questions} and {@link Mailbox} have what else shares the connection.
  */
 public final class TableProtocol {
     private static final long NEVER = Long.MAX_VALUE;
@@ -43,16 +57,10 @@ public final class TableProtocol {
     private final Announcer announcer;
     private final Mark mark = new Mark();
 
-    private final Map<String, Contest> contests = new HashMap<>();
-    private final Map<Long, Contest> claims = new HashMap<>();
+    private final WantedKeys wanted;
+    private final Questions questions = new Questions();
     private final Map<Long, Tenure> holds = new LinkedHashMap<>();
-    private final Map<Long, Request> questions = new LinkedHashMap<>();
-    /** Keys that this node claims and does not hold. */
-    private final Set<String> open = new HashSet<>();
-    /** Keys whose rows have to be read or created, with their names. Sorted, so that two nodes don't deadlock. */
-    private final SortedMap<String, String> unknown = new TreeMap<>();
-    /** Open keys that had no living holder when they were last read, with their tokens. */
-    private final SortedMap<String, Long> free = new TreeMap<>();
+
     /** Keys that the present life must still release in the table, with the tokens of their terms. */
     private final SortedMap<String, Long> givenUp = new TreeMap<>();
 
@@ -60,7 +68,7 @@ public final class TableProtocol {
     private final Map<String, OptionalLong> previousTokens = new HashMap<>();
 
     private @Nullable Life life;
-    /** Runs that have ended, but whose rows may still exist. */
+    /** Lives that have ended, but whose rows may still exist. */
     private final List<Life> over = new ArrayList<>();
     /**
      * The server incarnation that has lost rows of this node. The field is cleared when a life has completed a first wait (rule
@@ -82,9 +90,6 @@ public final class TableProtocol {
     private long lookAt;
     private long countAt;
     private long readFreeAt;
-    /** After a load, other requests have the connection for as long as the load took, at most for a poll. */
-    private long loadAt;
-
     private boolean countDiffers;
     /**
      * The last heartbeat was so slow that the next is already due. One other request goes first, or heartbeats would starve it.
@@ -97,10 +102,6 @@ public final class TableProtocol {
     private boolean textsFirst;
     /** A watched process may have released a key since the last poll was sent. */
     private boolean isNudged;
-    /** Whether a listener wants the notes. */
-    private boolean recalls;
-    /** No key is taken until the notes are read, because one of them may pause it. */
-    private boolean awaitsNotes;
 
     private List<Action> actions = new ArrayList<>();
     /** The time of the present event, or of the last one. */
@@ -126,13 +127,14 @@ public final class TableProtocol {
         this.mailbox = new Mailbox(newLifeId);
         this.setbacks = new Setbacks(rules);
         this.watchlist = new Watchlist(rules, setbacks, processes != null);
+        this.wanted = new WantedKeys(rules, watchlist);
         this.announcer = new Announcer(rules, processes == null ? () -> null : processes);
     }
 
     public List<Action> on(Event event, Moment at) {
         actions = new ArrayList<>();
         now = at;
-        endLease();
+        endLease(); // comes first, so that a late reply can't revive a life whose children had to stop
         setbacks.expire(now.at());
         if (event instanceof Event.Claim claim) {
             claim(claim);
@@ -147,8 +149,7 @@ public final class TableProtocol {
         } else if (event instanceof Event.Urgency urgency) {
             hurries = urgency.isUrgent();
         } else if (event instanceof Event.Recall) {
-            recalls = true;
-            awaitsNotes = true;
+            questions.wantNotes();
         } else if (event instanceof Event.Say say) {
             mailbox.send(say.text());
         } else if (event instanceof Event.Certified certified) {
@@ -164,9 +165,10 @@ public final class TableProtocol {
         } else if (event instanceof Event.Close) {
             closing = true;
             pausedUntil = Math.min(pausedUntil, now.at());
-            List.copyOf(claims.keySet()).forEach(this::withdraw);
+            wanted.claims().forEach(this::withdraw);
         }
         if (flight != null && now.at() >= flight.limit) {
+            // Rule 9: the server may still execute the statement, so each request must be harmless if it comes late.
             actions.add(new Action.Disconnect(flight.limit - flight.sent.at()));
             replied(flight, new Reply.None());
         }
@@ -192,20 +194,17 @@ public final class TableProtocol {
             return NEVER;
         }
         long deadBy = life.trust.deadBy(rules.lease().nanos(), now.leap());
-        return life.move == null ? deadBy : rules.leaseEndsInMove(deadBy);
+        return life.change == null ? deadBy : rules.leaseEndsInMove(deadBy);
     }
 
     /** Ignores times that have passed: an overdue request is delayed by a setback, and waits for its retry time. */
     private long nextDueAt() {
         LongStream.Builder times = LongStream.builder().add(setbacks.nextRetryAt(now.at()));
         if (life != null) {
-            times.add(beatAt)
-                    .add(pollAt)
-                    .add(questions.isEmpty() ? NEVER : loadAt)
-                    .add(beats.nextDeadAt(now.at()));
+            times.add(beatAt).add(pollAt).add(questions.wakeAt()).add(beats.nextDeadAt(now.at()));
             if (isSettled()) {
-                times.add(countAt).add(open.isEmpty() ? NEVER : readFreeAt).add(watchlist.rereadAt());
-                free.keySet().forEach(key -> times.add(contest(key).leftUntil));
+                times.add(countAt).add(wanted.hasOpen() ? readFreeAt : NEVER).add(watchlist.rereadAt());
+                wanted.leftUntil().forEach(times::add);
             } else {
                 times.add(life.takesFrom).add(life.server.incarnationMayReturn() ? NEVER : lookAt);
             }
@@ -238,39 +237,27 @@ public final class TableProtocol {
 
     private void ask(Request.Question question) {
         if (question instanceof Request.ReadReservations && mark.ignoresReservations(now.at())) {
-            answer(question.number(), new Reply.Reservations(Map.of()));
+            actions.add(new Action.Answer(question.number(), new Reply.Reservations(Map.of())));
         } else {
-            questions.put(question.number(), question);
+            questions.add(question);
         }
     }
 
     // Claims and releases.
 
     private void claim(Event.Claim claim) {
-        if (closing) {
-            return;
+        if (!closing) {
+            announcer.claimed(claim);
+            wanted.claim(claim);
         }
-        Contest contest = contests.get(claim.key());
-        if (contest == null) {
-            contest = new Contest(claim.key(), claim.name());
-            contests.put(claim.key(), contest);
-            unknown.put(claim.key(), claim.name());
-        }
-        contest.claims.add(claim.claim());
-        claims.put(claim.claim(), contest);
-        announcer.claimed(claim);
-        reopen(contest);
     }
 
     private void withdraw(long claim) {
-        Contest contest = claims.remove(claim);
         announcer.withdrawn(claim);
-        if (contest != null) {
-            contest.claims.remove(claim);
-            reopen(contest);
-        }
+        wanted.withdraw(claim);
     }
 
+    /** The child is down. The key of an ended life needs no release, because the deletion of that life's row frees it. */
     private void release(long hold, boolean isUnused) {
         Tenure held = holds.remove(hold);
         if (held == null) {
@@ -289,7 +276,7 @@ public final class TableProtocol {
                     held.token(),
                     isUnused ? OptionalLong.of(held.previous().orElse(0)) : OptionalLong.empty());
         }
-        reopen(contest);
+        wanted.reopen(contest);
     }
 
     /** {@code passedOn} is the previous token of a term that never started, or 0 if that token is unknown. */
@@ -297,28 +284,6 @@ public final class TableProtocol {
         givenUp.put(key, token);
         textsFirst = true;
         passedOn.ifPresent(previous -> mailbox.send(unused.own(key, token, previous)));
-    }
-
-    private void reopen(Contest contest) {
-        if (contest.isOpen()) {
-            open.add(contest.key);
-            return;
-        }
-        open.remove(contest.key);
-        free.remove(contest.key);
-        watchlist.forget(contest.key);
-        if (contest.isIdle()) {
-            contests.remove(contest.key);
-            unknown.remove(contest.key);
-        }
-    }
-
-    private Contest contest(String key) {
-        Contest contest = contests.get(key);
-        if (contest == null) {
-            throw new IllegalStateException("Nobody here wants the key " + key + ".");
-        }
-        return contest;
     }
 
     // The end of a life.
@@ -354,11 +319,9 @@ public final class TableProtocol {
     private void forgetRows() {
         announcer.cancel().forEach(grant -> release(grant.hold(), true));
         givenUp.clear();
-        free.clear();
         setbacks.clear();
         unused.forget();
-        contests.forEach((key, contest) -> unknown.put(key, contest.name)); // the next server may have lost these rows
-        contests.values().forEach(contest -> contest.lastHolder = null);
+        wanted.forgetRows();
         countDiffers = false;
     }
 
@@ -380,14 +343,15 @@ public final class TableProtocol {
 
     private void interrupt(Life present) {
         present.isInterrupted = true;
-        present.move = present.move == null ? null : Move.BEGUN; // the next connection may reach yet another server
+        present.change =
+                present.change == null ? null : ServerChange.BEGUN; // the next connection may reach yet another server
         pausedUntil = Math.min(pausedUntil, now.at() + rules.interruptedPause());
     }
 
     /** A statement has not found the rows of this life. Either they are lost, or the server has a new incarnation. */
     private void missedRows(Life present) {
-        if (present.move == null && rules.mayMove(present.holds)) {
-            present.move = Move.BEGUN;
+        if (present.change == null && rules.mayMove(present.holds)) {
+            present.change = ServerChange.BEGUN;
             interrupt(present);
         } else {
             endForLostRows(present);
@@ -396,15 +360,15 @@ public final class TableProtocol {
 
     /** The heartbeat of a move comes last, because other nodes then trust the token of each key that names this life. */
     private Request nextWhileInterrupted(Life present) {
-        Move move = present.move;
-        if (move == null) {
+        ServerChange change = present.change;
+        if (change == null) {
             return present.nextBeat(present.server, mark);
         }
-        Server target = move.target();
+        Server target = change.target();
         if (target == null) {
             return new Request.Look();
         }
-        if (!move.hasReadKeys()) {
+        if (!change.hasReadKeys()) {
             return new Request.ReadOwn(present.id, target.incarnation());
         }
         SortedMap<String, Long> released = setbacks.batch(Request.Release.class, givenUp, now.at());
@@ -439,8 +403,8 @@ public final class TableProtocol {
         }
         Request request = next();
         if (request != null) {
-            boolean onlyAsks = request instanceof Request.Question && contests.isEmpty();
-            boolean isUrgent = closing || hurries || (life != null && life.trust != null && !onlyAsks);
+            boolean onlyAsks = request instanceof Request.Question && wanted.isEmpty();
+            boolean isUrgent = closing || hurries || (isTrusted() && !onlyAsks);
             flight = new Flight(++lastRequest, request, now, now.at() + rules.replyLimit(isUrgent));
             actions.add(new Action.Send(flight.number, request));
         }
@@ -460,6 +424,7 @@ public final class TableProtocol {
             end(life, Loss.DISCONNECTED);
         }
         for (Life each : over) {
+            // Rule 3: the deletion frees all keys of that life at once, so all its children must be down.
             if (rules.mayLeave(unreleasedOf(each)) && (closing || allows(Request.Leave.class))) {
                 return new Request.Leave(each.id);
             }
@@ -483,16 +448,9 @@ public final class TableProtocol {
     /** The caller must send the returned request, because {@link Mailbox#next} returns some requests only once. */
     private @Nullable Request nextQuestion(Life present) {
         boolean beatsFirst = isBeatFirst(present);
-        for (Request question : questions.values()) {
-            if (beatsFirst && question instanceof Request.AboutReservations) {
-                continue;
-            }
-            if (!(question instanceof Request.Load)) {
-                return question;
-            }
-            if (!beatsFirst && now.at() >= loadAt) {
-                return new Request.Load(Collections.max(loads())); // one read answers all of them
-            }
+        Request question = questions.next(beatsFirst, now.at());
+        if (question != null) {
+            return question;
         }
         return beatsFirst || !allows(Request.AboutTexts.class) ? null : mailbox.next(now.at());
     }
@@ -502,12 +460,6 @@ public final class TableProtocol {
         return present.holds > 0 && now.at() >= beatAt;
     }
 
-    private List<Long> loads() {
-        return questions.keySet().stream()
-                .filter(number -> questions.get(number) instanceof Request.Load)
-                .toList();
-    }
-
     private @Nullable Request nextOf(Life present) {
         boolean due = now.at() >= beatAt || mark.sign(present.freed) != present.freedTold;
         Request other = due && !(othersFirst && present.holds == 0) ? null : nextOther(present);
@@ -515,6 +467,12 @@ public final class TableProtocol {
         return other == null && due ? present.nextBeat(present.server, mark) : other;
     }
 
+    /**
+     * Chooses among the requests other than heartbeats and questions.
+     *
+     * <p>Safety needs two orders: nothing comes before the first confirmed heartbeat, and neither a take nor {@code Settle} comes before the end
+     * of the first wait. The rest saves time: a child waits for an announcement, and another node for a release or a fence.
+     */
     private @Nullable Request nextOther(Life present) {
         if (present.trust == null) {
             return null;
@@ -527,7 +485,7 @@ public final class TableProtocol {
         if (!released.isEmpty()) {
             return new Request.Release(present.id, released);
         }
-        if (awaitsNotes && allows(Request.Recall.class)) {
+        if (questions.awaitsNotes() && allows(Request.Recall.class)) {
             return new Request.Recall();
         }
         if (now.at() >= pollAt && allows(Request.Poll.class)) {
@@ -535,6 +493,8 @@ public final class TableProtocol {
         }
         NodeRow dead = beats.dead(now.at());
         if (dead != null && allows(Request.Fence.class)) {
+            // Rule 6: the statement compares the beat, so it fails if that life has had a heartbeat since the last
+            // poll.
             return new Request.Fence(dead.life(), dead.beat());
         }
         Request find = nextFind();
@@ -542,6 +502,7 @@ public final class TableProtocol {
             return find;
         }
         if (!isSettled()) {
+            // Rule 8: this server may have lost takes whose children still run. Another node may finish its wait first.
             return !present.server.incarnationMayReturn() && now.at() >= lookAt ? new Request.Look() : null;
         }
         doubted = null;
@@ -555,7 +516,7 @@ public final class TableProtocol {
             return new Request.Count(present.id);
         }
         Request towardsKey = nextTowardsKey(present);
-        if (towardsKey != null || open.isEmpty()) {
+        if (towardsKey != null || !wanted.hasOpen()) {
             return towardsKey;
         }
         if (isNudged && allows(Request.Poll.class)) {
@@ -567,12 +528,12 @@ public final class TableProtocol {
             return null;
         }
         readFreeAt = now.at() + rules.lease().nanos();
-        open.forEach(key -> unknown.put(key, contest(key).name));
+        wanted.readOpenAgain();
         return nextFind();
     }
 
     private @Nullable Request nextTowardsKey(Life present) {
-        Request take = awaitsNotes ? null : nextTake(present);
+        Request take = questions.awaitsNotes() ? null : nextTake(present);
         Request request = take == null ? watchlist.nextFree(now.at()) : take;
         return request == null ? watchlist.nextRead(now.at()) : request;
     }
@@ -582,24 +543,26 @@ public final class TableProtocol {
     }
 
     private @Nullable Request nextFind() {
-        SortedMap<String, String> names = setbacks.batch(Request.Find.class, unknown, now.at());
+        SortedMap<String, String> names = setbacks.batch(Request.Find.class, wanted.unknown(), now.at());
         return names.isEmpty() ? null : new Request.Find(names);
     }
 
     /** Leaves out a key whose release is not confirmed, because a late release could free the key in its new term. */
     private @Nullable Request nextTake(Life present) {
-        SortedMap<String, Long> due = new TreeMap<>(free);
-        due.keySet().removeIf(key -> now.at() < contest(key).leftUntil || givenUp.containsKey(key));
+        SortedMap<String, Long> due = wanted.freeAt(now.at());
+        due.keySet().removeIf(givenUp::containsKey);
         SortedMap<String, Tokens> keys = new TreeMap<>();
         previousTokens.clear();
         setbacks.batch(Request.Take.class, due, now.at())
                 .forEach((key, seen) -> keys.put(key, new Tokens(seen, nextToken(present, key, seen))));
-        keys.forEach((key, tokens) -> previousTokens.put(key, previousToken(present, contest(key), tokens.seen())));
+        keys.forEach(
+                (key, tokens) -> previousTokens.put(key, previousToken(present, wanted.contest(key), tokens.seen())));
         return keys.isEmpty()
                 ? null
                 : new Request.Take(present.id, present.server.incarnation(), present.lowestBeat, keys);
     }
 
+    /** Rule 4: a failover may lose the latest token, so the clock keeps tokens rising. */
     private long nextToken(Life present, String key, long seen) {
         long clock = now.wallMicros() / 1000;
         long sent = present.raisedTokens.getOrDefault(key, seen);
@@ -615,103 +578,132 @@ public final class TableProtocol {
     private void replied(Flight done, Reply reply) {
         flight = null;
         if (done.request instanceof Request.Load) {
-            loadAt = now.at() + Math.min(rules.poll(), now.at() - done.sent.at());
+            questions.delayLoads(now.at() + Math.min(rules.poll(), now.at() - done.sent.at()));
         }
         if (reply instanceof Reply.Undone) {
-            pausedUntil = now.at() + rules.poll() / 4;
+            pausedUntil = now.at() + rules.poll() / 4; // it has lost a race in the database, which is no outage
             failed(done.request, reply);
-            return;
-        }
-        boolean isTrusted = life != null && life.trust != null;
-        if (reply instanceof Reply.None || reply instanceof Reply.Refused) {
-            boolean isRefused = reply instanceof Reply.Refused;
-            failures++;
-            pausedUntil =
-                    now.at() + (isRefused && !isTrusted && !hurries ? rules.backoff(failures) : rules.pause(failures));
-            if (done.request instanceof Request.Leave || (isTrusted && isDelayedAlone(done.request))) {
-                setbacks.failed(done.request, isRefused, now.at());
+        } else if (reply instanceof Reply.None || reply instanceof Reply.Refused) {
+            unanswered(done.request, reply);
+        } else {
+            if (isTrusted() || done.request instanceof Request.Beat) {
+                failures = 0;
             }
-            failed(done.request, reply);
-            if (life != null && life.move != null && isRefused && done.request instanceof Request.Look) {
-                endForLostRows(life); // for example, this server's first wait is too short for this node's lease
-            } else if (life != null
-                    && (life.isInterrupted
-                            || (life.holds > 0 && (!isRefused || done.request instanceof Request.Beat)))) {
-                interrupt(life);
+            setbacks.succeeded(done.request);
+            if (!repliedAboutLives(done.request, reply, done.sent)
+                    && !repliedAboutKeys(done.request, reply)
+                    && !repliedAboutMessages(done.request, reply)) {
+                throw new IllegalArgumentException("A reply " + reply + " does not answer " + done.request + ".");
             }
-            return;
         }
-        if (isTrusted || done.request instanceof Request.Beat) {
-            failures = 0;
+    }
+
+    private boolean isTrusted() {
+        return life != null && life.trust != null;
+    }
+
+    /** Rule 2: an error or a missing reply neither extends the lease nor ends it. The children go on while this node tries again. */
+    private void unanswered(Request request, Reply reply) {
+        boolean isRefused = reply instanceof Reply.Refused;
+        failures++;
+        pausedUntil =
+                now.at() + (isRefused && !isTrusted() && !hurries ? rules.backoff(failures) : rules.pause(failures));
+        if (request instanceof Request.Leave || (isTrusted() && isDelayedAlone(request))) {
+            setbacks.failed(request, isRefused, now.at());
         }
-        setbacks.succeeded(done.request);
-        if (done.request instanceof Request.Look && reply instanceof Reply.Looked looked) {
+        failed(request, reply);
+        if (life != null && life.change != null && isRefused && request instanceof Request.Look) {
+            endForLostRows(life); // for example, this server's first wait is too short for this node's lease
+        } else if (life != null
+                && (life.isInterrupted || (life.holds > 0 && (!isRefused || request instanceof Request.Beat)))) {
+            interrupt(life);
+        }
+    }
+
+    /** Returns false for any other reply, as the next two methods do. A life may have ended while its request was under way. */
+    private boolean repliedAboutLives(Request request, Reply reply, Moment sent) {
+        if (request instanceof Request.Look && reply instanceof Reply.Looked looked) {
             looked(looked.server());
-        } else if (done.request instanceof Request.Enter enter && reply instanceof Reply.Rows) {
+        } else if (request instanceof Request.Enter enter && reply instanceof Reply.Rows) {
             if (life != null && isPresent(enter.life())) {
                 life.entered = true;
                 beatAt = now.at();
             }
-        } else if (done.request instanceof Request.Beat beat && reply instanceof Reply.Rows rows) {
+        } else if (request instanceof Request.Beat beat && reply instanceof Reply.Rows rows) {
             if (life != null && isPresent(beat.life())) {
-                beaten(life, beat, rows.count(), done.sent);
+                beaten(life, beat, rows.count(), sent);
             }
-        } else if (done.request instanceof Request.Poll && reply instanceof Reply.Nodes nodes) {
-            polled(nodes.rows(), done.sent);
+        } else if (request instanceof Request.Poll && reply instanceof Reply.Nodes nodes) {
+            polled(nodes.rows(), sent);
             mailbox.polled(nodes.texts());
-        } else if (done.request instanceof Request.Hear && reply instanceof Reply.Texts heard) {
-            mailbox.heard(heard.rows(), now.at()).stream()
-                    .filter(text -> !unused.hear(text))
-                    .forEach(text -> actions.add(new Action.Told(text)));
-        } else if (done.request instanceof Request.Forget forget && reply instanceof Reply.Rows) {
-            mailbox.forgotten(forget.sender(), forget.upTo());
-        } else if (done.request instanceof Request.Fence fence && reply instanceof Reply.Rows) {
+        } else if (request instanceof Request.Fence fence && reply instanceof Reply.Rows) {
             beats.forget(fence.life());
-            if (open.stream().anyMatch(key -> fence.life().equals(contest(key).lastHolder))) {
+            if (wanted.waitsFor(fence.life())) {
                 actions.add(new Action.WaitedOut());
             }
             readFreeAt = now.at();
-        } else if (done.request instanceof Request.Leave leave && reply instanceof Reply.Rows) {
+        } else if (request instanceof Request.Leave leave && reply instanceof Reply.Rows) {
             over.removeIf(each -> each.id.equals(leave.life()));
             readFreeAt = now.at();
             actions.add(new Action.Nudge());
-        } else if (done.request instanceof Request.Find find && reply instanceof Reply.Keys keys) {
-            found(find, keys);
-            keys.holders().forEach(this::isHeld);
-        } else if (done.request instanceof Request.Take take && reply instanceof Reply.Keys keys) {
-            took(take, keys.tokens());
-        } else if (done.request instanceof Request.Release release && reply instanceof Reply.Rows) {
-            released(release);
-            actions.add(new Action.Nudge());
-        } else if (done.request instanceof Request.Announce && reply instanceof Reply.Rows) {
-            announced();
-        } else if (done.request instanceof Request.ReadTerms read && reply instanceof Reply.Terms terms) {
-            watchlist.read(read.keys(), terms.rows(), now.at());
-        } else if (done.request instanceof Request.Free freed && reply instanceof Reply.Rows) {
-            freed.keys().forEach(this::isFreed);
-        } else if (done.request instanceof Request.Count count && reply instanceof Reply.Rows rows) {
-            countAt = now.at() + rules.lease().nanos();
-            countDiffers = life != null && isPresent(count.life()) && rows.count() != life.holds + givenUp.size();
-        } else if (done.request instanceof Request.ReadOwn own && reply instanceof Reply.Keys keys) {
-            if (life != null && isPresent(own.life())) {
-                compare(life, keys.tokens());
-            }
-        } else if (done.request instanceof Request.Settle && reply instanceof Reply.Rows) {
+        } else if (request instanceof Request.Settle && reply instanceof Reply.Rows) {
             if (life != null) {
                 life.settles = false;
             }
-        } else if (done.request instanceof Request.Question question) {
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    private boolean repliedAboutKeys(Request request, Reply reply) {
+        if (request instanceof Request.Find find && reply instanceof Reply.Keys keys) {
+            wanted.found(find, keys);
+            keys.holders().forEach(this::noteHolder);
+        } else if (request instanceof Request.Take take && reply instanceof Reply.Keys keys) {
+            took(take, keys.tokens());
+        } else if (request instanceof Request.Release release && reply instanceof Reply.Rows) {
+            released(release);
+            actions.add(new Action.Nudge());
+        } else if (request instanceof Request.Announce && reply instanceof Reply.Rows) {
+            announced();
+        } else if (request instanceof Request.ReadTerms read && reply instanceof Reply.Terms terms) {
+            watchlist.read(read.keys(), terms.rows(), now.at());
+        } else if (request instanceof Request.Free freed && reply instanceof Reply.Rows) {
+            freed.keys().forEach((key, token) -> wanted.markFreed(key, token, now.at()));
+        } else if (request instanceof Request.Count count && reply instanceof Reply.Rows rows) {
+            countAt = now.at() + rules.lease().nanos();
+            countDiffers = life != null && isPresent(count.life()) && rows.count() != life.holds + givenUp.size();
+        } else if (request instanceof Request.ReadOwn own && reply instanceof Reply.Keys keys) {
+            if (life != null && isPresent(own.life())) {
+                compare(life, keys.tokens());
+            }
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    private boolean repliedAboutMessages(Request request, Reply reply) {
+        if (request instanceof Request.Hear && reply instanceof Reply.Texts heard) {
+            mailbox.heard(heard.rows(), now.at()).stream()
+                    .filter(text -> !unused.hear(text))
+                    .forEach(text -> actions.add(new Action.Told(text)));
+        } else if (request instanceof Request.Forget forget && reply instanceof Reply.Rows) {
+            mailbox.forgotten(forget.sender(), forget.upTo());
+        } else if (request instanceof Request.Question question) {
             if (reply instanceof Reply.Notes notes) {
                 recalled(notes.texts());
             }
-            answer(question, reply instanceof Reply.Unmarked all ? living(all) : reply);
-        } else if (done.request instanceof Request.Recall) {
+            actions.addAll(questions.answer(question, reply instanceof Reply.Unmarked all ? living(all) : reply));
+        } else if (request instanceof Request.Recall) {
             recalled(reply instanceof Reply.Notes notes ? notes.texts() : Map.of());
-        } else if (done.request instanceof Request.Say && reply instanceof Reply.Rows) {
+        } else if (request instanceof Request.Say && reply instanceof Reply.Rows) {
             mailbox.said();
         } else {
-            throw new IllegalArgumentException("A reply " + reply + " does not answer " + done.request + ".");
+            return false;
         }
+        return true;
     }
 
     /**
@@ -732,9 +724,12 @@ public final class TableProtocol {
                 && life != null
                 && isPresent(enter.life())
                 && !rules.mayInsertAgain()) {
+            // Rule 1: the first insert may still arrive, and would bring back a life that others have fenced.
             end(life, Loss.DISCONNECTED);
         } else if (request instanceof Request.Take take && isUnknown) {
-            free.keySet().removeAll(take.keys().keySet());
+            // The take may have succeeded. No child starts without its reply, and the count finds such keys for a
+            // release.
+            wanted.markTried(take);
             readFreeAt = now.at();
             countAt = now.at();
         } else if (request instanceof Request.Leave leave && closing) {
@@ -744,14 +739,14 @@ public final class TableProtocol {
         } else if (request instanceof Request.Fence fence) {
             beats.putLast(fence.life());
         } else if (request instanceof Request.Question question && isUnknown) {
-            answer(question, new Reply.None());
+            actions.addAll(questions.answer(question, new Reply.None()));
         } else if (request instanceof Request.Say) {
             mailbox.failed();
         } else if (request instanceof Request.Announce) {
             announced(); // without an announcement, others only wait longer
         }
         if ((life == null || life.isInterrupted) && isUnknown) {
-            List.copyOf(questions.keySet()).forEach(question -> answer(question, new Reply.None()));
+            actions.addAll(questions.failAll());
         }
     }
 
@@ -762,20 +757,9 @@ public final class TableProtocol {
     }
 
     private void recalled(Map<String, String> notes) {
-        awaitsNotes = false;
+        questions.gotNotes();
         setbacks.succeeded(new Request.Recall());
         actions.add(new Action.Recalled(notes));
-    }
-
-    /** A load that was asked for after the request was sent needs a read of its own, or it could miss a write. */
-    private void answer(Request.Question sent, Reply reply) {
-        List<Long> numbers = sent instanceof Request.Load ? loads() : List.of(sent.number());
-        numbers.stream().filter(number -> number <= sent.number()).forEach(number -> answer(number, reply));
-    }
-
-    private void answer(long question, Reply reply) {
-        questions.remove(question);
-        actions.add(new Action.Answer(question, reply));
     }
 
     private void looked(Server server) {
@@ -785,11 +769,11 @@ public final class TableProtocol {
             if (!closing) {
                 life = new Life(newLifeId.get(), server);
             }
-        } else if (life.move != null) {
+        } else if (life.change != null) {
             if (rules.isAnother(life.server, server)) {
-                life.move = new Move(server, false);
+                life.change = new ServerChange(server, false);
             } else {
-                endForLostRows(life);
+                endForLostRows(life); // the same server has lost the row, so it was fenced or restored
             }
         } else if (!isSettled() && server.incarnation().equals(life.server.incarnation()) && mayTakeAtOnce(server)) {
             life.takesFrom = now.at();
@@ -806,7 +790,7 @@ public final class TableProtocol {
             missedRows(present);
             return;
         }
-        Server target = present.move == null ? null : present.move.target();
+        Server target = present.change == null ? null : present.change.target();
         if (target != null) {
             present.arriveAt(target);
         }
@@ -814,7 +798,9 @@ public final class TableProtocol {
             begin(present);
         }
         present.isInterrupted = false;
+        // Rule 10: a lower beat in the row would mean that a dump was restored.
         present.lowestBeat = beat.number();
+        // Rule 2: others may have read this beat as soon as it was sent, and count their wait for a fence from then.
         present.trust = rules.trustedFrom(sent, now);
         present.freedTold = beat.freed();
         mark.confirmed(beat, now.at(), now.at() + rules.firstWait(present.server));
@@ -824,7 +810,7 @@ public final class TableProtocol {
     }
 
     private void begin(Life present) {
-        awaitsNotes = recalls;
+        questions.doubtNotes();
         pollAt = now.at();
         readFreeAt = now.at();
         countAt = now.at() + rules.lease().nanos();
@@ -846,7 +832,7 @@ public final class TableProtocol {
             ours.add(life.id);
             Set<String> proven = life.polled(rows);
             if (life.hasWaited) {
-                proven.forEach(this::findKeysAgain);
+                proven.forEach(wanted::forgetRowsOf);
             }
             for (NodeRow row : rows) {
                 if (row.life().equals(life.id)) {
@@ -861,52 +847,9 @@ public final class TableProtocol {
         }
     }
 
-    /** Until a life has moved, keys may name it whose release and later terms the server has lost. */
-    private void findKeysAgain(String holder) {
-        for (Contest contest : contests.values()) {
-            if (holder.equals(contest.lastHolder)) {
-                contest.lastHolder = null;
-                unknown.put(contest.key, contest.name);
-            }
-        }
-    }
-
-    private void found(Request.Find find, Reply.Keys keys) {
-        unknown.keySet().removeAll(find.keys().keySet());
-        free.keySet().removeAll(find.keys().keySet());
-        keys.tokens().forEach((key, token) -> {
-            isFree(key, token);
-            if (open.contains(key) && rules.provesEnd(keys.released().contains(key))) {
-                contest(key).ended = token;
-            }
-        });
-    }
-
-    private void isFree(String key, long token) {
-        watchlist.ended(key);
-        if (open.contains(key)) {
-            free.put(key, token);
-        }
-    }
-
-    /** The key may have a later term by now. The take compares the token, and then fails. */
-    private void isFreed(String key, long token) {
-        isFree(key, token);
-        if (open.contains(key)) {
-            contest(key).leftUntil = now.at(); // another node has had its turn
-            contest(key).ended = token;
-        }
-    }
-
-    private void seek(String key, @Nullable String holder) {
-        if (open.contains(key)) {
-            watchlist.seek(key, holder);
-        }
-    }
-
-    private void isHeld(String key, String holder) {
-        seek(key, holder);
-        Contest contest = contests.get(key);
+    private void noteHolder(String key, String holder) {
+        wanted.seek(key, holder);
+        Contest contest = wanted.find(key);
         if (contest != null && life != null && life.hasPolled() && !isPresent(holder)) {
             contest.lastHolder = holder;
         }
@@ -925,12 +868,12 @@ public final class TableProtocol {
     }
 
     private void took(Request.Take take, Map<String, Long> taken) {
-        free.keySet().removeAll(take.keys().keySet());
+        wanted.markTried(take);
         if (life == null || !isPresent(take.life())) {
             return; // these keys come free when the ended life's row is deleted
         }
         for (Map.Entry<String, Long> each : taken.entrySet()) {
-            Contest contest = contests.get(each.getKey());
+            Contest contest = wanted.find(each.getKey());
             OptionalLong previous = previousTokens.getOrDefault(each.getKey(), OptionalLong.empty());
             if (contest == null || !contest.isOpen()) {
                 giveUp(each.getKey(), each.getValue(), previous);
@@ -940,7 +883,7 @@ public final class TableProtocol {
             contest.held = held;
             life.holds++;
             holds.put(held.id(), held);
-            reopen(contest);
+            wanted.reopen(contest);
             Action.Grant grant =
                     new Action.Grant(held.claim(), held.id(), life.id, held.token(), previous, contest.ended);
             if (!announcer.delays(contest.key, grant)) {
@@ -948,7 +891,9 @@ public final class TableProtocol {
             }
             contest.lastHolder = life.id;
         }
-        take.keys().keySet().forEach(key -> seek(key, null)); // other nodes were quicker for the keys that stay open
+        take.keys()
+                .keySet()
+                .forEach(key -> wanted.seek(key, null)); // other nodes were quicker for the keys that stay open
     }
 
     private void announced() {
@@ -963,14 +908,11 @@ public final class TableProtocol {
         long leftUntil = beats.areThereOthers() ? now.at() + rules.poll() * 3 / 2 : now.at();
         release.keys().forEach((key, token) -> {
             givenUp.remove(key, token);
-            isFree(key, token);
-            if (open.contains(key)) {
-                contest(key).leftUntil = leftUntil;
-                watchlist.seek(key, null);
-            }
+            wanted.markReleased(key, token, leftUntil);
         });
-        if (life.move != null && givenUp.isEmpty() && rules.readsAgainAfterReleases()) {
-            life.move = new Move(life.move.target(), false);
+        if (life.change != null && givenUp.isEmpty() && rules.readsAgainAfterReleases()) {
+            // A release names no incarnation, so another server may have answered it.
+            life.change = new ServerChange(life.change.target(), false);
         }
     }
 
@@ -981,9 +923,9 @@ public final class TableProtocol {
             endForLostRows(present);
             return;
         }
-        if (present.move != null) {
+        if (present.change != null) {
             if (rules.isReadFromTarget(tokens.size())) {
-                present.move = new Move(present.move.target(), true);
+                present.change = new ServerChange(present.change.target(), true);
                 keepShown(present, tokens);
             } else {
                 endForLostRows(present);
@@ -997,7 +939,7 @@ public final class TableProtocol {
             }
         }
         tokens.forEach((key, token) -> {
-            Contest contest = contests.get(key);
+            Contest contest = wanted.find(key);
             if (contest == null || contest.held == null || contest.held.life() != present) {
                 boolean neverStarted = givenUp.putIfAbsent(key, token) == null;
                 if (neverStarted && contest != null) {

@@ -75,6 +75,8 @@ final class ExploreImage extends Image {
                     "TableProtocol.actions",
                     "Flight.number",
                     "Beats.rules",
+                    "WantedKeys.rules",
+                    "WantedKeys.watchlist",
                     "Watchlist.rules",
                     "Watchlist.setbacks",
                     "Announcer.rules",
