@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
@@ -141,6 +142,25 @@ class LosingAKeyTest {
         assertThat(puppets.all).hasSize(2);
         assertThat(singleton.state()).isEqualTo(State.STANDBY);
         assertThat(stage.heard.get(stage.heard.size() - 1).reason()).isEqualTo(Reason.EXPIRED);
+    }
+
+    /** The mutant of that rule. The check reaches a tree through the thread that starts it, so another thread leaves it out. */
+    @Test
+    void a_tree_without_that_check_restarts_its_child_after_the_end_of_the_lease() {
+        Stage stage = Stage.simpleWithLease();
+        Stage.Puppets puppets = stage.puppets();
+        ChildSpec tree = ChildSpec.tree("child", Supervisor.oneForOne(puppets.spec()));
+        FutureTask<Child> unchecked = new FutureTask<>(() -> tree.start().start(stage.time));
+        stage.run(tree.start(() -> {
+            new Thread(unchecked).start();
+            return unchecked.get();
+        }));
+
+        stage.hold().deadBy(stage.time.nanos());
+        puppets.last().end(Stage.failed("after the lease"));
+        stage.time.runUntilIdle();
+
+        assertThat(puppets.all).hasSize(2);
     }
 
     @Test

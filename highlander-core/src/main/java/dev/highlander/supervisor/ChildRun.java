@@ -69,9 +69,9 @@ public final class ChildRun {
     private @Nullable Consumer<Child> asked;
     private boolean over;
 
-    /** Makes a run, which {@link #start} begins. The listener of a singleton also decides whether anything may start. */
+    /** Makes a run, which {@link #start} begins. Nothing is checked before its start. */
     public ChildRun(ChildSpec spec, Time time, Listener listener) {
-        this(spec, time, listener, listener instanceof StartPermit own ? own : StartPermit.ALWAYS);
+        this(spec, time, listener, StartPermit.ALWAYS);
     }
 
     ChildRun(ChildSpec spec, Time time, Listener listener, StartPermit permit) {
@@ -79,6 +79,11 @@ public final class ChildRun {
         this.time = spec.threadsBy(time);
         this.listener = listener;
         this.permit = permit;
+    }
+
+    /** Makes a run that calls {@code check} just before it starts its child, or any child in that child's tree. If that throws, the start fails. */
+    public static ChildRun checked(ChildSpec spec, Time time, Listener listener, Runnable check) {
+        return new ChildRun(spec, time, listener, check::run);
     }
 
     /** Starts the child. Call this once. */

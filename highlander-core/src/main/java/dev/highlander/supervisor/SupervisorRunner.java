@@ -44,10 +44,6 @@ final class SupervisorRunner implements Child {
     private final Runnable wake; // made beforehand, since there may be no memory for it later
     private volatile List<ChildInfo> children;
 
-    SupervisorRunner(SupervisorSpec spec, Time time) {
-        this(spec, time, StartPermit.ALWAYS);
-    }
-
     SupervisorRunner(SupervisorSpec spec, Time time, StartPermit permit) {
         spec.check();
         this.spec = spec;

@@ -1,5 +1,6 @@
 package dev.highlander.supervisor;
 
+import dev.highlander.internal.supervisor.StartPermit;
 import dev.highlander.supervisor.ChildState.Traits;
 import dev.highlander.supervisor.SupervisorMachine.Policy;
 import dev.highlander.time.DurationText;
@@ -156,13 +157,16 @@ public final class SupervisorSpec {
     /**
      * Starts the children in order, and returns when all have been started.
      *
+     * <p>This supervisor knows of no key, even if a singleton's task starts it. Give a singleton a {@link ChildSpec#tree} instead, because
+     * only such a tree stops restarting its children when the key is lost.
+     *
      * @throws StartFailedException if a child could not be started; the earlier children have been stopped, in reverse
      * @throws InterruptedException if the thread was interrupted; all children have been stopped
      * @throws KillIgnoredException if the start failed or was interrupted, and a child has ignored its kill
      * @throws IllegalArgumentException if a child is significant and this supervisor never shuts itself down
      */
     public Supervisor start() throws InterruptedException {
-        SupervisorRunner runner = new SupervisorRunner(this, time());
+        SupervisorRunner runner = new SupervisorRunner(this, time(), StartPermit.ALWAYS);
         if (settings.closedByShutdownHook) {
             OpenSupervisors.add(runner);
         }

@@ -4,6 +4,7 @@ import static dev.highlander.supervisor.Supervisor.oneForOne;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import dev.highlander.internal.supervisor.StartPermit;
 import dev.highlander.supervisor.SupervisorMachine.Event;
 import dev.highlander.testkit.ManualTime;
 import java.time.Duration;
@@ -69,7 +70,7 @@ class BrokenChildrenTest {
     }
 
     private SupervisorRunner start(SupervisorSpec spec) {
-        SupervisorRunner runner = new SupervisorRunner(spec.name("app"), time);
+        SupervisorRunner runner = new SupervisorRunner(spec.name("app"), time, StartPermit.ALWAYS);
         runner.begin();
         time.runUntilIdle();
         return runner;

@@ -4,6 +4,7 @@ import static dev.highlander.supervisor.Supervisor.oneForOne;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.internal.supervisor.StartPermit;
 import dev.highlander.testkit.ManualTime;
 import java.io.IOException;
 import java.time.Duration;
@@ -65,7 +66,7 @@ class EndThatNobodyAskedForTest {
     }
 
     private SupervisorRunner start(ChildSpec child) {
-        SupervisorRunner app = new SupervisorRunner(oneForOne(child).name("app"), time);
+        SupervisorRunner app = new SupervisorRunner(oneForOne(child).name("app"), time, StartPermit.ALWAYS);
         app.begin();
         time.runUntilIdle();
         return app;

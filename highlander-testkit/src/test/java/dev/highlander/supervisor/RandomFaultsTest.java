@@ -2,6 +2,7 @@ package dev.highlander.supervisor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.internal.supervisor.StartPermit;
 import dev.highlander.supervisor.ChildState.Traits;
 import dev.highlander.supervisor.SupervisorMachine.Event;
 import dev.highlander.supervisor.SupervisorMachine.Policy;
@@ -123,7 +124,7 @@ class RandomFaultsTest {
             this.random = new Random(number * 0x9E3779B97F4A7C15L + 1);
             this.machines = machines;
             this.root = new Branch(1);
-            this.real = new SupervisorRunner(tree(root, "", 3), time);
+            this.real = new SupervisorRunner(tree(root, "", 3), time, StartPermit.ALWAYS);
         }
 
         private SupervisorSpec tree(Branch branch, String path, int depth) {

@@ -2,6 +2,7 @@ package dev.highlander.supervisor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.internal.supervisor.StartPermit;
 import dev.highlander.supervisor.ChildState.Traits;
 import dev.highlander.supervisor.ModelTree.Plan;
 import dev.highlander.supervisor.ModelTree.Spec;
@@ -105,7 +106,7 @@ class RandomTreesTest {
             random = new Random(number * 0x9E3779B97F4A7C15L);
             plan = ModelTree.plan(random, "", 3);
             model = new ModelTree(plan, expected, null);
-            real = new SupervisorRunner(spec(plan), time);
+            real = new SupervisorRunner(spec(plan), time, StartPermit.ALWAYS);
         }
 
         void check() {

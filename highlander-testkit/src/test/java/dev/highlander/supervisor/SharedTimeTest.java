@@ -2,6 +2,7 @@ package dev.highlander.supervisor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.internal.supervisor.StartPermit;
 import dev.highlander.testkit.ManualTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +46,8 @@ class SharedTimeTest {
 
     private List<String> toldAfterALoss(boolean obey) {
         ChildSpec inner = ChildSpec.tree("inner", Supervisor.oneForOne(child("b", obey), child("c", obey)));
-        SupervisorRunner app = new SupervisorRunner(Supervisor.oneForAll(child("a", obey), inner), time);
+        SupervisorRunner app =
+                new SupervisorRunner(Supervisor.oneForAll(child("a", obey), inner), time, StartPermit.ALWAYS);
         app.begin();
         time.runUntilIdle();
         app.stop(StopReason.LOST, begin + 10_000_000_000L);

@@ -2,7 +2,6 @@ package dev.highlander.internal.singleton;
 
 import dev.highlander.internal.log.LastingLog;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
-import dev.highlander.internal.supervisor.StartPermit;
 import dev.highlander.internal.supervisor.StopHooks;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildRun;
@@ -25,7 +24,7 @@ import java.util.function.Consumer;
  * One run of a singleton's child. Passes the term to the child's start, and runs the term's stop hooks before stopping
  * the child.
  */
-final class ChildUnderTerm implements Start, StartPermit, ChildRun.Listener {
+final class ChildUnderTerm implements Start, ChildRun.Listener {
     private static final System.Logger LOG = LastingLog.named("dev.highlander");
     private static final long LONGEST_HOOK_NANOS = 5_000_000_000L;
 
@@ -53,7 +52,7 @@ final class ChildUnderTerm implements Start, StartPermit, ChildRun.Listener {
         this.decisions = decisions;
         this.executor = executor;
         this.events = events;
-        this.run = new ChildRun(spec.start(this), time, this);
+        this.run = ChildRun.checked(spec.start(this), time, this, term::ensureHeld);
     }
 
     HeldTerm term() {
@@ -70,11 +69,6 @@ final class ChildUnderTerm implements Start, StartPermit, ChildRun.Listener {
 
     void begin() {
         run.start();
-    }
-
-    @Override
-    public void ensureMayStart() {
-        term.ensureHeld();
     }
 
     @Override
