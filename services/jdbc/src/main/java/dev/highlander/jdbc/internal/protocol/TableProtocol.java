@@ -550,7 +550,7 @@ public final class TableProtocol {
     /** Leaves out a key whose release is not confirmed, because a late release could free the key in its new term. */
     private @Nullable Request nextTake(Life present) {
         SortedMap<String, Long> due = wanted.freeAt(now.at());
-        due.keySet().removeIf(givenUp::containsKey);
+        due.keySet().removeAll(givenUp.keySet());
         SortedMap<String, Tokens> keys = new TreeMap<>();
         previousTokens.clear();
         setbacks.batch(Request.Take.class, due, now.at())
