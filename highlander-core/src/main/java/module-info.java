@@ -49,8 +49,10 @@ module dev.highlander.core {
     exports dev.highlander.internal.thread to
             dev.highlander.cluster,
             dev.highlander.jdbc,
+            dev.highlander.kubernetes,
             dev.highlander.page,
             dev.highlander.postgres,
+            dev.highlander.redis,
             dev.highlander.spring;
     exports dev.highlander.internal.verdict to
             dev.highlander.page;

@@ -1,5 +1,6 @@
 package dev.highlander.kubernetes.internal;
 
+import dev.highlander.internal.thread.Untraced;
 import dev.highlander.store.spi.StoreException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -93,7 +94,8 @@ public final class ApiClient implements AutoCloseable {
 
     /** The client's own timeout would not cover the body. */
     private Reply exchange(Link link, HttpRequest.Builder request, long deadline) {
-        var pending = link.client.sendAsync(link.signed(request), BodyHandlers.ofString(StandardCharsets.UTF_8));
+        var pending = Untraced.call(
+                () -> link.client.sendAsync(link.signed(request), BodyHandlers.ofString(StandardCharsets.UTF_8)));
         var unused = pending.thenRun(() -> answered(link.client));
         try {
             return reply(pending.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS));
@@ -118,11 +120,11 @@ public final class ApiClient implements AutoCloseable {
     Optional<Reply> watch(String path, Predicate<Json> events) throws InterruptedException {
         Link link = link(false);
         Lines lines = new Lines(events);
-        var pending = link.client.sendAsync(
+        var pending = Untraced.call(() -> link.client.sendAsync(
                 link.signed(request(path)),
                 head -> head.statusCode() == 200
                         ? BodySubscribers.fromLineSubscriber(lines, any -> "", StandardCharsets.UTF_8, "\n")
-                        : BodySubscribers.ofString(StandardCharsets.UTF_8));
+                        : BodySubscribers.ofString(StandardCharsets.UTF_8)));
         try {
             CompletableFuture.anyOf(pending, lines.ended).get();
             return lines.ended.isDone()

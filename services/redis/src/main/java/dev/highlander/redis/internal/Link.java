@@ -1,5 +1,6 @@
 package dev.highlander.redis.internal;
 
+import dev.highlander.internal.thread.Untraced;
 import dev.highlander.redis.internal.RedisUrl.Address;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -117,7 +118,7 @@ final class Link implements AutoCloseable {
     }
 
     Object call(Command command, byte[]... arguments) {
-        jedis.sendCommand(command, arguments);
+        Untraced.of(() -> jedis.sendCommand(command, arguments)).run();
         Object reply = jedis.getOne();
         return reply == null ? List.of() : reply;
     }

@@ -1,5 +1,6 @@
 package dev.highlander.jdbc.internal.connection;
 
+import dev.highlander.internal.thread.Untraced;
 import dev.highlander.time.Time;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -44,7 +45,7 @@ public final class LogIns {
     /** Begins one more log-in if the result of {@link #next} still waits. The first log-in that ends completes that result. */
     public synchronized void beginAnother() {
         if (!latest.isDone()) {
-            loggingIn = time.fork("highlander-jdbc-log-in " + node, this::logIn);
+            loggingIn = time.fork("highlander-jdbc-log-in " + node, Untraced.of(this::logIn));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.highlander.jdbc.internal.session;
 
+import dev.highlander.internal.thread.Untraced;
 import dev.highlander.jdbc.internal.connection.Connector;
 import dev.highlander.jdbc.internal.connection.LogIns;
 import dev.highlander.jdbc.internal.sql.JobTable;
@@ -179,13 +180,14 @@ final class JobLink {
         CompletableFuture<T> result = new CompletableFuture<>();
         boolean isIntact = false;
         try {
-            var unused = Time.system().fork("highlander-jdbc-jobs " + node, () -> {
+            Runnable work = () -> {
                 try {
                     result.complete(call.run());
                 } catch (SQLException | RefusedException | RuntimeException | LinkageError e) {
                     result.completeExceptionally(e);
                 }
-            });
+            };
+            var unused = Time.system().fork("highlander-jdbc-jobs " + node, Untraced.of(work));
             T value = result.get(limit.toNanos(), TimeUnit.NANOSECONDS);
             isIntact = true;
             return value;

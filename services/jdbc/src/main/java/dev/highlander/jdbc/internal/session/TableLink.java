@@ -1,5 +1,6 @@
 package dev.highlander.jdbc.internal.session;
 
+import dev.highlander.internal.thread.Untraced;
 import dev.highlander.jdbc.internal.connection.Connector;
 import dev.highlander.jdbc.internal.connection.LogIns;
 import dev.highlander.jdbc.internal.protocol.Reply;
@@ -74,7 +75,7 @@ final class TableLink {
         this.connector = connector;
         this.identity = identity;
         this.connection = logIns.next();
-        var unused = time.fork("highlander-jdbc-connection " + identity.name(), this::work);
+        var unused = time.fork("highlander-jdbc-connection " + identity.name(), Untraced.of(this::work));
     }
 
     boolean isOver() {

@@ -1,6 +1,7 @@
 package dev.highlander.postgres.internal.job;
 
 import dev.highlander.internal.thread.Daemons;
+import dev.highlander.internal.thread.Untraced;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LocksUnavailableException;
@@ -86,7 +87,7 @@ public final class JobConnection implements AutoCloseable {
                 1,
                 TimeUnit.MINUTES,
                 new LinkedBlockingQueue<>(),
-                work -> Daemons.thread(name, JobConnection.class.getClassLoader(), work));
+                work -> Daemons.thread(name, JobConnection.class.getClassLoader(), Untraced.of(work)));
         worker.allowCoreThreadTimeOut(true);
     }
 

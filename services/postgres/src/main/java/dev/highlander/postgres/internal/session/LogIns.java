@@ -1,6 +1,7 @@
 package dev.highlander.postgres.internal.session;
 
 import dev.highlander.internal.thread.Daemons;
+import dev.highlander.internal.thread.Untraced;
 import dev.highlander.lock.Lease;
 import dev.highlander.postgres.internal.protocol.Intervals;
 import dev.highlander.postgres.internal.protocol.LogInLimit;
@@ -85,7 +86,7 @@ final class LogIns {
                 }
             }
         };
-        Daemons.thread("highlander-postgres-log-in " + node, LogIns.class.getClassLoader(), work)
+        Daemons.thread("highlander-postgres-log-in " + node, LogIns.class.getClassLoader(), Untraced.of(work))
                 .start();
     }
 }

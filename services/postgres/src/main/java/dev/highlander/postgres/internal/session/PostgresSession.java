@@ -4,6 +4,7 @@ import dev.highlander.internal.lifeline.Announcement;
 import dev.highlander.internal.lifeline.AnnouncementFormat;
 import dev.highlander.internal.lifeline.RunId;
 import dev.highlander.internal.thread.Daemons;
+import dev.highlander.internal.thread.Untraced;
 import dev.highlander.lock.Check;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
@@ -185,8 +186,8 @@ public final class PostgresSession implements Runnable {
         // This is a platform thread, because interrupting a virtual one inside a driver's call closes the connection.
         // Its class loader lets the driver find WakeableSocketFactory, and keeps no class loader of an application
         // alive.
-        this.thread =
-                Daemons.thread("highlander-postgres " + node.name(), PostgresSession.class.getClassLoader(), this);
+        this.thread = Daemons.thread(
+                "highlander-postgres " + node.name(), PostgresSession.class.getClassLoader(), Untraced.of(this));
     }
 
     /** The longest lease that a node of the namespace may have: this node's own until a ledger says more. */
