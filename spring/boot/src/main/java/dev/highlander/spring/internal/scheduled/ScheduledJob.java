@@ -32,6 +32,7 @@ import org.springframework.scheduling.config.CronTask;
 import org.springframework.scheduling.config.FixedDelayTask;
 import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.Task;
+import org.springframework.scheduling.support.ScheduledMethodRunnable;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
 
@@ -46,6 +47,7 @@ final class ScheduledJob {
     private final ScheduledMethod method;
     private final Scheduled annotation;
     private final ScheduledTask listed;
+    private final Runnable traced;
     private final ShedLockSkips shedLock;
 
     /** Carries a run through Spring's wrapper of the task, which records the outcome. */
@@ -78,6 +80,7 @@ final class ScheduledJob {
         this.shedLock = new ShedLockSkips(method);
         this.listed = ListedTask.of(annotation, method.invocable(), processor::resolve, new Entry(), new NextTick())
                 .orElseThrow(() -> new IllegalStateException("The schedule of " + method + " is off."));
+        this.traced = AgentSpans.around(listed.getTask().getRunnable());
     }
 
     /** @throws IllegalStateException if Spring refuses the annotation */
@@ -125,7 +128,7 @@ final class ScheduledJob {
         }
         ScheduledCall call = new ScheduledCall(run, term().orElse(run.term()), () -> {
             entering.set(run);
-            listed.getTask().getRunnable().run();
+            traced.run();
         });
         CompletableFuture<Optional<Throwable>> end =
                 run.isByHand() ? nextByHand.getAndSet(new CompletableFuture<>()) : new CompletableFuture<>();
@@ -213,8 +216,12 @@ final class ScheduledJob {
                 + ". Use highlander.request(Request.runNow(key, job)), which works on every instance.");
     }
 
-    /** The runnable of the listed task. Anybody can get it from Spring, and run it. */
-    private final class Entry implements Runnable {
+    /** The runnable of the listed task. Anybody can get it from Spring, and run it. Its superclass tells an agent the span's name. */
+    private final class Entry extends ScheduledMethodRunnable {
+        Entry() {
+            super(method.bean(), method.invocable());
+        }
+
         @Override
         public void run() {
             Run run = entering.get();

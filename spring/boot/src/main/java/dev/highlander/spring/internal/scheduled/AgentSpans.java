@@ -1,0 +1,44 @@
+package dev.highlander.spring.internal.scheduled;
+
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import org.springframework.scheduling.concurrent.ConcurrentTaskScheduler;
+
+/**
+ * Gives runs their spans under OpenTelemetry's Java agent. The agent wraps a task only when one of Spring's own schedulers is asked to
+ * repeat it. So this class asks one that discards all tasks, and keeps the wrapper.
+ */
+final class AgentSpans {
+    private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
+
+    private AgentSpans() {}
+
+    /** Returns {@code task} itself if there is no agent. */
+    static Runnable around(Runnable task) {
+        ScheduledThreadPoolExecutor discarding =
+                new ScheduledThreadPoolExecutor(0, new ThreadPoolExecutor.DiscardPolicy());
+        discarding.shutdown();
+        List<Runnable> submitted = new ArrayList<>();
+        ConcurrentTaskScheduler scheduler = new ConcurrentTaskScheduler(discarding);
+        scheduler.setTaskDecorator(wrapped -> {
+            submitted.add(wrapped);
+            return wrapped;
+        });
+        var unused = scheduler.scheduleWithFixedDelay(task, Duration.ofDays(1));
+        try {
+            // Removes this scheduler's error handler, which would swallow the errors that the application's handler
+            // must get.
+            return Fields.read(submitted.get(0), "delegate", Runnable.class).orElse(task);
+        } catch (NoSuchFieldException | IndexOutOfBoundsException e) {
+            LOG.log(
+                    Level.WARNING,
+                    "With this version of Spring, a tracing agent does not see the runs of " + task + ".",
+                    e);
+            return task;
+        }
+    }
+}
