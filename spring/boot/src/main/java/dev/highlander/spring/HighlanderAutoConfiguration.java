@@ -16,6 +16,7 @@ import dev.highlander.spring.internal.locks.LocksFactory;
 import dev.highlander.spring.internal.locks.TestAdvice;
 import dev.highlander.spring.internal.singleton.OtherContextCheck;
 import dev.highlander.spring.internal.singleton.RetryGuard;
+import dev.highlander.spring.internal.singleton.RunsLifecycle;
 import dev.highlander.spring.internal.singleton.SingletonsLifecycle;
 import dev.highlander.spring.internal.singleton.StartFailureLog;
 import dev.highlander.spring.internal.singleton.TransitionEvents;
@@ -24,6 +25,7 @@ import dev.highlander.supervisor.Backoff;
 import dev.highlander.supervisor.ChildSpec;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -191,24 +193,35 @@ public class HighlanderAutoConfiguration {
         return new LocksHealth(locks, highlander, watch);
     }
 
+    @Bean
+    RunsLifecycle highlanderRuns() {
+        return new RunsLifecycle();
+    }
+
     /** Eager even with lazy initialization, because no bean depends on it. */
     @Bean(SingletonsLifecycle.BEAN)
     @Lazy(false)
     SingletonsLifecycle highlanderSingletons(
             Highlander highlander,
             Locks locks,
+            LocksWatch watch,
+            RunsLifecycle runs,
             ConfigurableListableBeanFactory beans,
             HighlanderProperties properties,
             Environment environment) {
         Duration patienceOfSpring = Binder.get(environment)
                 .bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
                 .orElse(Duration.ofSeconds(30));
+        boolean hasPhase =
+                Binder.get(environment).bind("highlander.phase", Integer.class).isBound();
         return new SingletonsLifecycle(
                 highlander,
                 beans,
                 PoolWaitCheck.of(locks.guarantee(), properties.whenStuck()),
                 TestAdvice.of(beans, locks),
+                watch::refreshed,
                 properties.phase(),
+                hasPhase ? Optional.empty() : Optional.of(runs),
                 patienceOfSpring,
                 Binder.get(environment)
                         .bind("highlander.jobs.anew-each-term", Boolean.class)

@@ -21,7 +21,8 @@ import org.springframework.context.SmartLifecycle;
  * @param whenStuck Reaction to a child that goes on after its key is lost: halt the JVM before another instance starts the
  *     child, or report it. By default, halt if the locks promise never two.
  * @param standAside How long an instance leaves a child to others after the child has ended repeatedly on it.
- * @param phase Lifecycle phase of the singletons. By default, they start last and stop first.
+ * @param phase Lifecycle phase of the singletons. By default, they start last and stop first, but runs may finish while the
+ *     web server shuts down. If this is set, runs end in this phase too.
  * @param backoff Waits before a child that has ended is restarted.
  * @param postgres Settings of advisory locks on Postgres.
  * @param cluster Settings of a peer cluster of the instances.

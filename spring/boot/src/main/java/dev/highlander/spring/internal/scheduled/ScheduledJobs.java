@@ -149,6 +149,10 @@ public final class ScheduledJobs {
         return groups;
     }
 
+    Key key() {
+        return key;
+    }
+
     Stream<ScheduledTask> listed() {
         return jobs.stream().flatMap(job -> job.listed().stream());
     }

@@ -116,6 +116,7 @@ public final class ScheduledProcessor extends ScheduledAnnotationBeanPostProcess
     }
 
     void list(ScheduledJobs singleton) {
+        singletons.removeIf(earlier -> earlier.key().equals(singleton.key())); // from before a refresh
         singletons.add(singleton);
     }
 

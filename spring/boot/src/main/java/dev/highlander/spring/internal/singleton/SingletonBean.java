@@ -7,6 +7,7 @@ import dev.highlander.spring.internal.scheduled.ScheduledJobs;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Shutdown;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeansException;
@@ -35,6 +36,11 @@ record SingletonBean(
      * @param hasGrace whether the annotation sets the grace
      */
     record Scheduled(ScheduledJobs jobs, boolean hasGrace) {}
+
+    /** Calls {@code action} when Spring has chosen the schedulers. Only for a singleton with {@code @Scheduled} methods. */
+    void whenConfigured(Runnable action) {
+        Objects.requireNonNull(scheduled).jobs().whenConfigured(action);
+    }
 
     /** Completes the child with the settings of its schedulers, which Spring must have chosen. */
     SingletonBean configured() {

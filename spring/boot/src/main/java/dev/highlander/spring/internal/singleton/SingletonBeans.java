@@ -7,15 +7,19 @@ import dev.highlander.spring.internal.SetupException;
 import dev.highlander.spring.internal.scheduled.ScheduledMethod;
 import dev.highlander.supervisor.ChildSpec;
 import java.lang.System.Logger.Level;
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.EmbeddedValueResolver;
 
 /**
  * Finds the singletons that an application defines: its {@link ChildSpec} beans, and the beans and methods that have {@link
@@ -33,6 +37,11 @@ final class SingletonBeans {
     private final ConfigurableListableBeanFactory beans;
     private final ChildFactory children;
     private final List<SingletonBean> found = new ArrayList<>();
+    private final List<RefreshedSchedule> refreshed = new ArrayList<>();
+    private final Set<String> names = new HashSet<>();
+
+    /** {@code names} are those of all beans with {@link ClusterSingleton}, even if their schedules are off. */
+    record Found(List<SingletonBean> singletons, List<RefreshedSchedule> refreshed, Set<String> names) {}
 
     private SingletonBeans(
             ConfigurableListableBeanFactory beans,
@@ -49,7 +58,7 @@ final class SingletonBeans {
      *
      * @throws SetupException if a singleton can't be run, or two have the same key
      */
-    static List<SingletonBean> find(
+    static Found find(
             ConfigurableListableBeanFactory beans,
             Highlander highlander,
             Duration patienceOfSpring,
@@ -58,7 +67,7 @@ final class SingletonBeans {
         SingletonAnnotations.all(beans).forEach(search::look);
         refuseDuplicates(search.found);
         search.found.forEach(singleton -> refuseWhatCannotRun(highlander, singleton));
-        return List.copyOf(search.found);
+        return new Found(List.copyOf(search.found), List.copyOf(search.refreshed), Set.copyOf(search.names));
     }
 
     private void look(SingletonAnnotations annotations) {
@@ -66,12 +75,12 @@ final class SingletonBeans {
         annotations.refuseUnguardedCalls();
         ClusterSingleton onBean = annotations.onBean();
         if (onBean != null || !annotations.onMethods().isEmpty()) {
+            names.add(name);
             Coroutines.warnIfOld(annotations.origin(), annotations.type());
         }
         if (onBean != null && !annotations.scheduled().isEmpty()) {
             requireOne(name, annotations.origin());
-            children.ofSchedule(name, annotations.origin(), annotations.scheduled(), onBean)
-                    .ifPresent(found::add);
+            addSchedule(name, annotations.origin(), annotations.scheduled(), onBean);
         } else if (onBean != null || ChildSpec.class.isAssignableFrom(annotations.type())) {
             requireOne(name, annotations.origin());
             warnOfRefresh(name, annotations.origin());
@@ -84,9 +93,18 @@ final class SingletonBeans {
                 warnOfRefresh(name, origin);
                 found.add(children.ofMethod(name, origin, method, annotation));
             } else {
-                children.ofSchedule(name, origin, List.of(method), annotation).ifPresent(found::add);
+                addSchedule(name, origin, List.of(method), annotation);
             }
         });
+    }
+
+    private void addSchedule(String name, String origin, List<Method> methods, ClusterSingleton annotation) {
+        Supplier<Optional<SingletonBean>> definition = () -> children.ofSchedule(name, origin, methods, annotation);
+        Optional<SingletonBean> first = definition.get();
+        first.ifPresent(found::add);
+        if (isRefreshed(name)) {
+            refreshed.add(new RefreshedSchedule(origin, methods, new EmbeddedValueResolver(beans), definition, first));
+        }
     }
 
     private void requireOne(String name, String origin) {
@@ -101,7 +119,7 @@ final class SingletonBeans {
 
     /** A loop blocks a refresh, which waits until all calls of the bean have returned. Later calls then wait for the refresh. */
     private void warnOfRefresh(String name, String origin) {
-        if (scopeBehindProxy(name).filter(REFRESH::equals).isPresent()) {
+        if (isRefreshed(name)) {
             LOG.log(
                     Level.WARNING,
                     "{0} runs without end, and its bean has @RefreshScope. A refresh of the configuration waits until it has ended,"
@@ -111,6 +129,10 @@ final class SingletonBeans {
         }
     }
 
+    private boolean isRefreshed(String name) {
+        return scopeBehindProxy(name).filter(REFRESH::equals).isPresent();
+    }
+
     private Optional<String> scopeBehindProxy(String name) {
         String target = ScopedProxyUtils.getTargetBeanName(name);
         return beans.containsBeanDefinition(target)
@@ -118,7 +140,7 @@ final class SingletonBeans {
                 : Optional.empty();
     }
 
-    private static void refuseDuplicates(List<SingletonBean> singletons) {
+    static void refuseDuplicates(List<SingletonBean> singletons) {
         Map<Key, SingletonBean> known = new HashMap<>();
         for (SingletonBean singleton : singletons) {
             SingletonBean earlier = known.putIfAbsent(singleton.key(), singleton);
@@ -134,7 +156,7 @@ final class SingletonBeans {
     }
 
     /** Wraps the child only to check it, so that a mistake fails the application's start. */
-    private static void refuseWhatCannotRun(Highlander highlander, SingletonBean singleton) {
+    static void refuseWhatCannotRun(Highlander highlander, SingletonBean singleton) {
         try {
             ChildSpec unused = highlander.wrap(singleton.key(), singleton.child());
         } catch (IllegalArgumentException e) {

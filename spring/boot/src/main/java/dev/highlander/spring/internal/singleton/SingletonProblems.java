@@ -14,6 +14,13 @@ final class SingletonProblems {
                 "Give each a key of its own.");
     }
 
+    static SetupException refreshedKey(String origin, String before, String after) {
+        return problem(
+                origin + " would change its key from \"" + before + "\" to \"" + after
+                        + "\", and run beside an instance that still has the old key.",
+                "Restore the key, or stop all instances before you change it.");
+    }
+
     static SetupException expressionInKey(String origin, String key) {
         return problem(
                 origin + " has the key \"" + key + "\", with an expression after its start. Highlander 0.2.0 takes that"

@@ -12,7 +12,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -22,6 +22,8 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,16 +33,29 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationContextAware;
+import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.SmartApplicationListener;
 
 /**
  * Starts the application's singletons last and stops them first, so that the beans they use are available. Each start of the
  * context opens them anew. Jobs that the application has scheduled itself stop with them, but only when the context closes.
+ *
+ * <p>A run's grace may be as long as the platform waits before it kills the process. So the web server must not wait for a run, and
+ * this class leaves that wait to {@link RunsLifecycle}.
  */
 public final class SingletonsLifecycle
-        implements SmartLifecycle, SmartInitializingSingleton, DisposableBean, ApplicationContextAware {
+        implements SmartLifecycle,
+                SmartInitializingSingleton,
+                DisposableBean,
+                ApplicationContextAware,
+                SmartApplicationListener {
     public static final String BEAN = "highlanderSingletons";
+
+    /** The bean of Boot 3 and 4 that refuses new requests, and waits for those in progress. */
+    private static final String WEB_SERVER = "webServerGracefulShutdown";
 
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
 
@@ -48,7 +63,9 @@ public final class SingletonsLifecycle
     private final ConfigurableListableBeanFactory beans;
     private final Optional<PoolWaitCheck> waits;
     private final Optional<String> advice;
+    private final Consumer<List<String>> refreshProblems;
     private final int phase;
+    private final Optional<RunsLifecycle> runs;
     private final Duration patienceOfSpring;
     private final boolean anewEachTerm;
     private final Duration lingering;
@@ -66,23 +83,29 @@ public final class SingletonsLifecycle
     /** The names of the beans that are singletons or have singleton methods. Null before the search. */
     private volatile @Nullable Set<String> known;
 
+    private volatile List<RefreshedSchedule> refreshed = List.of();
+
     // Guarded by this.
     private List<SingletonBean> defined = List.of();
     private final List<Singleton> open = new ArrayList<>();
     private boolean running;
+    private boolean keepsAlive;
     private boolean ownsJobs; // false once they are closed, or if the Highlander is that of a parent context
     private CountDownLatch stopped = new CountDownLatch(1);
 
     /**
      * {@code advice} is logged if there are singletons. {@code patienceOfSpring} is how long Spring waits for a phase to stop.
-     * {@code lingering} is how long the JVM stays alive for a child that has ignored its stop.
+     * {@code lingering} is how long the JVM stays alive for a child that has ignored its stop. {@code runs} is empty if runs
+     * must end in {@code phase}.
      */
     public SingletonsLifecycle(
             Highlander highlander,
             ConfigurableListableBeanFactory beans,
             Optional<PoolWaitCheck> waits,
             Optional<String> advice,
+            Consumer<List<String>> refreshProblems,
             int phase,
+            Optional<RunsLifecycle> runs,
             Duration patienceOfSpring,
             boolean anewEachTerm,
             Duration lingering) {
@@ -90,7 +113,9 @@ public final class SingletonsLifecycle
         this.beans = beans;
         this.waits = waits;
         this.advice = advice;
+        this.refreshProblems = refreshProblems;
         this.phase = phase;
+        this.runs = runs;
         this.patienceOfSpring = patienceOfSpring;
         this.patience = patienceOfSpring;
         this.anewEachTerm = anewEachTerm;
@@ -107,7 +132,8 @@ public final class SingletonsLifecycle
     @Override
     public void afterSingletonsInstantiated() {
         ShutdownLogging.carry();
-        List<SingletonBean> found = SingletonBeans.find(beans, highlander, patienceOfSpring, anewEachTerm);
+        SingletonBeans.Found all = SingletonBeans.find(beans, highlander, patienceOfSpring, anewEachTerm);
+        List<SingletonBean> found = all.singletons();
         for (SingletonBean singleton : found) {
             stopBefore(singleton.bean());
         }
@@ -119,7 +145,63 @@ public final class SingletonsLifecycle
         synchronized (this) {
             defined = found;
         }
-        known = found.stream().map(SingletonBean::bean).collect(Collectors.toUnmodifiableSet());
+        known = all.names();
+        refreshed = all.refreshed();
+    }
+
+    @Override
+    public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
+        return type == ContextClosedEvent.class || type.getName().equals(RefreshedSchedule.EVENT);
+    }
+
+    @Override
+    public void onApplicationEvent(ApplicationEvent event) {
+        if (!(event instanceof ContextClosedEvent closed)) {
+            refreshProblems.accept(refreshed.stream()
+                    .flatMap(each -> each.follow(this).stream())
+                    .toList());
+        } else if (closed.getApplicationContext().equals(context)) {
+            stopBeforeWhatJobsUse();
+        }
+    }
+
+    /** Only now is it known what a {@code @RefreshScope} bean uses, and whether the application has scheduled jobs itself. */
+    private void stopBeforeWhatJobsUse() {
+        keysOfJobs().stream()
+                .flatMap(this::ownersOf)
+                .distinct()
+                .flatMap(owner ->
+                        lifecyclesUsedBy(owner, other -> other == phase).filter(used -> !used.equals(owner)))
+                .forEach(this::dependOn);
+    }
+
+    /** Checks {@code next}, and then swaps the two scheduled singletons. It waits for a run without the monitor, which a shutdown needs. */
+    void replace(Optional<SingletonBean> old, Optional<SingletonBean> next) {
+        List<Singleton> outdated;
+        synchronized (this) {
+            List<SingletonBean> all = new ArrayList<>(defined);
+            old.ifPresent(all::remove);
+            outdated =
+                    old.filter(defined::contains).stream().flatMap(this::opened).toList();
+            next.ifPresent(singleton -> {
+                all.add(singleton);
+                SingletonBeans.refuseDuplicates(all);
+                SingletonBeans.refuseWhatCannotRun(highlander, singleton);
+                singleton.whenConfigured(singleton::configured); // refuses an unknown scheduler
+            });
+            defined = all;
+        }
+        await(beginToClose(outdated));
+        synchronized (this) {
+            open.removeAll(outdated);
+            if (running) {
+                openMissing();
+            }
+        }
+    }
+
+    private Stream<Singleton> opened(SingletonBean singleton) {
+        return open.stream().filter(each -> each.key().equals(singleton.key()));
     }
 
     /** Called when Spring makes a bean with {@link ClusterSingleton}. */
@@ -140,25 +222,27 @@ public final class SingletonsLifecycle
 
     /**
      * Makes Spring stop and destroy {@code bean} after the singletons, together with the beans of this phase that {@code bean}
-     * uses.
+     * uses. Spring orders a phase by dependencies, but follows them only through lifecycle beans, so this registers the indirect ones.
      */
     private void stopBefore(String bean) {
         dependOn(bean);
-        stopBeforeWhatItUses(bean, new HashSet<>());
+        lifecyclesUsedBy(bean, other -> other == phase).forEach(this::dependOn);
     }
 
-    /**
-     * Spring orders a phase by dependencies, but follows them only through lifecycle beans. This method therefore registers the
-     * indirect dependencies.
-     */
-    private void stopBeforeWhatItUses(String bean, Set<String> seen) {
-        for (String used : beans.getDependenciesForBean(bean)) {
-            if (seen.add(used)) {
-                if (beans.getSingleton(used) instanceof SmartLifecycle lifecycle && lifecycle.getPhase() == phase) {
-                    dependOn(used);
-                }
-                stopBeforeWhatItUses(used, seen);
-            }
+    /** Returns the lifecycle beans of these phases among {@code bean} and all beans that it uses, even indirectly. */
+    private Stream<String> lifecyclesUsedBy(String bean, IntPredicate phases) {
+        Set<String> used = new LinkedHashSet<>();
+        collectUsed(bean, used);
+        return used.stream()
+                .filter(name -> beans.getSingleton(name) instanceof SmartLifecycle lifecycle
+                        && phases.test(lifecycle.getPhase()));
+    }
+
+    private void collectUsed(String bean, Set<String> used) {
+        if (!bean.equals(BEAN) && used.add(bean)) {
+            Stream.of(bean, ScopedProxyUtils.getTargetBeanName(bean))
+                    .flatMap(name -> Stream.of(beans.getDependenciesForBean(name)))
+                    .forEach(name -> collectUsed(name, used));
         }
     }
 
@@ -189,16 +273,22 @@ public final class SingletonsLifecycle
     public synchronized void start() {
         if (!running) {
             running = true;
-            if (!defined.isEmpty()) {
-                keepAlive(stopped);
-            }
-            defined.stream().filter(each -> each.scheduled() == null).forEach(singleton -> open.add(singleton.start()));
-            CountDownLatch thisStart = stopped;
-            defined.stream()
-                    .flatMap(each -> Stream.ofNullable(each.scheduled()))
-                    .findFirst()
-                    .ifPresent(any -> any.jobs().whenConfigured(() -> startScheduled(thisStart)));
+            openMissing();
         }
+    }
+
+    private void openMissing() {
+        if (!defined.isEmpty() && !keepsAlive) {
+            keepsAlive = true;
+            keepAlive(stopped);
+        }
+        missing().stream().filter(each -> each.scheduled() == null).forEach(singleton -> open.add(singleton.start()));
+        CountDownLatch thisStart = stopped;
+        missing().stream().findFirst().ifPresent(any -> any.whenConfigured(() -> startScheduled(thisStart)));
+    }
+
+    private List<SingletonBean> missing() {
+        return defined.stream().filter(each -> opened(each).findAny().isEmpty()).toList();
     }
 
     /** Completes all scheduled singletons before it starts one, so that no job runs in an application that fails to start. */
@@ -206,13 +296,11 @@ public final class SingletonsLifecycle
         if (!thisStart.equals(stopped)) {
             return;
         }
-        List<SingletonBean> scheduled = defined.stream()
-                .filter(each -> each.scheduled() != null)
-                .map(SingletonBean::configured)
-                .toList();
+        List<SingletonBean> scheduled =
+                missing().stream().map(SingletonBean::configured).toList();
         patience = scheduled.stream()
                 .map(each -> Duration.ofNanos(each.child().shutdown().nanos()))
-                .reduce(patienceOfSpring, BinaryOperator.maxBy(Duration::compareTo));
+                .reduce(patience, BinaryOperator.maxBy(Duration::compareTo));
         scheduled.forEach(singleton -> open.add(singleton.start()));
     }
 
@@ -231,29 +319,97 @@ public final class SingletonsLifecycle
         waiting.start();
     }
 
-    /**
-     * Blocks until all singletons have stopped, for at most {@link #patience}. Otherwise Spring would at once stop
-     * the next beans of this phase, and a lifecycle bean that is a singleton would be stopped twice.
-     */
+    /** Begins to stop all singletons, and waits for those that must end in this phase. */
     @Override
     public void stop(Runnable callback) {
-        boolean inRun =
-                Term.current().map(Term::key).filter(keysOfJobs()::contains).isPresent();
-        CountDownLatch closing = beginToStop(isClosing()); // on this thread, or a run could get to destroy() first
+        Set<Key> jobs = keysOfJobs();
+        boolean inRun = Term.current().map(Term::key).filter(jobs::contains).isPresent();
+        List<Closing> all = beginToStop(isClosing()); // on this thread, or a run could get to destroy() first
+        if (inRun) {
+            Thread.currentThread().interrupt(); // a run that closes its own application would wait for itself
+        }
+        if (inRun || runs.isEmpty()) {
+            block(() -> await(all), callback);
+            return;
+        }
+        List<Closing> loops =
+                all.stream().filter(each -> !jobs.contains(each.key())).toList();
+        List<Closing> early = all.stream()
+                .filter(each -> jobs.contains(each.key()) && usesBeanThatStopsEarly(each.key()))
+                .toList();
+        block(
+                () -> {
+                    await(loops);
+                    if (early.stream().anyMatch(Closing::hasRun)) {
+                        stopWebServer();
+                    }
+                    await(early);
+                },
+                callback);
+        List<Closing> late = all.stream()
+                .filter(each -> !loops.contains(each) && !early.contains(each))
+                .toList();
+        if (!late.isEmpty() && interrupted != Thread.currentThread()) {
+            runs.get().atStop(done -> block(() -> await(late), done));
+        }
+    }
+
+    /** Whether the jobs of {@code key} use a bean that Spring stops before {@link RunsLifecycle}. */
+    private boolean usesBeanThatStopsEarly(Key key) {
+        return ownersOf(key)
+                .flatMap(bean -> lifecyclesUsedBy(bean, other -> other >= RunsLifecycle.PHASE))
+                .findAny()
+                .isPresent();
+    }
+
+    /** A job that the application has scheduled itself may belong to any bean that has the {@link Highlander}. */
+    private synchronized Stream<String> ownersOf(Key key) {
+        return defined.stream()
+                .filter(each -> each.key().equals(key))
+                .findAny()
+                .map(each -> Stream.of(each.bean()))
+                .orElseGet(this::usersOfHighlander);
+    }
+
+    private Stream<String> usersOfHighlander() {
+        return Stream.of(beans.getBeanNamesForType(Highlander.class, true, false))
+                .flatMap(name -> Stream.of(beans.getDependentBeans(name)));
+    }
+
+    /** Does Spring's work ahead of its phase, because that phase comes only after a bean has stopped which a run still needs. */
+    private void stopWebServer() {
+        if (beans.getSingleton(WEB_SERVER) instanceof SmartLifecycle server && server.isRunning()) {
+            FutureTask<?> idle = new FutureTask<>(() -> null);
+            try {
+                server.stop(idle);
+                idle.get(patienceOfSpring.toMillis(), TimeUnit.MILLISECONDS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            } catch (ExecutionException | TimeoutException | RuntimeException e) {
+                LOG.log(
+                        Level.WARNING,
+                        "The web server has not finished its requests, so its stop may cut them off.",
+                        e);
+            }
+        }
+    }
+
+    /**
+     * Blocks until {@code wait} has returned, for at most {@link #patience}. Otherwise Spring would at once stop the next beans of the
+     * phase, and a lifecycle bean that is a singleton would be stopped twice.
+     */
+    private void block(Runnable wait, Runnable callback) {
         FutureTask<?> once = new FutureTask<>(callback, null);
         Thread closer = new Thread(
                 () -> {
                     try {
-                        await(closing);
+                        wait.run();
                     } finally {
                         once.run();
                     }
                 },
                 "highlander-stop");
         closer.start();
-        if (inRun) {
-            Thread.currentThread().interrupt(); // a run that closes its own application would wait for itself
-        }
         try {
             closer.join(Math.max(1, patience.toMillis()));
         } catch (InterruptedException e) {
@@ -276,11 +432,8 @@ public final class SingletonsLifecycle
         return highlander.jobs().stream().map(JobStatus::key).collect(Collectors.toSet());
     }
 
-    /**
-     * Returns the latch that opens when the singletons have stopped. The application's own jobs stop only {@code forGood}, because
-     * nobody would reopen them at the next start.
-     */
-    private CountDownLatch beginToStop(boolean forGood) {
+    /** The application's own jobs stop only {@code forGood}, because nobody would reopen them at the next start. */
+    private List<Closing> beginToStop(boolean forGood) {
         List<Singleton> latestFirst;
         CountDownLatch alive;
         synchronized (this) {
@@ -295,23 +448,38 @@ public final class SingletonsLifecycle
             }
             open.clear();
             running = false;
+            keepsAlive = false;
             alive = stopped;
             stopped = new CountDownLatch(1);
         }
         Collections.reverse(latestFirst);
-        CountDownLatch closing = new CountDownLatch(latestFirst.size());
-        for (Singleton singleton : latestFirst) {
-            Thread closer = new Thread(() -> close(singleton, closing), "highlander-stop " + singleton.key());
-            closer.setDaemon(false); // otherwise inherited from a child that stops its own application
-            closer.start();
-        }
+        List<Closing> closing = beginToClose(latestFirst);
         alive.countDown();
         return closing;
     }
 
-    private static void await(CountDownLatch closing) {
+    /** A singleton that is being closed. {@code hasRun} says whether a run was in progress at the beginning. */
+    private record Closing(Key key, boolean hasRun, CountDownLatch ended) {}
+
+    private List<Closing> beginToClose(List<Singleton> singletons) {
+        List<Closing> all = new ArrayList<>();
+        for (Singleton singleton : singletons) {
+            CountDownLatch ended = new CountDownLatch(1);
+            boolean hasRun = singleton.term().isPresent()
+                    && singleton.jobs().stream().anyMatch(job -> job.running().isPresent());
+            all.add(new Closing(singleton.key(), hasRun, ended));
+            Thread closer = new Thread(() -> close(singleton, ended), "highlander-stop " + singleton.key());
+            closer.setDaemon(false); // otherwise inherited from a child that stops its own application
+            closer.start();
+        }
+        return all;
+    }
+
+    private static void await(List<Closing> closing) {
         try {
-            closing.await();
+            for (Closing each : closing) {
+                each.ended().await();
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // the singletons go on closing on their own threads
         }

@@ -8,7 +8,7 @@
  *   <li>When Spring creates it, {@code UnguardedCallCheck} refuses it if its work could also run without the key.
  *   <li>{@code SingletonBeans} finds it, and {@code ChildFactory} turns the bean or its method into a child spec.
  *   <li>{@code SingletonsLifecycle} opens its singleton after the other beans have started, so that it can use them.
- *   <li>When the context stops, the singletons stop first.
+ *   <li>When the context stops, the singletons stop first. {@code RunsLifecycle} waits for runs after the web server has stopped.
  * </ol>
  *
  * <p>The first three steps run while Spring starts the context. The bean's own work runs on the threads of its child,
