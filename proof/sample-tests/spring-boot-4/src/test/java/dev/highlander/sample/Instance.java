@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import dev.highlander.embedded.Ports;
 import java.io.File;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -37,7 +39,7 @@ final class Instance implements AutoCloseable {
 
     static Instance start(Class<?> application, String name, String databaseUrl, String... settings)
             throws IOException {
-        return start(System.getProperty("java.class.path"), application, name, databaseUrl, settings);
+        return start(List.of("-cp", System.getProperty("java.class.path")), application, name, databaseUrl, settings);
     }
 
     /** One that devtools restart when something in the directory {@code watched} changes. */
@@ -49,21 +51,23 @@ final class Instance implements AutoCloseable {
         List<String> words = new ArrayList<>(List.of(settings));
         words.add("--spring.devtools.restart.additional-paths=" + watched);
         return start(
-                System.getProperty("java.class.path") + File.pathSeparator + devtools,
+                List.of("-cp", System.getProperty("java.class.path") + File.pathSeparator + devtools),
                 application,
                 name,
                 databaseUrl,
                 words.toArray(String[]::new));
     }
 
-    private static Instance start(
-            String classPath, Class<?> application, String name, String databaseUrl, String... settings)
+    /** {@code options} are for the JVM, and include the class path. */
+    static Instance start(
+            List<String> options, Class<?> application, String name, String databaseUrl, String... settings)
             throws IOException {
         int port = Ports.take();
         List<String> words = new ArrayList<>();
         words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         words.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:MetaspaceSize=128m", "-Xmx160m"));
-        words.addAll(List.of("-cp", classPath, application.getName()));
+        words.addAll(options);
+        words.add(application.getName());
         words.addAll(List.of("--highlander.node=" + name, "--highlander.lease=8s", "--server.port=" + port));
         words.addAll(List.of(settings));
         Path log = Files.createDirectories(Path.of("target", "drills")).resolve(name + ".out");
@@ -90,6 +94,14 @@ final class Instance implements AutoCloseable {
                 .build();
         HttpResponse<String> answer = CLIENT.send(request, HttpResponse.BodyHandlers.ofString());
         return answer.statusCode() + " " + answer.body();
+    }
+
+    boolean acceptsConnections() {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            return socket.isConnected();
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     void awaitHealthy() {
