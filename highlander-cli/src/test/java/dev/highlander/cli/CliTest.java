@@ -327,7 +327,7 @@ class CliTest {
     void help_has_a_line_for_each_command() {
         run("--help");
 
-        assertThat(out()).containsPattern("Commands:\\R( {2}[a-z-]+ {2,}[A-Z].*\\.\\R){21}\\R");
+        assertThat(out()).containsPattern("Commands:\\R( {2}[a-z-]+ {2,}[A-Z].*\\.\\R){23}\\R");
     }
 
     @ParameterizedTest

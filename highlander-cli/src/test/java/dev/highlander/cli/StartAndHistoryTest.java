@@ -9,6 +9,7 @@ import dev.highlander.Request;
 import dev.highlander.WhenStuck;
 import dev.highlander.cli.InProcess.Answer;
 import dev.highlander.embedded.PostgresServer;
+import dev.highlander.internal.job.CommandRun;
 import dev.highlander.internal.job.record.Acknowledgement;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.KeyRecords;
@@ -23,6 +24,9 @@ import dev.highlander.lock.Lease;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Node;
 import dev.highlander.postgres.PostgresLedger;
+import dev.highlander.supervisor.Child;
+import dev.highlander.supervisor.Exit;
+import dev.highlander.supervisor.StopReason;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -31,6 +35,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -44,7 +49,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** {@code start}, {@code history} and their twins in Java, against nodes on real lock services. */
+/** {@code start}, {@code stop}, {@code history} and their twins in Java, against nodes on real lock services. */
 @Tag("thorough")
 @Execution(ExecutionMode.CONCURRENT)
 class StartAndHistoryTest {
@@ -299,6 +304,38 @@ class StartAndHistoryTest {
         assertThat(a.history()).extracting(JobStatus::name).containsExactly("invoices", "older");
         assertThat(a.request(Request.forget("billing")).succeeded()).isTrue();
         assertThat(a.history()).extracting(JobStatus::name).containsExactly("invoices");
+    }
+
+    private record Work(CompletableFuture<Exit> ended) implements Child {
+        @Override
+        public void stop(StopReason why, long killBy) {
+            kill(why);
+        }
+
+        @Override
+        public void kill(StopReason why) {
+            ended.complete(Exit.stopped());
+        }
+    }
+
+    @Test
+    void a_stop_covers_the_work_that_its_run_leaves_behind_at_that_moment(@TempDir Path directory) throws Exception {
+        String url = directory.resolve("locks").toUri().toString();
+        Semaphore never = new Semaphore(0);
+        Work work = new Work(new CompletableFuture<>());
+        holder(url, job("prices", run -> {}), job("invoices", run -> {
+            ((CommandRun) run).leaveInBackground(work);
+            never.acquire();
+        }));
+        ask(url, "start", "billing", "--job", "invoices").has(0, "billing/invoices");
+        await().atMost(PATIENCE).until(never::hasQueuedThreads);
+
+        ask(url, "stop", "billing").has(1, "invoices, prices");
+        ask(url, "stop", "billing", "--job", "prices").has(1, "billing/prices");
+        assertThat(never.hasQueuedThreads()).isTrue();
+        ask(url, "stop", "billing", "--job", "invoices").has(0, "billing/invoices");
+
+        assertThat(work.ended()).isDone();
     }
 
     @Test

@@ -57,7 +57,7 @@ public final class JobLog {
     }
 
     static void stopped(String job, RunRecord run) {
-        log(Level.INFO, job, "is interrupted in " + ticks(run) + ", because " + run.detail() + ".");
+        warn(job, "is interrupted in " + ticks(run) + ", because " + run.detail() + ".");
     }
 
     static void account(String job, RunRecord entry, JobSpec spec) {

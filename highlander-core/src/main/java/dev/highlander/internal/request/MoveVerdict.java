@@ -23,7 +23,7 @@ record MoveVerdict(RequestFindings before, MoveMachine machine, boolean stillSto
             if (stillStops) {
                 String message = node + " did not stop " + key
                         + " within a minute. It still gives the key up when its work has ended."
-                        + Sentences.howToStop(key);
+                        + Sentences.HOW_TO_STOP;
                 return new Receipt(Outcome.LATE, message, List.of(), List.of(node), List.of(node), List.of(), false);
             }
             String done = before.request().target().isPresent() ? " has " + key : " leaves " + key + " to other nodes";

@@ -471,27 +471,11 @@ public record Requester(
                         each -> each instanceof LocationMessage.At at ? Stream.of(at.where()) : Stream.empty())
                 .filter(where -> where.key().equals(wanted) && count.test(where));
         List<String> question = LocationMessage.write(List.of(new LocationMessage.Who(wanted)));
-        return firstAnswer(nodes, question, patience.toNanos(), patience.toNanos(), answersIn);
-    }
-
-    /** Sends {@code question} once in each round, until {@code answersIn} finds an answer in a text. Empty if none comes in time. */
-    public static <A> Optional<A> firstAnswer(
-            Messages nodes,
-            List<String> question,
-            long roundNanos,
-            long patienceNanos,
-            Function<String, Stream<A>> answersIn)
-            throws InterruptedException {
-        BlockingQueue<A> answers = new LinkedBlockingQueue<>();
+        BlockingQueue<Location> answers = new LinkedBlockingQueue<>();
         Subscription subscription = nodes.listen(text -> answersIn.apply(text).forEach(answers::add));
         try (subscription) {
-            long end = Time.plus(Time.system().nanos(), patienceNanos);
-            A answer;
-            do {
-                question.forEach(nodes::send);
-                answer = answers.poll(roundNanos, TimeUnit.NANOSECONDS);
-            } while (answer == null && Time.system().nanos() < end);
-            return Optional.ofNullable(answer);
+            question.forEach(nodes::send);
+            return Optional.ofNullable(answers.poll(patience.toNanos(), TimeUnit.NANOSECONDS));
         }
     }
 }

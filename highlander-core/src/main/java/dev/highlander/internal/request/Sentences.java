@@ -18,6 +18,9 @@ public final class Sentences {
     private static final int MOST_NAMED = 10;
     private static final int MOST_SIMILAR = 3;
 
+    /** Follows the news that a node has not stopped in time. It names no key, because a job of a group has its own. */
+    static final String HOW_TO_STOP = " If the run of a job hangs, end it with \"highlander stop\".";
+
     private Sentences() {}
 
     static String reserved(Reservation run) {
@@ -75,11 +78,6 @@ public final class Sentences {
                 .findFirst()
                 .map(each -> " " + each.node() + " does not take it. " + each.hindrance())
                 .orElse("");
-    }
-
-    /** Follows, after a blank, the news that a node has not stopped in time. */
-    static String howToStop(String key) {
-        return " If the run of a job hangs, end it with \"highlander stop " + key + "\".";
     }
 
     public static Optional<String> silence(List<String> nodes) {

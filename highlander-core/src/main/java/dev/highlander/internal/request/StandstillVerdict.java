@@ -69,7 +69,7 @@ record StandstillVerdict(
             return receipt(
                     Outcome.LATE,
                     Sentences.list(stopping()) + " did not stop everything within a minute." + stored()
-                            + Sentences.howToStop(before.isNode() ? "KEY" : name()));
+                            + Sentences.HOW_TO_STOP);
         }
         if (!unsure().isEmpty()) {
             return receipt(

@@ -33,7 +33,7 @@ class PageIT {
     private static final String JOBS = """
             relay: {command: [sleep, '3600'], preferred-nodes: [a]}
             poller: {command: [sleep, '3600'], preferred-nodes: [b]}
-            report: {shell: 'echo fine', schedule: '@yearly', preferred-nodes: [a]}
+            report: {shell: 'mkdir first-report && echo fine || sleep 3600', schedule: '@yearly', preferred-nodes: [a]}
             invoices:
               shell: |
                 printf '\\033[31mred\\033[0m \\033]0;title\\007%1$s\\n10%%%%\\r100%%%%\\nbell\\007 \\342\\200\\256gpj.exe\\n'; exit 3
@@ -258,6 +258,10 @@ class PageIT {
         assertThat(browser.count(row("report") + " .recent i"))
                 .as("the refused request has started no run")
                 .isOne();
+
+        assertThat(stage.request("start", "report").statusCode()).isEqualTo(200); // its second run hangs
+        browser.awaitText(row("report"), "Running");
+        assertThat(pressTwice("Stop run: report")).startsWith("Done");
 
         assertThat(pressTwice("Pause: poller")).startsWith("Done");
         browser.awaitText(row("poller"), "Paused");

@@ -123,7 +123,7 @@ final class RunNowReceipts {
         boolean hasJobs = offers.stream().anyMatch(offer -> RunNowHandler.isSame(offer.key(), key));
         String message;
         if (holder.isEmpty()) {
-            message = "No node holds the key " + key + nothing + findings.hindrance();
+            message = "No node holds the key " + key + nothing + (isStop ? "" : findings.hindrance());
         } else if (silent.contains(holder.get())) {
             message = holder.get() + " holds the key " + key + " and does not answer" + nothing;
         } else if (hasJobs) {
@@ -132,7 +132,7 @@ final class RunNowReceipts {
         } else {
             message = holder.get() + " runs no job with a schedule under the key " + key + nothing
                     + (isStop
-                            ? " To stop a task, a service or a command, pause its key."
+                            ? " Give the key of the job itself, or pause this key to stop a task, a service or a command."
                             : " Tasks, services and commands can't be started by a request.");
         }
         String unseen = isStop && hasJobs ? " If the status shows a run, its node is cut off or did not answer." : "";
