@@ -72,7 +72,7 @@ class ArchitectureTest {
             ACCESS);
 
     private static final String MACHINES = "dev\\.highlander\\.("
-            + "internal\\.singleton\\.(SingletonMachine|ProgressWatch|HaltReprieve|LeaseDisturbances)"
+            + "internal\\.singleton\\.(SingletonMachine|ProgressWatch|HaltReprieve|LeaseDisturbances|WindDown|LastHolder)"
             + "|internal\\.\\w+\\.((Location|Move|Placement|Request|Standstill)Machine|StandstillRecords|PauseCopy|RollCall|Balance|Mobility|FailingKeys|Failures)"
             + "|internal\\.shared\\.Gossip" + "|internal\\.reservation\\.Reservation(Machine|Wait|Action|Status)?"
             + "|internal\\.job\\.\\w+\\.(Job(Machine|Term|Record|Action)|Outlast|Takeover|Backlog|Turn|ByHand|Ticks|Entries|Notices?|RunId|Stall|Acknowledgement|BackgroundWork)"

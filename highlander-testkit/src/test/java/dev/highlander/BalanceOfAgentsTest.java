@@ -178,9 +178,9 @@ class BalanceOfAgentsTest {
         start(node("b").preferredNodes("a"), 1, SELDOM, Mobility.BUSY);
         pass(10);
 
-        operator.send(
-                MoveMessage.write(List.of(new MoveMessage.Leave("id of a", Key.of("job-0"), 10_000_000_000L, "anna")))
-                        .get(0));
+        operator.send(MoveMessage.write(
+                        List.of(new MoveMessage.Leave("id of a", Key.of("job-0"), 10_000_000_000L, "anna", "")))
+                .get(0));
         up.get("a").get(0).stepDown(Duration.ofSeconds(5));
         pass(10);
         startEach(60, 2, Mobility.NONE, "program"); // makes all nodes describe themselves

@@ -497,6 +497,19 @@ class ReservedRunTest {
     }
 
     @Test
+    void a_run_without_its_lock_asks_for_its_shared_key_and_keeps_it_reserved() {
+        startOnSameMachine();
+        List<String> texts = new ArrayList<>();
+        locks.messages().orElseThrow().listen(texts::add);
+
+        outage(ofMinutes(1));
+
+        assertThat(texts).anyMatch(text -> text.matches("had crontab .* waits"));
+        assertThat(record().isFree()).isFalse();
+        assertThat(work.stops).isEmpty();
+    }
+
+    @Test
     void the_deadline_of_a_shared_key_limits_the_runs_within_it() {
         startOnSameMachine();
         Term term = singleton("export").term().orElseThrow();

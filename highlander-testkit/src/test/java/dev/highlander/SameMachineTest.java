@@ -7,6 +7,7 @@ import dev.highlander.internal.placement.Placement;
 import dev.highlander.internal.request.StandstillMessage;
 import dev.highlander.internal.request.StandstillMessage.Subject;
 import dev.highlander.internal.singleton.OfAgent;
+import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.internal.singleton.SameMachineGroup;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.RunRecord;
@@ -23,13 +24,16 @@ import dev.highlander.supervisor.StopReason;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.testkit.ManualTime;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Agents whose jobs share a machine, in virtual time. */
@@ -40,6 +44,9 @@ class SameMachineTest {
     private final ManualTime time = ManualTime.create();
     private final SharedLocks locks = new SharedLocks(time);
     private final Messages operator = locks.open("operator").messages().orElseThrow();
+
+    /** The node of each run of {@link Agent#orders}. */
+    private final List<String> orders = new ArrayList<>();
 
     private final class Agent {
         final SameMachineGroup machine = new SameMachineGroup(NAME);
@@ -61,6 +68,28 @@ class SameMachineTest {
 
         Singleton job(String name, Schedule schedule) {
             return add(node.jobs(name, JobSpec.of(name, schedule, run -> {})).shutdown(Shutdown.kill()));
+        }
+
+        Agent orders() {
+            Schedule often = Schedule.fixedRate(Duration.ofSeconds(2));
+            add(node.jobs(
+                            "orders",
+                            JobSpec.of(
+                                    "orders",
+                                    often,
+                                    run -> orders.add(run.term().node())))
+                    .shutdown(Shutdown.forEver()));
+            return this;
+        }
+
+        /** Runs {@code steps} as the task of a job, so that its run is open while they turn the clock. */
+        void duringBackup(Runnable steps) {
+            FutureTask<?> once = new FutureTask<>(steps, null);
+            add(node.jobs("backup", JobSpec.of("backup", Schedule.fixedRate(Duration.ofDays(1)), run -> once.run()))
+                    .shutdown(Shutdown.forEver()));
+            pass(5);
+            assertThat(once).succeedsWithin(Duration.ZERO);
+            pass(5);
         }
 
         Singleton add(ChildSpec spec) {
@@ -94,6 +123,38 @@ class SameMachineTest {
         operator.send(StandstillMessage.write(
                 new StandstillMessage.Begin(new Standstill(kind, name, "anna", time.instant(), false))));
         pass(20);
+    }
+
+    private void end(Standstill.Kind kind, String name) {
+        operator.send(
+                StandstillMessage.write(new StandstillMessage.End(new Subject(kind, name), time.instant(), "anna")));
+        pass(5);
+    }
+
+    /** Asks only the holder, as if the asker had gone long before the key comes free. */
+    private void moveTo(String target) {
+        String holder = answersTo("contenders crontab").stream()
+                .filter(text -> text.contains(" crontab has "))
+                .findAny()
+                .orElseThrow()
+                .split(" ", -1)[1];
+        assertThat(answersTo("leave " + holder + " crontab 10000 anna " + target))
+                .anyMatch(text -> text.matches(".*awaits .* a backup"));
+    }
+
+    private List<String> answersTo(String question) {
+        List<String> texts = new ArrayList<>();
+        var subscription = operator.listen(texts::add);
+        operator.send(question);
+        pass(1);
+        subscription.close();
+        return texts;
+    }
+
+    private List<String> ordersOfAMinute() {
+        orders.clear();
+        pass(60);
+        return orders;
     }
 
     @Test
@@ -138,7 +199,7 @@ class SameMachineTest {
         Agent a = new Agent(fake, Placement.ANYWHERE);
         CompletableFuture<Exit> run = a.longRun();
         if (isStopping) {
-            a.shared.stepDown(Duration.ZERO);
+            ((OpenSingleton) a.shared).retire();
             pass(1);
         }
 
@@ -162,9 +223,7 @@ class SameMachineTest {
         assertThat(a.jobs).noneMatch(Singleton::isRunning);
         assertThat(often.jobs().get(0).overdue()).isFalse();
 
-        operator.send(StandstillMessage.write(
-                new StandstillMessage.End(new Subject(Standstill.Kind.KEY, "crontab"), time.instant(), "anna")));
-        pass(5);
+        end(Standstill.Kind.KEY, "crontab");
         assertThat(a.jobs).extracting(Singleton::isRunning).containsExactly(false, true);
     }
 
@@ -202,5 +261,117 @@ class SameMachineTest {
             assertThat(run.outcome()).isEqualTo(RunRecord.Outcome.SUCCEEDED);
             assertThat(run.began().orElseThrow()).isAfter(tick.plus(takeover));
         });
+    }
+
+    @Test
+    void a_drain_names_the_open_run_and_the_other_jobs_go_on_until_its_end() {
+        Agent a = new Agent("a").orders();
+        new Agent("b").orders();
+
+        a.duringBackup(() -> {
+            begin(Standstill.Kind.NODE, "a");
+            assertThat(ordersOfAMinute()).hasSize(30).containsOnly("a");
+            assertThat(answersTo("roll 1 node a"))
+                    .anyMatch(text -> text.matches("awaits .* a backup"))
+                    .anyMatch(text -> text.contains(" busy "));
+        });
+
+        assertThat(ordersOfAMinute()).containsOnly("b");
+    }
+
+    @Test
+    void a_move_reaches_its_target_after_a_long_run() {
+        Agent a = new Agent("a").orders();
+        new Agent("b").orders();
+        new Agent("c").orders();
+
+        a.duringBackup(() -> {
+            moveTo("c");
+            assertThat(ordersOfAMinute()).hasSize(30).containsOnly("a");
+        });
+
+        assertThat(ordersOfAMinute()).containsOnly("c");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NODE, a, false", "KEY, crontab, false", "NODE, a, true", "KEY, crontab, true"})
+    void an_undrain_or_a_resume_cancels_the_wait(Standstill.Kind kind, String name, boolean isMove) {
+        Agent a = new Agent("a").orders();
+        new Agent("b").orders();
+        Term term = a.shared.term().orElseThrow();
+
+        a.duringBackup(() -> {
+            if (isMove) {
+                moveTo("b");
+            } else {
+                begin(kind, name);
+            }
+            end(kind, name);
+            assertThat(ordersOfAMinute()).hasSize(30).containsOnly("a");
+        });
+
+        assertThat(term.isHeld()).isTrue();
+        assertThat(a.node.singletons()).allMatch(Singleton::isRunning);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"crontab", "orders"})
+    void a_pause_begins_no_run_even_while_a_drain_waits(String key) {
+        Agent a = new Agent("a").orders();
+
+        a.duringBackup(() -> {
+            begin(Standstill.Kind.NODE, "a");
+            begin(Standstill.Kind.KEY, key);
+            assertThat(ordersOfAMinute()).isEmpty();
+            end(Standstill.Kind.KEY, key);
+            assertThat(ordersOfAMinute()).hasSize(30);
+        });
+
+        assertThat(a.node.singletons()).noneMatch(Singleton::isRunning);
+    }
+
+    @Test
+    void a_loss_does_not_wait_with_a_drain() {
+        Agent a = new Agent("a");
+        CompletableFuture<Exit> run = a.longRun();
+        begin(Standstill.Kind.NODE, "a");
+
+        locks.cutOff("a");
+        pass(5);
+        assertThat(run).isDone();
+
+        locks.reconnect("a");
+        pass(60);
+        assertThat(a.shared.state()).isEqualTo(State.STANDBY);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, a", "7, a", "12, b"})
+    void the_jobs_return_if_their_machine_is_back_within_the_settle(int outage, String machine) {
+        Agent a = new Agent("a").orders();
+        new Agent("b").orders();
+        new Agent("c").orders();
+
+        locks.cutOff("a");
+        pass(outage);
+        locks.reconnect("a");
+        pass(2);
+
+        assertThat(a.shared.isRunning()).isFalse();
+        assertThat(ordersOfAMinute()).containsOnly(machine);
+    }
+
+    @Test
+    void a_machine_that_came_too_late_is_not_preferred_in_the_next_outage() {
+        new Agent("a").orders();
+        new Agent("b").orders();
+        locks.cutOff("a");
+        pass(30);
+        locks.cutOff("b");
+        locks.reconnect("a");
+        pass(3);
+        locks.reconnect("b");
+
+        assertThat(ordersOfAMinute()).containsOnly("b");
     }
 }

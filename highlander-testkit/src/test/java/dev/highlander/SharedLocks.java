@@ -10,6 +10,7 @@ import dev.highlander.lock.Holder;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
+import dev.highlander.lock.Loss;
 import dev.highlander.lock.Messages;
 import dev.highlander.lock.Node;
 import dev.highlander.lock.Subscription;
@@ -47,6 +48,7 @@ final class SharedLocks {
     private final ManualTime time;
     private final Agenda server;
     private final Map<String, OneNode> nodes = new LinkedHashMap<>();
+    private final Map<String, OneNode> cutOff = new HashMap<>();
     private final Map<Key, OneHold> holds = new HashMap<>();
     /** Since when the keys that were held can be granted again. */
     private final Map<Key, Long> freeSince = new HashMap<>();
@@ -87,6 +89,26 @@ final class SharedLocks {
         OneNode dead = nodes.remove(node);
         dead.claims.clear();
         List.copyOf(holds.values()).stream().filter(hold -> hold.of == dead).forEach(this::free);
+    }
+
+    /** The node loses its keys, and neither gets keys nor texts until it {@linkplain #reconnect reconnects}. */
+    void cutOff(String node) {
+        OneNode away = nodes.remove(node);
+        cutOff.put(node, away);
+        for (OneHold hold : List.copyOf(holds.values())) {
+            if (hold.of == away) {
+                free(hold);
+                away.claims.add(hold.claim);
+                away.agenda.execute(() -> hold.claim.claimant.lost(hold, Loss.DISCONNECTED));
+            }
+        }
+    }
+
+    /** From now on, the node is the last one to get a free key. */
+    void reconnect(String node) {
+        OneNode back = cutOff.remove(node);
+        nodes.put(node, back);
+        List.copyOf(back.claims).forEach(claim -> grant(claim.key));
     }
 
     /** The names of the nodes that would take {@code key} if it came free. */

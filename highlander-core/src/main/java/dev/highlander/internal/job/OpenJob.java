@@ -27,6 +27,7 @@ import dev.highlander.lock.Locks;
 import dev.highlander.lock.Messages;
 import dev.highlander.supervisor.Shutdown;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -178,6 +179,18 @@ public final class OpenJob {
     /** Calls {@link JobsChild#leaveWhenIdle} for the present term of this job's key. */
     public void leaveWhenIdle(@Nullable Runnable stepDown) {
         storage.agenda().execute(() -> Optional.ofNullable(runner).ifPresent(here -> here.leaveWhenIdle(stepDown)));
+    }
+
+    /** The beginning of the run that is open on this node. */
+    public Optional<Instant> runsSince() {
+        return isHere() ? shown.open().flatMap(RunRecord::began) : Optional.empty();
+    }
+
+    /** Whether a tick is due, and would begin as soon as the open run has ended. */
+    public boolean hasWaitingTick() {
+        return spec.overlap() == JobSpec.Overlap.WAIT
+                && spec.schedule().kind() != Schedule.Kind.DELAY
+                && shown.due() <= now();
     }
 
     public boolean isPaused() {

@@ -3,6 +3,7 @@ package dev.highlander.internal.request;
 import dev.highlander.State;
 import dev.highlander.internal.reservation.ReservationReport;
 import dev.highlander.lock.Key;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +50,15 @@ public interface LocalSingleton {
     void movesByHand();
 
     /** Stops the child, and leaves the key to the target of a move for {@code nanos}. Zero ends the wait. */
-    void makeWay(long nanos);
+    void makeWay(long nanos, String target);
+
+    /** Drops a move or step-down that still waits for runs, unless it was asked for after {@code askedBy}. */
+    void cancelHandover(Instant askedBy);
+
+    /** The jobs whose open runs hold up a request to leave the key. */
+    List<String> awaitedJobs();
+
+    void hear(MoveMessage.Had message);
 
     /** Stops the child, and leaves the key to any other node for {@code nanos}. */
     void stepDown(long nanos);

@@ -1,11 +1,13 @@
 package dev.highlander.internal.request;
 
+import dev.highlander.Standstill;
 import dev.highlander.State;
 import dev.highlander.internal.request.ClaimsMessage.Claim;
 import dev.highlander.internal.request.MoveMessage.Contenders;
 import dev.highlander.internal.request.MoveMessage.Contends;
 import dev.highlander.internal.request.MoveMessage.Leave;
 import dev.highlander.internal.request.MoveMessage.Share;
+import dev.highlander.internal.request.StandstillMessage.Subject;
 import dev.highlander.internal.reservation.ReservationReport;
 import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.internal.shared.ReservationShelf;
@@ -78,9 +80,15 @@ public final class MoveHandler {
                 if (asked.stream().noneMatch(LocalSingleton::obeysOnlyStored)) {
                     answers.add(new Contends(
                             id, request.key(), Share.LEAVES, locks.node().name()));
+                    answers.addAll(AwaitedRuns.of(
+                            new Subject(Standstill.Kind.KEY, request.key().toString()),
+                            locks.node().name(),
+                            asked));
                 }
             } else if (message instanceof Leave other && other.nanos() > 0) {
                 of(other.key()).forEach(LocalSingleton::movesByHand);
+            } else if (message instanceof MoveMessage.Had had) {
+                of(had.key()).forEach(each -> each.hear(had));
             }
         }
         MessageCodec.send(nodes, MoveMessage.write(answers));
@@ -137,7 +145,7 @@ public final class MoveHandler {
         if (request.nanos() > MoveMachine.MAKE_WAY_NANOS) {
             singleton.stepDown(request.nanos());
         } else {
-            singleton.makeWay(request.nanos()); // this is part of a move
+            singleton.makeWay(request.nanos(), request.target()); // this is part of a move
         }
     }
 

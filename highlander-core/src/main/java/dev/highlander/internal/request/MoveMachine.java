@@ -184,13 +184,13 @@ public final class MoveMachine implements RequestMachine<MoveMessage, Handover> 
     private void askToLeave(String id, long nanos) {
         if (askedInThisRound.add(id)) {
             leavers.add(id);
-            said.add(new Leave(id, key, nanos, asker));
+            said.add(new Leave(id, key, nanos, asker, target == null ? "" : target));
         }
     }
 
     private void over(Outcome outcome, @Nullable String node) {
         if (target != null && (outcome != Outcome.LATE || refuser().isPresent())) {
-            leavers.forEach(each -> said.add(new Leave(each, key, 0, asker))); // let the others claim again
+            leavers.forEach(each -> said.add(new Leave(each, key, 0, asker, ""))); // let the others claim again
         }
         result = new Handover(
                 outcome,

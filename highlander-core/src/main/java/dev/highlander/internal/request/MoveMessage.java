@@ -40,8 +40,24 @@ public sealed interface MoveMessage {
         }
     }
 
-    /** Asks the contender {@code id} to leave the key to others. {@code asker} is for its log. */
-    record Leave(String id, Key key, long nanos, String asker) implements MoveMessage {
+    /** The sender's last term of a {@code same-machine} key had {@code token}. If it waits, it has lost that key and wants it back. */
+    record Had(Key key, long token, Share share) implements MoveMessage {}
+
+    /** Names the jobs whose runs hold up a request. {@code about} is the id of the request's subject. */
+    record Awaits(String about, String node, String jobs) implements MoveMessage {
+        public Awaits {
+            MessageCodec.check(node);
+            MessageCodec.check(jobs);
+        }
+    }
+
+    /**
+     * Asks the contender {@code id} to leave the key to others.
+     *
+     * @param asker for the contender's log
+     * @param target the node that should get the key; empty in a step-down, and from an asker of 0.4.0
+     */
+    record Leave(String id, Key key, long nanos, String asker, String target) implements MoveMessage {
         static final long LONGEST_NANOS = TimeUnit.DAYS.toNanos(1);
 
         public Leave {
@@ -70,13 +86,20 @@ public sealed interface MoveMessage {
             }
             return contends.hindrance.isEmpty() && !contends.refuses ? said : full;
         }
+        if (message instanceof Had had) {
+            return MessageCodec.message("had", had.key.toString(), Long.toString(had.token), word(had.share));
+        }
+        if (message instanceof Awaits awaits) {
+            return MessageCodec.message("awaits", awaits.about, awaits.node, awaits.jobs);
+        }
         Leave leave = (Leave) message;
-        return MessageCodec.message(
+        String said = MessageCodec.message(
                 "leave",
                 leave.id,
                 leave.key.toString(),
                 Long.toString(TimeUnit.NANOSECONDS.toMillis(leave.nanos)),
                 leave.asker);
+        return leave.target.isEmpty() ? said : MessageCodec.message(said, leave.target);
     }
 
     /** Reads the messages of a text. Ignores other kinds, including those of later versions. */
@@ -101,7 +124,11 @@ public sealed interface MoveMessage {
                         words[1],
                         Key.parse(words[2]),
                         TimeUnit.MILLISECONDS.toNanos(Long.parseLong(words[3])),
-                        words[4]);
+                        words[4],
+                        words.length > 5 ? words[5] : "");
+            case "had" ->
+                new Had(Key.parse(words[1]), Long.parseLong(words[2]), MessageCodec.constant(Share.class, words[3]));
+            case "awaits" -> new Awaits(words[1], words[2], words[3]);
             default -> null;
         };
     }

@@ -109,11 +109,19 @@ public record Requester(
      */
     public Receipt request(Request request, DirectorySnapshot snapshot) throws InterruptedException {
         return switch (request.action()) {
-            case DRAIN, UNDRAIN, PAUSE, RESUME -> change(request, snapshot);
-            case STEP_DOWN, MOVE -> handOver(request, snapshot);
+            case DRAIN, UNDRAIN, PAUSE, RESUME -> namingRuns(request, any -> change(request, snapshot));
+            case STEP_DOWN, MOVE -> namingRuns(request, any -> handOver(request, snapshot));
             case RUN_NOW, STOP, ACKNOWLEDGE, FORGET ->
                 throw new IllegalArgumentException("The jobs send this request themselves.");
         };
+    }
+
+    private Receipt namingRuns(Request request, Work<Receipt> work) throws InterruptedException {
+        AwaitedRuns runs = new AwaitedRuns(RequestFindings.subjectOf(request));
+        Subscription subscription = nodes.listen(runs::hear);
+        try (subscription) {
+            return runs.namedIn(work.with(this));
+        }
     }
 
     /** Asks the nodes about the key or node of {@code request}, and changes nothing. */

@@ -217,6 +217,9 @@ public final class StandstillRunner {
                 lastHeard = Stream.concat(Stream.of(change), lastHeard.stream())
                         .limit(MOST_ASKERS)
                         .toList();
+                if (change instanceof End end) {
+                    concerned(end.subject()).forEach(singleton -> singleton.cancelHandover(end.at()));
+                }
                 String asker = change instanceof Begin begin ? begin.what().asker() : ((End) change).asker();
                 concerned(change.subject()).stream()
                         .findFirst()
@@ -297,7 +300,16 @@ public final class StandstillRunner {
                             () -> say(List.of(StandstillMessage.write(
                                     here(roll, mayRunElsewhere(roll.subject().orElseThrow()))))));
         } else {
+            if (question instanceof Roll roll) {
+                roll.subject().ifPresent(this::nameAwaitedRuns);
+            }
             say(StandstillMessage.write(answers(question)));
+        }
+    }
+
+    private void nameAwaitedRuns(Subject subject) {
+        if (stand(subject) == Stand.BUSY) {
+            say(MoveMessage.write(AwaitedRuns.of(subject, locks.node().name(), concerned(subject))));
         }
     }
 

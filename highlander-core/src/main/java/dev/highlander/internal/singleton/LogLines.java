@@ -3,6 +3,7 @@ package dev.highlander.internal.singleton;
 import dev.highlander.NotHeldException;
 import dev.highlander.Reason;
 import dev.highlander.Transition;
+import dev.highlander.internal.request.Sentences;
 import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
@@ -166,5 +167,18 @@ final class LogLines {
                         ? ". This node has the same name, so the holder is another Highlander in this process, such as that of"
                                 + " another application context, or a node with an equal name"
                         : "");
+    }
+
+    static Optional<String> windDown(WindDown.Plan before, WindDown.Plan plan) {
+        if (before.waits() && plan.phase() == WindDown.Phase.STAYS) {
+            return Optional.of("the request has ended, so the jobs stay on this machine.");
+        }
+        if (plan.awaited().isEmpty() || plan.phase() == before.phase()) {
+            return Optional.empty();
+        }
+        return Optional.of("waiting for these runs to end: " + Sentences.list(plan.awaited())
+                + (plan.phase() == WindDown.Phase.AWAITS_RUNS
+                        ? ". The other jobs go on meanwhile."
+                        : ". No further run begins."));
     }
 }

@@ -127,9 +127,13 @@ public final class NodeRuntime {
         return Daemons.callWith(loader, () -> jobs().open(key, recipe, settings));
     }
 
-    /** A pause of a shared key pauses all its jobs. */
+    /** A pause of a shared key pauses all its jobs. It comes before a drain, during which these jobs may go on. */
     Optional<Standstill> standstillOf(Key key, Optional<SameMachineGroup> machine, boolean onlyStored) {
-        return standstills.of(key, onlyStored).or(() -> machine.flatMap(one -> standstills.of(one.key(), onlyStored)));
+        Optional<Standstill> own = standstills.of(key, onlyStored);
+        boolean isPaused = own.isPresent() && own.get().kind() == Standstill.Kind.KEY;
+        return isPaused || machine.isEmpty()
+                ? own
+                : standstills.of(machine.get().key(), onlyStored);
     }
 
     /** Makes pauses outlast a restart, if the lock service keeps no notes but can store the records of jobs. */

@@ -10,7 +10,9 @@ import dev.highlander.lock.Key;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.StopReason;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -26,11 +28,14 @@ import org.jspecify.annotations.Nullable;
  *   <li>That child ends only when all jobs have released their keys, so the shared key is released last.
  *   <li>If the shared key is lost, the jobs stop as if they had lost their own.
  * </ul>
+ *
+ * <p>{@link SharedKeyRunner} decides when the shared key leaves after a request, and where it goes after an outage.
  */
 public final class SameMachineGroup implements TermStart {
     private final Key key;
     private final List<SingletonRunner> jobs = new CopyOnWriteArrayList<>();
     private volatile @Nullable SingletonRunner shared;
+    private volatile @Nullable SharedKeyRunner sharedKey;
     private volatile Placement placement = Placement.ANYWHERE;
 
     // Used on the decisions thread.
@@ -56,6 +61,13 @@ public final class SameMachineGroup implements TermStart {
 
     Placement placement() {
         return placement;
+    }
+
+    /** Called by the singleton of the shared key, before it opens. */
+    SharedKeyRunner ledBy(SingletonRunner runner) {
+        SharedKeyRunner made = new SharedKeyRunner(this, runner);
+        sharedKey = made;
+        return made;
     }
 
     void opened(SingletonRunner runner) {
@@ -87,6 +99,38 @@ public final class SameMachineGroup implements TermStart {
         return beganAsLastResort && placement.isLastResort();
     }
 
+    WindDown.Plan plan() {
+        SharedKeyRunner present = sharedKey;
+        return present == null ? WindDown.Plan.STAY : present.plan();
+    }
+
+    /** Whether {@code job} may claim its key and begin runs. */
+    boolean admits(Key job) {
+        return isHere() && plan().admits(job.toString());
+    }
+
+    /** Makes each job ask {@link #admits} again. */
+    void admitJobs() {
+        jobs.forEach(job -> job.hints().standstillsChanged());
+    }
+
+    /** The open runs by their keys. The key of an agent has one job at most. */
+    Map<String, WindDown.Run> openRuns() {
+        Map<String, WindDown.Run> open = new HashMap<>();
+        for (SingletonRunner runner : jobs) {
+            for (OpenJob job : runner.jobs()) {
+                job.runsSince()
+                        .ifPresent(began ->
+                                open.put(runner.key().toString(), new WindDown.Run(began, job.hasWaitingTick())));
+            }
+        }
+        return open;
+    }
+
+    boolean isReleased() {
+        return jobs.stream().allMatch(job -> job.state() == State.STANDBY);
+    }
+
     boolean isIdle() {
         return jobs.stream()
                 .filter(job -> job.state() != State.STANDBY)
@@ -100,14 +144,18 @@ public final class SameMachineGroup implements TermStart {
             jobs.remove(runner);
         } else if (runner == shared && isHere()) {
             beganAsLastResort = placement.isLastResort();
-            jobs.forEach(job -> job.hints().standstillsChanged());
+            admitJobs();
+        }
+        SharedKeyRunner present = sharedKey;
+        if (present != null && (runner == shared || isReleased())) {
+            present.changed();
         }
         endIfReleased();
     }
 
     private void endIfReleased() {
         CompletableFuture<Exit> ended = stopping;
-        if (ended != null && jobs.stream().allMatch(job -> job.state() == State.STANDBY)) {
+        if (ended != null && isReleased()) {
             stopping = null;
             ended.complete(Exit.stopped());
         }

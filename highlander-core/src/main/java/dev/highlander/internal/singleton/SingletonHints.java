@@ -72,11 +72,15 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     private final @Nullable LabelKeeper label;
     /** Set if this singleton claims a shared key. */
     private final @Nullable SameMachineGroup leads;
+    /** Set together with {@link #leads}. */
+    private final @Nullable SharedKeyRunner sharedKey;
     /** Set if this singleton is a job that needs a shared key. */
     private final @Nullable SameMachineGroup follows;
 
     /** Whether the child is being stopped so that any other node gets the key. */
     private boolean gives;
+    /** The node to which a shared key is being moved, or empty. This node names it, because the asker may have left hours ago. */
+    private volatile String target = "";
 
     private volatile Mobility mobility = Mobility.NONE;
     private volatile boolean isMovedByHand;
@@ -92,6 +96,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         this.placements = threads.placements();
         SameMachineGroup machine = settings.machine().orElse(null);
         this.leads = machine != null && machine.key().equals(key()) ? machine : null;
+        this.sharedKey = leads == null ? null : leads.ledBy(runner);
         this.follows = leads == null ? machine : null;
         PodLabel wanted = settings.label();
         this.label = wanted == null ? null : new LabelKeeper(wanted, key(), locks.time(), threads, runner.reporter());
@@ -137,6 +142,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         endOpening();
         if (!changed.to().hasChild()) {
             isMovedByHand &= !runner.hasChild();
+            target = "";
         }
     }
 
@@ -148,7 +154,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         locationChanged();
         settings.machine().ifPresent(machine -> machine.changed(runner));
         gives = changed.to() == State.STOPPING
-                && !makesWay()
+                && (!makesWay() || !target.isEmpty())
                 && (changed.reason() == Reason.CLOSED || changed.reason() == Reason.STEPPED_DOWN);
         if (gives) {
             placements.lookNext();
@@ -157,13 +163,27 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         }
     }
 
+    void reservationChanged() {
+        if (sharedKey != null) {
+            sharedKey.changed();
+        }
+    }
+
     void locationChanged() {
         runtime.locations().changed(this);
     }
 
-    /** Delays a start until this node has had the chance to learn of drains and pauses. */
-    void whenStandstillsAreKnown(Runnable start) {
-        runtime.standstills().whenInformed(start);
+    /** Delays a start until this node has had the chance to learn of drains and pauses. A shared key may give way instead. */
+    void beforeStart(Runnable start) {
+        SharedKeyRunner shared = sharedKey;
+        runtime.standstills()
+                .whenInformed(
+                        shared == null
+                                ? start
+                                : () -> {
+                                    decisions.execute(shared::beforeStart);
+                                    start.run();
+                                });
     }
 
     void close() {
@@ -181,14 +201,47 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
                 for (OpenJob job : runner.jobs()) {
                     job.standstillsChanged();
                 }
-                runner.handle(new Event.Standstill(mayNotRun()));
+                if (sharedKey != null) {
+                    sharedKey.standstillsChanged();
+                } else {
+                    standStill(mayNotRun());
+                }
                 placements.lookSoon(); // or other nodes might name this one as the next holder
             });
         }
     }
 
+    /** Call this on the decisions thread. */
+    void standStill(boolean begins) {
+        runner.handle(new Event.Standstill(begins));
+    }
+
     private boolean mayNotRun() {
-        return !placement().isCandidate() || standstill().isPresent() || (follows != null && !follows.isHere());
+        if (follows != null) { // its group decides when a drain stops it
+            return !follows.admits(key())
+                    || standstill()
+                            .filter(what -> what.kind() == Standstill.Kind.KEY)
+                            .isPresent();
+        }
+        return !placement().isCandidate() || standstill().isPresent();
+    }
+
+    private boolean windsDown() {
+        return leads != null && leads.plan().waits();
+    }
+
+    @Override
+    public List<String> awaitedJobs() {
+        if (leads != null) {
+            return windsDown()
+                    ? leads.plan().awaited()
+                    : List.copyOf(leads.openRuns().keySet());
+        }
+        boolean goesOn = follows != null && follows.plan().waits() && !mayNotRun();
+        return runner.jobs().stream()
+                .filter(job -> !goesOn && job.runsSince().isPresent())
+                .map(OpenJob::label)
+                .toList();
     }
 
     @Override
@@ -207,19 +260,51 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
 
     @Override
     public void stepDown(long nanos) {
-        decisions.execute(
-                () -> runner.handle(new Event.StepDown(Time.plus(locks.time().nanos(), nanos))));
+        handOver(() -> runner.handle(new Event.StepDown(Time.plus(locks.time().nanos(), nanos))));
     }
 
     @Override
     public void makeWay(long nanos) {
+        makeWay(nanos, "");
+    }
+
+    @Override
+    public void makeWay(long nanos, String to) {
         makesWayUntil = Time.plus(locks.time().nanos(), nanos);
-        decisions.execute(() -> {
-            defer(nanos);
-            if (nanos > 0) {
-                runner.handle(new Event.StepDown(locks.time().nanos()));
+        if (nanos == 0) {
+            cancelHandover(Instant.MAX);
+            decisions.execute(() -> defer(0));
+            return;
+        }
+        handOver(() -> {
+            if (leads != null && state().hasChild()) {
+                makesWayUntil = Time.plus(locks.time().nanos(), nanos);
+                target = to;
             }
+            defer(nanos);
+            runner.handle(new Event.StepDown(locks.time().nanos()));
         });
+    }
+
+    private void handOver(Runnable action) {
+        SharedKeyRunner shared = sharedKey;
+        decisions.execute(shared == null ? action : () -> shared.handOver(action));
+    }
+
+    @Override
+    public void cancelHandover(Instant askedBy) {
+        SharedKeyRunner shared = sharedKey;
+        if (shared != null) {
+            decisions.execute(() -> shared.cancelHandover(askedBy));
+        }
+    }
+
+    @Override
+    public void hear(MoveMessage.Had message) {
+        SharedKeyRunner shared = sharedKey;
+        if (shared != null) {
+            decisions.execute(() -> shared.hear(message));
+        }
     }
 
     /** Then a request is meant for the node of that run. And placement must leave the lock here, or the wait would begin anew. */
@@ -235,7 +320,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     public MoveMessage.@Nullable Share share() {
         return switch (state()) {
             case SETTLING -> waitsForRun() ? MoveMessage.Share.WAITS : MoveMessage.Share.HAS;
-            case STARTING, RUNNING, STUCK -> MoveMessage.Share.HAS;
+            case STARTING, RUNNING, STUCK -> windsDown() ? MoveMessage.Share.LEAVES : MoveMessage.Share.HAS;
             case STANDBY ->
                 runner.standingAside().isPresent() || makesWay() || mayNotRun()
                         ? MoveMessage.Share.LEAVES
@@ -253,6 +338,9 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         if (follows != null && !follows.isHere() && standstill().isEmpty()) {
             return Optional.of(
                     "The job runs only where the key " + follows.key() + " is held, and moves with that key.");
+        }
+        if (windsDown() && standstill().isEmpty()) {
+            return Optional.of("It gives the key up when its runs have ended. Resume the key to cancel that.");
         }
         if (makesWay()) {
             return Optional.of("It makes way for another move. Try again in a moment.");
@@ -320,6 +408,10 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
 
     @Override
     public Placement placement() {
+        String to = target;
+        if (!to.isEmpty()) {
+            return Placement.ANYWHERE.preferred(List.of(to));
+        }
         return leads != null ? leads.placement() : follows != null ? Placement.ANYWHERE : settings.placement();
     }
 
@@ -330,7 +422,10 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     @Override
     public PlacementMachine.Stage stage() {
         return switch (state()) {
-            case SETTLING -> waitsForRun() ? PlacementMachine.Stage.RUNS : PlacementMachine.Stage.SETTLES;
+            case SETTLING ->
+                waitsForRun() || (sharedKey != null && sharedKey.wantsBack())
+                        ? PlacementMachine.Stage.RUNS
+                        : PlacementMachine.Stage.SETTLES;
             case STOPPING -> gives ? PlacementMachine.Stage.GIVES : PlacementMachine.Stage.RUNS;
             case STARTING, RUNNING, STUCK -> PlacementMachine.Stage.RUNS;
             case STANDBY, CLOSED ->

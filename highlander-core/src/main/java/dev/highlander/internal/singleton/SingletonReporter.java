@@ -35,6 +35,8 @@ final class SingletonReporter {
     /** The command {@code highlander} shows this log even without {@code -v}. */
     private static final System.Logger OUTAGES = LastingLog.named("dev.highlander.lock.outage");
 
+    private static final System.Logger REQUESTS = LastingLog.named("dev.highlander.requests");
+
     /** A shorter wait is not logged. */
     private static final long BRIEF_NANOS = 300_000_000L;
 
@@ -173,6 +175,11 @@ final class SingletonReporter {
         String text = key + ": the child " + child + " ignored its kill. " + then + cause
                 + " Make the child end when interrupted, or close what it waits for in a Term.onStop hook.";
         events.execute(() -> TypedLog.log(log, Level.ERROR, new TypedLog.IgnoredKill(text), null));
+    }
+
+    /** Says why a shared key stays or goes. */
+    void placement(String text) {
+        events.execute(() -> REQUESTS.log(Level.INFO, key + ": " + text));
     }
 
     void killingCommands() {

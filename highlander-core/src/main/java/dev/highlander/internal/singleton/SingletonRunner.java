@@ -208,6 +208,11 @@ public final class SingletonRunner implements Child {
         return stuckAtClose;
     }
 
+    /** Call this on the decisions thread. */
+    boolean isClosing() {
+        return closing;
+    }
+
     boolean hasChild() {
         return child != null;
     }
@@ -622,7 +627,7 @@ public final class SingletonRunner implements Child {
 
         @Override
         public void startable(Hold startable) {
-            hints.whenStandstillsAreKnown(() -> tell(startable, new Event.Startable()));
+            hints.beforeStart(() -> tell(startable, new Event.Startable()));
         }
 
         @Override
@@ -654,6 +659,7 @@ public final class SingletonRunner implements Child {
         @Override
         public void statusChanged(ReservedHold about) {
             reporter.reservation(about.status(), until(about.startNotBefore()));
+            hints.reservationChanged();
             if (state == State.SETTLING) {
                 hints.locationChanged();
             }

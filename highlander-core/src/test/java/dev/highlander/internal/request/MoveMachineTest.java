@@ -25,7 +25,7 @@ class MoveMachineTest {
     }
 
     private static Leave leave(String node, long nanos) {
-        return new Leave("id-" + node, KEY, nanos, "anna");
+        return new Leave("id-" + node, KEY, nanos, "anna", nanos == MoveMachine.MAKE_WAY_NANOS ? "c" : "");
     }
 
     private MoveMachine stepDown() {

@@ -36,7 +36,10 @@ class MoveMessageTest {
         all.put("contends 7 mail+relay waits b", new Contends("7", KEY, Share.WAITS, "b"));
         all.put(
                 "leave 7 mail+relay 10000 anna+on+ops-1%3A99",
-                new Leave("7", KEY, 10_000_000_000L, "anna on ops-1:99"));
+                new Leave("7", KEY, 10_000_000_000L, "anna on ops-1:99", ""));
+        all.put("leave 7 mail+relay 10000 ben web-2", new Leave("7", KEY, 10_000_000_000L, "ben", "web-2"));
+        all.put("had mail+relay 12 waits", new MoveMessage.Had(KEY, 12, Share.WAITS));
+        all.put("awaits 8 web-1 backup%2C+dump", new MoveMessage.Awaits("8", "web-1", "backup, dump"));
         return all;
     }
 

@@ -1,0 +1,140 @@
+package dev.highlander.internal.singleton;
+
+import dev.highlander.Standstill;
+import dev.highlander.State;
+import dev.highlander.internal.request.MoveMessage;
+import dev.highlander.internal.reservation.ReservationStatus;
+import dev.highlander.internal.shared.MessageCodec;
+import dev.highlander.internal.singleton.WindDown.Phase;
+import dev.highlander.internal.singleton.WindDown.Plan;
+import dev.highlander.internal.singleton.WindDown.Request;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Locks;
+import dev.highlander.time.Agenda;
+import dev.highlander.time.Time;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the {@link WindDown} and the {@link LastHolder} of a {@link SameMachineGroup}, on the decisions thread. */
+final class SharedKeyRunner {
+    /** The end of a run and a reconnect are polled, but only while they matter. */
+    private static final long LOOK_AGAIN_NANOS = 100_000_000L;
+
+    private final SameMachineGroup group;
+    private final SingletonRunner runner;
+    private final Locks locks;
+    private final WindDown windDown = new WindDown();
+    private final LastHolder lastHolder;
+
+    private Request standstill = Request.NONE;
+    private @Nullable Handover handover;
+    private Agenda.Timer timer = () -> {};
+    private volatile Plan plan = Plan.STAY;
+
+    /** A move or a step-down that waits. */
+    private record Handover(Instant asked, Runnable action) {}
+
+    SharedKeyRunner(SameMachineGroup group, SingletonRunner runner) {
+        this.group = group;
+        this.runner = runner;
+        this.locks = runner.locks();
+        this.lastHolder = new LastHolder(
+                runner.key().normal(),
+                locks.guarantee().lease().orElse(Lease.DEFAULT).settle());
+    }
+
+    /** May be called on any thread. */
+    Plan plan() {
+        return plan;
+    }
+
+    void standstillsChanged() {
+        standstill = runner.hints()
+                .standstill()
+                .map(what -> what.kind() == Standstill.Kind.KEY ? Request.PAUSE : Request.LEAVE)
+                .orElse(Request.NONE);
+        if (standstill == Request.NONE) {
+            runner.hints().standStill(false);
+        }
+        step();
+    }
+
+    /** Runs {@code action} once the jobs have wound down. It replaces an earlier one. */
+    void handOver(Runnable action) {
+        handover = new Handover(locks.time().instant(), action);
+        step();
+    }
+
+    void cancelHandover(Instant askedBy) {
+        if (handover != null && !handover.asked.isAfter(askedBy)) {
+            handover = null;
+            step();
+        }
+    }
+
+    void hear(MoveMessage.Had message) {
+        lastHolder.hear(message, locks.time().nanos());
+        step();
+    }
+
+    boolean wantsBack() {
+        return lastHolder.wantsBack();
+    }
+
+    void beforeStart() {
+        if (runner.state() == State.SETTLING && lastHolder.givesWay(locks.time().nanos())) {
+            runner.reporter().placement("leaving the key to the machine that ran its jobs before the outage.");
+            runner.hints().defer(LastHolder.TURN_NANOS);
+        }
+    }
+
+    /** Takes a step of its own, because the caller may be in the middle of the singleton's actions. */
+    void changed() {
+        runner.decisions().execute(this::step);
+    }
+
+    private void step() {
+        timer.cancel();
+        stepWindDown();
+        stepLastHolder();
+        if (plan.waits() || lastHolder.wantsBack()) {
+            timer = runner.decisions().at(Time.plus(locks.time().nanos(), LOOK_AGAIN_NANOS), this::step);
+        }
+    }
+
+    private void stepWindDown() {
+        Handover asked = handover;
+        Request request = standstill == Request.NONE && asked != null ? Request.LEAVE : standstill;
+        Plan before = plan;
+        plan = windDown.step(
+                request, group.isHere(), request == Request.NONE ? Map.of() : group.openRuns(), group.isReleased());
+        if (plan.phase() == Phase.LEAVES) {
+            handover = null;
+            runner.hints().standStill(standstill != Request.NONE);
+            if (asked != null) {
+                asked.action.run();
+            }
+        }
+        if (plan.phase() != before.phase() || plan.stopsAwaited() != before.stopsAwaited()) {
+            group.admitJobs();
+            LogLines.windDown(before, plan).ifPresent(runner.reporter()::placement);
+        }
+    }
+
+    private void stepLastHolder() {
+        if (plan.phase() != Phase.STAYS || runner.isClosing() || runner.state() == State.CLOSED) {
+            lastHolder.leaves();
+        } else if (group.isHere()) {
+            boolean hasLock = runner.reservation().kind() != ReservationStatus.Kind.WITHOUT_LOCK;
+            lastHolder.runs(runner.term().orElseThrow().token(), hasLock);
+        } else {
+            lastHolder.standsBy();
+        }
+        lastHolder
+                .step(locks.condition().isReached(), locks.time().nanos())
+                .ifPresent(message -> locks.messages()
+                        .ifPresent(nodes -> MessageCodec.send(nodes, MoveMessage.write(List.of(message)))));
+    }
+}
