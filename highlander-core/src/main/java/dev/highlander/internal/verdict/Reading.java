@@ -79,7 +79,7 @@ public record Reading(
                 .anyMatch(entry -> keys.stream().map(Entry::holder).noneMatch(entry.holder()::equals));
     }
 
-    boolean lacks(Gap.Part part) {
+    public boolean lacks(Gap.Part part) {
         return gaps.stream().anyMatch(gap -> gap.part == part);
     }
 
@@ -93,7 +93,7 @@ public record Reading(
     }
 
     /** A drain may name the machine of a node. */
-    Optional<Standstill> drainOf(String node) {
+    public Optional<Standstill> drainOf(String node) {
         return drains().filter(
                         drain -> drain.name().equals(node) || drain.name().equals(DirectorySnapshot.machineOf(node)))
                 .findFirst();

@@ -1,11 +1,15 @@
 package dev.highlander.page.internal;
 
 import dev.highlander.internal.verdict.Concern;
+import dev.highlander.internal.verdict.JobFiles;
+import dev.highlander.internal.verdict.KeyState;
 import dev.highlander.internal.verdict.KeyVerdict;
 import dev.highlander.internal.verdict.NodeVerdict;
 import dev.highlander.internal.verdict.Reading;
+import dev.highlander.internal.verdict.Reading.Gap;
 import dev.highlander.internal.verdict.Verdict;
 import dev.highlander.lock.Key;
+import dev.highlander.page.internal.Picture.Circumstance;
 import dev.highlander.page.internal.Picture.JobView;
 import dev.highlander.page.internal.Picture.KeyView;
 import dev.highlander.page.internal.Picture.Past;
@@ -49,12 +53,16 @@ final class Memory {
 
     Picture add(Reading reading) {
         Instant now = reading.at();
+        boolean hadFailed = judged.error().isPresent();
         judged = Verdict.of(reading, judged);
         at = Optional.of(now);
         past = new Past(reading.terms().isPresent(), reading.storesRuns(), past.seenSince(), false);
         seen.keySet()
                 .retainAll(judged.keys().stream().map(key -> key.key().normal()).collect(Collectors.toSet()));
-        keys = judged.keys().stream().map(key -> view(key, now)).toList();
+        Map<Key, String> shared = sharedKeys(reading.files());
+        keys = judged.keys().stream()
+                .map(key -> view(key, Optional.ofNullable(shared.get(key.key().normal())), reading, hadFailed))
+                .toList();
         nodesSeen.values().removeIf(now.minus(NODE_KEPT)::isAfter);
         judged.nodes().stream()
                 .filter(node -> node.state() != NodeVerdict.Presence.GONE)
@@ -62,9 +70,36 @@ final class Memory {
         return picture();
     }
 
-    private KeyView view(KeyVerdict key, Instant now) {
+    private static Map<Key, String> sharedKeys(JobFiles files) {
+        Map<Key, String> shared = new HashMap<>();
+        for (JobFiles.Job job : files.jobs()) {
+            job.sameMachine().ifPresent(name -> {
+                shared.put(Key.parse(job.key()).normal(), name);
+                shared.put(Key.parse(name).normal(), name);
+            });
+        }
+        return shared;
+    }
+
+    private static Optional<Circumstance> circumstance(
+            KeyVerdict key, String node, Reading reading, boolean hadFailed) {
+        if (key.pause().isPresent() || key.state() == KeyState.PAUSED) {
+            return Optional.of(Circumstance.PAUSE);
+        } else if (reading.drainOf(node).isPresent()) {
+            return Optional.of(Circumstance.DRAIN);
+        } else if (hadFailed) {
+            return Optional.of(Circumstance.OUTAGE);
+        } else if (reading.lacks(Gap.Part.NODES)) {
+            return Optional.empty();
+        }
+        boolean isUp = reading.nodes().living().contains(node)
+                && !reading.nodes().silent().contains(node);
+        return Optional.of(isUp ? Circumstance.NODE_UP : Circumstance.NODE_GONE);
+    }
+
+    private KeyView view(KeyVerdict key, Optional<String> sameMachine, Reading reading, boolean hadFailed) {
         SeenTerms terms = seen.computeIfAbsent(key.key().normal(), any -> new SeenTerms());
-        terms.add(key, now);
+        terms.add(key, node -> circumstance(key, node, reading, hadFailed), reading.at());
         List<JobView> jobs = key.jobs().stream().map(JobView::of).toList();
         return new KeyView(
                 key.key().toString(),
@@ -73,6 +108,7 @@ final class Memory {
                 key.holder(),
                 key.standbys(),
                 key.pause(),
+                sameMachine,
                 jobs,
                 terms.with(key.terms()));
     }

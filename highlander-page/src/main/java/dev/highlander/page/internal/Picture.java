@@ -56,9 +56,19 @@ public record Picture(
         AT_LATEST
     }
 
+    /** What the page has seen when it first missed a term. That is often the cause of the term's end, but no proof of it. */
+    enum Circumstance {
+        PAUSE,
+        DRAIN,
+        OUTAGE,
+        NODE_GONE,
+        NODE_UP
+    }
+
     /** {@code shortened} says whether older terms or runs are left out. */
     record Past(boolean storesTerms, boolean storesRuns, Instant seenSince, boolean shortened) {}
 
+    /** {@code sameMachine} is the shared key of a job. A shared key names itself. */
     record KeyView(
             String key,
             KeyState state,
@@ -66,6 +76,7 @@ public record Picture(
             Optional<Holder> holder,
             Optional<List<String>> standbys,
             Optional<Standstill> pause,
+            Optional<String> sameMachine,
             List<JobView> jobs,
             List<TermView> terms) {
         /** The latest lost or failed term stays in a shortened list, unless this many have followed it. */
@@ -78,7 +89,7 @@ public record Picture(
                     .takeWhile(term -> !term.lost && !Endings.isFailure(term.reason.orElse("")))
                     .count();
             int kept = beforeLoss < Math.min(terms.size(), MOST_AFTER_LOSS) ? Math.max(most, beforeLoss + 1) : most;
-            return new KeyView(key, state, level, holder, standbys, pause, shortened, first(terms, kept));
+            return new KeyView(key, state, level, holder, standbys, pause, sameMachine, shortened, first(terms, kept));
         }
 
         int entries(int most) {
@@ -131,7 +142,8 @@ public record Picture(
             Optional<Precision> precision,
             Optional<Instant> missed,
             boolean lost,
-            Optional<String> reason) {}
+            Optional<String> reason,
+            Optional<Circumstance> seen) {}
 
     /** Leaves out the older terms and runs of each key, so that about {@code entries} remain. Each list keeps two. */
     Picture limitedTo(int entries) {

@@ -5,9 +5,11 @@ import dev.highlander.internal.verdict.KeyVerdict;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.KeyDirectory.Entry;
+import dev.highlander.page.internal.Picture.Circumstance;
 import dev.highlander.page.internal.Picture.Precision;
 import dev.highlander.page.internal.Picture.TermView;
 import dev.highlander.spi.TermHistory.Recorded;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -19,10 +21,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
 
 /** The terms of one key that the readings have shown, the latest first. This class has no threads, no I/O and no clock. */
 final class SeenTerms {
     private static final int MOST = 20;
+    /** The page reads only while it has viewers. After a longer gap, the present says little about the end of a term. */
+    private static final Duration LONGEST_GAP = Duration.ofMinutes(5);
 
     private final Deque<Seen> terms = new ArrayDeque<>();
 
@@ -34,6 +39,7 @@ final class SeenTerms {
         Optional<Instant> lastAlive = Optional.empty();
 
         Optional<Instant> missedAt = Optional.empty();
+        Optional<Circumstance> circumstance = Optional.empty();
         boolean isLost;
 
         Seen(String node, OptionalLong token, Instant began) {
@@ -58,12 +64,13 @@ final class SeenTerms {
                     precision,
                     missedAt,
                     isLost && missedAt.isPresent(),
-                    Optional.empty());
+                    Optional.empty(),
+                    missedAt.flatMap(at -> circumstance));
         }
     }
 
-    /** Takes the key as one reading shows it. */
-    void add(KeyVerdict key, Instant now) {
+    /** Takes the key as one reading shows it. {@code ofNode} says what that reading shows about an earlier holder. */
+    void add(KeyVerdict key, Function<String, Optional<Circumstance>> ofNode, Instant now) {
         Optional<Recorded> recorded = key.terms().stream().findFirst();
         // A holder that died before the first reading has left an open term behind.
         recorded.filter(term -> term.ended().isEmpty() && find(term.token()).isEmpty())
@@ -82,6 +89,9 @@ final class SeenTerms {
                 .forEach(term -> {
                     term.missedAt = Optional.of(now);
                     term.isLost |= key.hasDied();
+                    term.circumstance = term.lastAlive
+                            .filter(now.minus(LONGEST_GAP)::isBefore)
+                            .flatMap(at -> ofNode.apply(term.node));
                 });
         while (terms.size() > MOST) {
             terms.removeLast();
@@ -148,7 +158,8 @@ final class SeenTerms {
                 precision,
                 view.flatMap(TermView::missed),
                 term.lost(),
-                term.reason());
+                term.reason(),
+                view.flatMap(TermView::seen));
     }
 
     /** A reading takes a while, and has another clock than the nodes. That must not look like two copies. */
@@ -163,6 +174,7 @@ final class SeenTerms {
                         term.precision(),
                         term.missed(),
                         term.lost(),
-                        term.reason());
+                        term.reason(),
+                        term.seen());
     }
 }

@@ -112,7 +112,7 @@ function keyCells(row) {
   const actions = [...(job ? jobButtons(key, job) : []), ...keyButtons(key)];
   return [
     h('div.name', h('a', { href: linkTo(key.key) }, h('bdi', key.key), job && job.name !== key.key && [' / ', h('bdi', job.name)]),
-      below(job ? scheduleOf(job) || 'job' : 'singleton')),
+      below(job ? scheduleOf(job) || 'job' : isSharedKey(key) ? 'keeps its jobs on one machine' : 'singleton')),
     stateBadge(row),
     key.holder && h('div', nodeName(key.holder.node), key.holder.since && below('since ', clock(key.holder.since))),
     standbys(key),
@@ -149,7 +149,7 @@ function keyButtons(key) {
   const up = state.picture.nodes.filter(node => node.state === 'up' && !node.drain).map(node => node.name);
   const targets = (key.standbys ?? up).filter(node => node !== key.holder?.node);
   return [
-    key.holder && targets.length > 0 && actionButton({ action: 'move', name: key.key }, targets),
+    key.holder && targets.length > 0 && !isInGroup(key) && actionButton({ action: 'move', name: key.key }, targets),
     actionButton({ action: key.pause ? 'resume' : 'pause', name: key.key }),
   ];
 }

@@ -30,15 +30,15 @@ function eventsOf(keys) {
 
 const gapOf = ({ term, time }) => (term.precision === 'at_latest' ? Infinity : term.ended ? time - Date.parse(term.ended) : 0);
 
-// Without a ledger no cause is recorded, and only its longer gap tells a takeover from a handover.
-const causeOf = move => (move.term.lost ? 'lost' : move.term.reason ?? (gapOf(move) > LONG_GAP ? 'long gap' : 'short gap'));
+// Without a ledger no cause is recorded. If the page has seen nothing either, only its longer gap tells a takeover from a handover.
+const causeOf = move => (move.term.lost ? 'lost' : move.term.reason ?? move.term.seen ?? (gapOf(move) > LONG_GAP ? 'long gap' : 'short gap'));
 
 // Each cause has its own share of the rows, so a frequent cause can't push out a rare one. Crashes come first.
 function latestOfEachCause(events) {
   const numbers = new Map();
   return events.filter(([move]) => {
     numbers.set(causeOf(move), (numbers.get(causeOf(move)) ?? 0) + 1);
-    return numbers.get(causeOf(move)) <= (['lost', 'long gap'].includes(causeOf(move)) ? 8 : 3);
+    return numbers.get(causeOf(move)) <= (['lost', 'node_gone', 'outage', 'long gap'].includes(causeOf(move)) ? 8 : 3);
   }).sort(([one], [other]) => other.term.lost - one.term.lost);
 }
 

@@ -7,7 +7,7 @@ const ACTIONS = {
   acknowledge: ['Acknowledge', 'The last failure becomes a note. The next one is a problem again.'],
   pause: ['Pause', 'Everything under this key stops on all nodes, until somebody resumes it.'],
   resume: ['Resume', 'The nodes claim the key again.'],
-  move: ['Move', 'The holder stops its copy, and the chosen node starts one.'],
+  move: ['Move', 'The holder stops its copy or finishes its runs, and the chosen node starts one.'],
   drain: ['Drain', 'The node hands all its keys over, and takes none until somebody undrains it.'],
   undrain: ['Undrain', 'The node claims its keys again. Running copies stay where they are.'],
 };

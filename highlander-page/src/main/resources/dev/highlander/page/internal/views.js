@@ -14,7 +14,7 @@ function overview() {
     h('section.card.summary', { 'data-id': 'summary', 'aria-labelledby': 'title' },
       h('div.heading', h('h1.verdict.' + TONES[verdict().verdict], { id: 'title', tabindex: -1 }, verdict().headline),
         h('p.totals', [
-          [keys.filter(key => !key.jobs.length).length, 'singleton'],
+          [keys.filter(key => !key.jobs.length && !isSharedKey(key)).length, 'singleton'],
           [keys.reduce((sum, key) => sum + key.jobs.length, 0), 'job'],
           [nodes.filter(node => node.state === 'up').length, 'node'],
         ].map(([number, noun]) => h('span', count(number, noun), noun === 'node' && ' up')))),
@@ -62,6 +62,7 @@ function keyView() {
     ['Node', key.holder ? nodeName(key.holder.node) : faint('none')],
     ['Since', key.holder?.since && clock(key.holder.since)],
     ['Standing by', standbys(key)],
+    ['Moves with', isInGroup(key) && keyLink(key.sameMachine)],
     ['Address', key.holder?.address && h('bdi', key.holder.address)],
     ['Fencing token', key.holder?.token],
     ['Pause', key.pause && standstill('Paused', key.pause,
@@ -74,7 +75,7 @@ function keyView() {
       factList(facts),
       concernList(state.picture.concerns.filter(({ keys }) => !keys.length || keys.includes(key.key)).map(each => ({ ...each, keys: [] })))),
     key.jobs.map(job => jobCard(key, job)),
-    !key.jobs.length && h('section.card', { 'data-id': 'output' }, h('div.heading', h('h2', 'Output')), h('div.opened', outputOf(key))),
+    !key.jobs.length && !isSharedKey(key) && h('section.card', { 'data-id': 'output' }, h('div.heading', h('h2', 'Output')), h('div.opened', outputOf(key))),
     timeline([key], true),
     key.terms.length > 0 && h('section.card', { 'data-id': 'terms' }, h('div.heading', h('h2', 'Terms')),
       table('list', 'Terms', ['Node', 'Began', 'Ended', 'Then without a copy', 'End'], key.terms.map((term, at) => ({

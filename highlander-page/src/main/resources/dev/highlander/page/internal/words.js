@@ -89,6 +89,10 @@ function linkTo(key, job, run) {
   return '#' + new URLSearchParams(run ? { key, job: job.name, run: idOfRun(run) } : { key });
 }
 
+const isSharedKey = key => key.sameMachine === key.key;
+// Such a key moves only with its shared key.
+const isInGroup = key => Boolean(key.sameMachine) && !isSharedKey(key);
+
 const keyLink = key => h('a', { href: linkTo(key) }, h('bdi', key));
 
 // Draws the first names, and counts the others. "drawRest" gets the words for these.
@@ -123,11 +127,19 @@ function remarksOn(run) {
   ].filter(Boolean).join(', ');
 }
 
+const CIRCUMSTANCES = {
+  pause: 'The key was paused.',
+  drain: 'Its node was drained.',
+  outage: 'The page could not read the lock service at that time.',
+  node_gone: 'Its node had stopped, or did not answer.',
+  node_up: 'Its node was still up, as after a move or a step-down.',
+};
+
 function endOf(term) {
   if (!term.ended) return 'It has not ended.';
   if (term.lost) return 'Its node crashed, hung or lost its connection.';
   if (term.reason) return `Its node released the key: ${term.reason}.`;
-  return term.precision === 'exact' ? 'Its node released the key.' : 'The cause of its end is not recorded.';
+  return term.precision === 'exact' ? 'Its node released the key.' : CIRCUMSTANCES[term.seen] ?? 'The cause of its end is not recorded.';
 }
 
 // The time without a copy between two terms.

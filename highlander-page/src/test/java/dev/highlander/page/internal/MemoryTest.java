@@ -44,6 +44,7 @@ class MemoryTest {
     private final List<JobStatus> jobs = new ArrayList<>();
     private final List<Standstill> standstills = new ArrayList<>();
     private Optional<List<Recorded>> ledger = Optional.empty();
+    private JobFiles files = JobFiles.NONE;
     private Optional<Reading.Own> own = Optional.empty();
 
     private static Instant at(long second) {
@@ -128,7 +129,7 @@ class MemoryTest {
                 Reservations.NONE,
                 new LivingNodes(living, List.of(), Map.of()),
                 List.of(),
-                JobFiles.NONE,
+                files,
                 own,
                 List.of()));
     }
@@ -265,5 +266,36 @@ class MemoryTest {
         assertThat(key(whole.limitedTo(6)).jobs().get(0).runs()).hasSize(5);
         assertThat(key(whole.only("relay", memory.verdict())).jobs().get(0).runs())
                 .hasSize(20);
+    }
+
+    @Test
+    void without_a_ledger_a_term_keeps_what_the_page_saw_at_its_end() {
+        read(1, running("a", 1, 0));
+        standstills.add(new Standstill(Standstill.Kind.NODE, "a", "ops", START, false));
+        read(3, running("b", 2, 2));
+        standstills.set(0, new Standstill(Standstill.Kind.KEY, "relay", "ops", START, false));
+        read(4);
+        standstills.clear();
+        read(6, running("b", 3, 5));
+        read(8, running("b", 4, 7));
+        memory.failed("No answer.", own);
+        read(30, running("a", 5, 29));
+        read(32, running("b", 6, 31));
+
+        assertThat(key(read(4000, running("a", 7, 50))).terms())
+                .map(term -> term.seen().map(Enum::name).orElse("-"))
+                .containsExactly("-", "-", "NODE_GONE", "OUTAGE", "NODE_UP", "PAUSE", "DRAIN");
+    }
+
+    @Test
+    void a_shared_key_and_its_jobs_name_that_key() {
+        var version = new JobFiles.Version("1", Optional.of("daily"), List.of("a"));
+        files = new JobFiles(
+                List.of(),
+                List.of(new JobFiles.Job("dump", List.of(version), List.of(), List.of(), Optional.of("relay"))));
+
+        assertThat(read(1, running("a", 1, 0)).keys())
+                .map(KeyView::sameMachine)
+                .containsExactly(Optional.of("relay"), Optional.of("relay"));
     }
 }

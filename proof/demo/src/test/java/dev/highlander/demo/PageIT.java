@@ -153,6 +153,20 @@ class PageIT {
     }
 
     @Test
+    void jobs_of_one_machine_move_only_by_their_shared_key_which_is_not_called_a_singleton() throws Exception {
+        open();
+        showTwoHundredJobs("keys[0].sameMachine = 'crontab'; keys.push({...keys[0], key: 'crontab', jobs: []})");
+
+        assertThat(browser.text(row("crontab"))).doesNotContain("singleton");
+        assertThat(browser.text(".totals")).contains("0 singletons");
+        browser.type(button("Actions: job-0"), Keys.ENTER);
+        assertThat(browser.awaitText("[role=menu]", "Pause")).doesNotContain("Move");
+        browser.type(button("Actions: crontab"), Keys.ENTER);
+        browser.awaitText("[role=menu]", "Move");
+        browser.screenshot("shared-key");
+    }
+
+    @Test
     void a_takeover_of_150_keys_looks_calm_and_the_balance_hides_no_crash() throws Exception {
         open();
         showTwoHundredJobs("addConcern('note', 'wanted', 50, 199)");
@@ -166,6 +180,8 @@ class PageIT {
         browser.run("picture.keys.forEach(key => Object.assign(key.terms[1], {lost: false, reason: undefined}))"); // no
         // ledger
         assertThat(browser.awaitText(".moves", "not recorded")).contains("148 more");
+        browser.run("picture.keys.forEach(key => key.terms[1].seen = 'drain')");
+        browser.awaitText(".moves", "Its node was drained.");
 
         assertThat(browser.text(".concerns button")).isEqualTo("147 more");
         browser.click(".concerns button");
