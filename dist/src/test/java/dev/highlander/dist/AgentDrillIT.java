@@ -18,11 +18,11 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** Three packaged agents are stopped, killed, frozen, cut off, drained and reloaded. */
+/** Three packaged agents are stopped, killed, frozen, cut off, drained and reloaded, and single runs are stopped. */
 @EnabledOnOs(OS.LINUX)
 @EnabledIfSystemProperty(named = "highlander.drills", matches = "long")
 class AgentDrillIT {
-    private static final int FAULTS = Integer.getInteger("drills.faults", 35);
+    private static final int FAULTS = Integer.getInteger("drills.faults", 36);
     private static final List<String> LEASE = List.of("--lease", Long.getLong("drills.lease", 8) + "s");
 
     private final long seed = Long.getLong("drills.seed", System.nanoTime() & 0xffff);

@@ -2,6 +2,7 @@ package dev.highlander.drills;
 
 import static dev.highlander.drills.judge.MachineClock.millis;
 
+import dev.highlander.Status;
 import dev.highlander.drills.fault.Fault;
 import dev.highlander.drills.judge.AgentVerdict;
 import dev.highlander.drills.judge.AgentVerdict.Start;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +34,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -45,6 +46,8 @@ public final class AgentDrill implements AutoCloseable {
             Fault.FREEZE_NODE,
             Fault.SILENCE,
             Fault.DRAIN,
+            Fault.DRAIN_AND_STOP,
+            Fault.STOP_RUN,
             Fault.RELOAD);
 
     private static final Duration PATIENCE = Duration.ofMinutes(3);
@@ -86,8 +89,14 @@ public final class AgentDrill implements AutoCloseable {
     private static final List<String> SCHEDULED =
             List.of("plain-5", "fails-10", "detaches-20", "forks-35", "plain-45", "detaches-55", "plain-70");
 
+    /** The scheduled job whose runs are stopped. It has a retry, which must not follow a stop. */
+    private static final String STOPPED = "detaches-55";
+
+    /** Runs only by hand, and until it is stopped. */
+    private static final String HUNG = "detaches-9999";
+
     /** More scheduled commands, which have one {@code same-machine}. */
-    public static final Set<String> TOGETHER = Set.of("plain-4", "fails-8", "detaches-25", "forks-40");
+    public static final Set<String> TOGETHER = Set.of("plain-4", "fails-8", "detaches-25", "forks-40", HUNG);
 
     private final List<String> launcher;
     private final List<String> options;
@@ -118,6 +127,10 @@ public final class AgentDrill implements AutoCloseable {
 
         boolean runs() {
             return tail.lastRun() > MachineClock.nanos() - QUIET;
+        }
+
+        long began() {
+            return tail.lines().get(0).at();
         }
 
         Start start() {
@@ -196,9 +209,11 @@ public final class AgentDrill implements AutoCloseable {
                             version,
                             words[0],
                             isDaemon ? "0" : words[1],
-                            isDaemon ? ", restart: always" : ", schedule: '* * * * *'",
+                            isDaemon
+                                    ? ", restart: always"
+                                    : key.equals(HUNG) ? ", schedule: '0 0 29 2 *'" : ", schedule: '* * * * *'",
                             TOGETHER.contains(key) ? ", same-machine: together" : "",
-                            key.matches("fails.*|detaches-20") ? ", retries: 1, retry-pause: 1s" : ""));
+                            key.matches("fails.*|detaches-20|" + STOPPED) ? ", retries: 1, retry-pause: 1s" : ""));
         });
         Files.writeString(directory.resolve("jobs.yaml"), yaml);
     }
@@ -235,7 +250,11 @@ public final class AgentDrill implements AutoCloseable {
         MachineClock.until(
                 MachineClock.nanos() + (untilTick < millis(10_000) ? untilTick + pause / 4 - millis(200) : pause));
         read();
-        Agent victim = victim();
+        Agent victim = switch (fault) {
+            case STOP_RUN -> awaitYoungRun(STOPPED);
+            case DRAIN_AND_STOP -> startHungRun();
+            default -> victim();
+        };
         long from = MachineClock.nanos();
         new Marker(from, Marker.What.FAULT, victim.name, fault).appendTo(directory);
         Set<String> changed = Set.of();
@@ -261,12 +280,77 @@ public final class AgentDrill implements AutoCloseable {
                 awaitTakeover(victim);
                 request("undrain", victim);
             }
+            case DRAIN_AND_STOP -> {
+                Process drain = highlander(victim.number, "requests", List.of("drain", victim.name));
+                awaitRunBesideHungOne(victim);
+                changed = stop(HUNG, victim);
+                awaitTakeover(victim);
+                drain.waitFor();
+                request("undrain", victim);
+            }
+            case STOP_RUN -> changed = stop(STOPPED, victim);
             case RELOAD -> changed = reload(victim);
             default -> throw new IllegalArgumentException("Agents have no drill for this: " + fault);
         }
         MachineClock.until(MachineClock.nanos() + QUIET);
         awaitCalm();
         strikes.add(new Strike(fault, victim.name, from, MachineClock.nanos(), changed));
+    }
+
+    /** Returns the agent of a run that has begun in the last 30 s, so that it does not end by itself before a stop arrives. */
+    private Agent awaitYoungRun(String key) throws IOException, InterruptedException {
+        List<Agent> found = new ArrayList<>();
+        await(
+                "a run of " + key,
+                () -> found.addAll(agents.stream()
+                        .filter(agent -> on(agent)
+                                .anyMatch(log ->
+                                        log.key.equals(key) && log.began() > MachineClock.nanos() - millis(30_000)))
+                        .toList()));
+        return found.get(0);
+    }
+
+    /** The request fails while the jobs are moving after the previous fault. */
+    private Agent startHungRun() throws IOException, InterruptedException {
+        long deadline = MachineClock.nanos() + PATIENCE.toNanos();
+        while (running().noneMatch(log -> log.key.equals(HUNG))
+                && !succeeds("start", HUNG)
+                && MachineClock.nanos() < deadline) {
+            read();
+        }
+        return awaitYoungRun(HUNG);
+    }
+
+    private void awaitRunBesideHungOne(Agent drained) throws IOException, InterruptedException {
+        Set<String> others = new HashSet<>(TOGETHER);
+        others.remove(HUNG);
+        await("the drain of " + drained.name, () -> isDrained(drained));
+        long since = MachineClock.nanos();
+        await(
+                "a new run beside the hung one",
+                () -> on(drained).anyMatch(log -> others.contains(log.key) && log.began() > since));
+    }
+
+    private boolean isDrained(Agent agent) throws InterruptedException {
+        return Status.of(server.url()).standstills().stream()
+                .anyMatch(what -> what.name().equals(agent.name));
+    }
+
+    /** Stops the run of {@code key}. None of its processes may write after the command has returned. */
+    private Set<String> stop(String key, Agent agent) throws IOException, InterruptedException {
+        List<Log> runs = on(agent).filter(log -> log.key.equals(key)).toList();
+        boolean hasSucceeded = succeeds("stop", key);
+        long returned = MachineClock.nanos();
+        MachineClock.until(returned + QUIET);
+        read();
+        if (!hasSucceeded || runs.stream().anyMatch(run -> run.tail.lastRun() > returned)) {
+            throw new DrillException("The stop of " + key + " has not ended its run; see " + directory + ".");
+        }
+        return Set.of(key);
+    }
+
+    private boolean succeeds(String request, String key) throws IOException, InterruptedException {
+        return highlander(0, "requests", List.of(request, key)).waitFor() == 0;
     }
 
     /** An agent with daemons, and with as many scheduled runs as possible. */
@@ -383,9 +467,13 @@ public final class AgentDrill implements AutoCloseable {
         return ChronoUnit.NANOS.between(Instant.now(), nextTick());
     }
 
-    private void await(String what, BooleanSupplier isSo) throws IOException, InterruptedException {
+    private interface Condition {
+        boolean holds() throws InterruptedException;
+    }
+
+    private void await(String what, Condition condition) throws IOException, InterruptedException {
         long deadline = MachineClock.nanos() + PATIENCE.toNanos();
-        for (read(); !isSo.getAsBoolean(); read()) {
+        for (read(); !condition.holds(); read()) {
             if (MachineClock.nanos() > deadline) {
                 throw new DrillException("The drill waited in vain for this: " + what + ". Now "
                         + running().map(Log::start).toList() + " run. The logs are in " + directory + ".");
@@ -413,6 +501,7 @@ public final class AgentDrill implements AutoCloseable {
         }
         Stream.concat(SCHEDULED.stream(), TOGETHER.stream())
                 .forEach(key -> records.putIfAbsent(key, new ArrayList<>()));
+        records.remove(HUNG); // it has no ticks
     }
 
     /** The processes of this drill's commands, wherever they have gone. Only they have its folder of lines as an argument. */

@@ -13,6 +13,8 @@ public enum Fault {
     SIGKILL_GROUP("SIGKILL to the node and its command"),
     SIGKILL_GUARD("SIGKILL to the guard alone"),
     DRAIN("node drained"),
+    DRAIN_AND_STOP("node drained during a hung run, which is then stopped"),
+    STOP_RUN("one run stopped"),
     RELOAD("job file changed and reloaded"),
     FREEZE_AND_SIGKILL("node frozen for half a lease, then SIGKILL"),
     FREEZE_NODE("node frozen, resumed after its successor began"),

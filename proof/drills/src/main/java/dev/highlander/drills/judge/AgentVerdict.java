@@ -51,6 +51,10 @@ public record AgentVerdict(
             return lines.stream().anyMatch(line -> line.kind() == Line.Kind.STOP);
         }
 
+        boolean isRetriedBy(Start other) {
+            return key.equals(other.key) && tick.equals(other.tick) && other.attempt > attempt;
+        }
+
         boolean hasRecord(RunRecord entry) {
             return tick.equals(Optional.of(entry.tick()))
                     && attempt == entry.attempt()
@@ -68,11 +72,15 @@ public record AgentVerdict(
     /**
      * A fault, from its beginning until all jobs ran again.
      *
-     * @param changed the keys that a reload has changed or removed
+     * @param changed the keys that a reload has changed or removed, or whose run was stopped
      */
     public record Strike(Fault fault, String node, long from, long to, Set<String> changed) {
         private boolean mayPart(Start before, Start after) {
-            return fault != Fault.RELOAD && node.equals(before.node) && to >= before.begin() && from <= after.begin();
+            return fault != Fault.RELOAD
+                    && fault != Fault.STOP_RUN
+                    && node.equals(before.node)
+                    && to >= before.begin()
+                    && from <= after.begin();
         }
 
         private boolean mayEnd(Start start) {
@@ -82,6 +90,8 @@ public record AgentVerdict(
                     && switch (fault) {
                         case RELOAD -> isDaemon && changed.contains(start.key);
                         case DRAIN -> isDaemon && node.equals(start.node);
+                        case DRAIN_AND_STOP -> node.equals(start.node) && (isDaemon || changed.contains(start.key));
+                        case STOP_RUN -> changed.contains(start.key);
                         default -> node.equals(start.node);
                     };
         }
@@ -103,12 +113,20 @@ public record AgentVerdict(
             if (!start.hasFinished() && strikes.stream().noneMatch(strike -> strike.mayEnd(start))) {
                 wrong.add("stopped without a cause: " + start);
             }
+            if (isStopped(start) && starts.stream().anyMatch(start::isRetriedBy)) {
+                wrong.add("retried after a stop: " + start);
+            }
             if (start.tick.isPresent() && !tries.add(List.of(start.key, start.tick, start.attempt))) {
                 wrong.add("began twice: " + start);
             }
         }
         records.forEach((key, entries) -> wrong.addAll(untrueRecords(key, entries)));
         return wrong;
+    }
+
+    private boolean isStopped(Start run) {
+        return strikes.stream()
+                .anyMatch(strike -> strike.fault == Fault.STOP_RUN && strike.mayEnd(run) && run.end() > strike.from);
     }
 
     /** The violations of one {@code same-machine}: its jobs change their node only after a fault there, and after all their runs. */
@@ -218,6 +236,7 @@ public record AgentVerdict(
                 + records.values().stream()
                         .flatMap(Collection::stream)
                         .collect(Collectors.groupingBy(RunRecord::outcome, Collectors.summingLong(RunRecord::ticks)))
-                + ". Drains met " + runsHitBy(Fault.DRAIN) + " runs, and reloads " + runsHitBy(Fault.RELOAD) + ".\n";
+                + ". Drains met " + (runsHitBy(Fault.DRAIN) + runsHitBy(Fault.DRAIN_AND_STOP)) + " runs, stops "
+                + runsHitBy(Fault.STOP_RUN) + ", and reloads " + runsHitBy(Fault.RELOAD) + ".\n";
     }
 }

@@ -63,6 +63,21 @@ class AgentVerdictTest {
     }
 
     @Test
+    void a_stop_ends_only_its_own_run_and_no_retry_follows() {
+        Start cut = start(Optional.of(TICK), "a", 1, 0, Line.Kind.RUN);
+        Start retry = new Start("k", "a", cut.tick(), 2, List.of(new Line(2 * END, Line.Kind.STOP, 1)));
+
+        assertThat(afterStopOf("k", cut)).isEmpty();
+        assertThat(afterStopOf("other", cut)).anyMatch(line -> line.contains("without a cause"));
+        assertThat(afterStopOf("k", cut, retry)).anyMatch(line -> line.contains("retried"));
+    }
+
+    private static List<String> afterStopOf(String key, Start... starts) {
+        List<Strike> strikes = List.of(new Strike(Fault.STOP_RUN, "a", END / 2, END, Set.of(key)));
+        return new AgentVerdict(List.of(starts), strikes, Map.of(), List.of(), List.of()).violations();
+    }
+
+    @Test
     void jobs_of_one_machine_move_only_after_a_fault_and_after_their_runs() {
         assertThat(partings(Fault.DRAIN, END)).isEmpty();
         assertThat(partings(Fault.DRAIN, END / 2)).singleElement().asString().contains("at once");
