@@ -84,7 +84,8 @@ record MoveVerdict(RequestFindings before, MoveMachine machine, boolean stillSto
                             + Sentences.hindrance(machine.answers().stream());
         }
         if (why == Handover.Outcome.LATE) {
-            return target + " did not get the key " + key + " within a minute. The status shows who has it.";
+            return target + " did not get the key " + key
+                    + " within a minute. A holder that waits for a run gives the key up afterwards, and the status shows who has it.";
         }
         Optional<String> hindrance = machine.answers().stream()
                 .filter(each -> each.node().equals(target) && !each.hindrance().isEmpty())
