@@ -13,7 +13,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Hands a key to a standby if one of its jobs keeps failing here, because the cause may be this process, such as a leaked pool. Part of a
@@ -27,10 +26,10 @@ import java.util.concurrent.TimeUnit;
 final class FailingKeys {
 
     /** A standby with a single key says nothing until it is asked, and a dead one says nothing either. */
-    private static final long ASK_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long ASK_NANOS = 10_000_000_000L;
 
-    private static final long FIRST_REST_NANOS = TimeUnit.MINUTES.toNanos(1);
-    private static final long LONGEST_REST_NANOS = TimeUnit.DAYS.toNanos(1);
+    private static final long FIRST_REST_NANOS = 60_000_000_000L;
+    private static final long LONGEST_REST_NANOS = 24 * 60 * FIRST_REST_NANOS;
 
     private record Rest(long length, long until) {}
 
