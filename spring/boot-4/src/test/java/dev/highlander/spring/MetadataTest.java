@@ -2,6 +2,7 @@ package dev.highlander.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.spring.internal.PropertyNameCheck;
 import java.io.IOException;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
@@ -34,6 +35,14 @@ class MetadataTest {
                         "management.endpoint.highlander.access",
                         "management.health.highlander.enabled",
                         "management.info.highlander.enabled");
+    }
+
+    @Test
+    void the_check_for_typos_knows_the_same_properties() throws IOException {
+        assertThat(properties().stream().map(property -> (String) property.get("name")))
+                .filteredOn(name -> name.startsWith("highlander."))
+                .map(name -> name.substring("highlander.".length()))
+                .hasSameElementsAs(PropertyNameCheck.KNOWN);
     }
 
     @SuppressWarnings("unchecked")

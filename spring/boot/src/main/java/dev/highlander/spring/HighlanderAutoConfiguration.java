@@ -6,6 +6,7 @@ import dev.highlander.SingletonListener;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.spring.internal.DurationBinding;
+import dev.highlander.spring.internal.PropertyNameCheck;
 import dev.highlander.spring.internal.actuator.LastTransitions;
 import dev.highlander.spring.internal.actuator.LocksWatch;
 import dev.highlander.spring.internal.connections.PoolWaitCheck;
@@ -40,6 +41,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
 /** Opens the locks, defines a {@link Highlander} on them, and runs the application's singletons. */
@@ -85,6 +87,12 @@ public class HighlanderAutoConfiguration {
     @Bean
     static RetryGuard highlanderAttempts(ConfigurableListableBeanFactory beans) {
         return new RetryGuard(beans);
+    }
+
+    /** Static, because a post-processor must exist before all other beans. */
+    @Bean
+    static PropertyNameCheck highlanderPropertyNames(ConfigurableEnvironment environment) {
+        return new PropertyNameCheck(environment);
     }
 
     /** Static, because Spring asks for this bean whenever it binds properties, even those of a post-processor. */
