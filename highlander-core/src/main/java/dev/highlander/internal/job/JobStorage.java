@@ -86,9 +86,14 @@ public final class JobStorage {
         return absence != null;
     }
 
+    /** Why the latest use of the store has failed. */
+    Optional<String> failure() {
+        return Optional.ofNullable(failure);
+    }
+
     /** Why the store can't be used. A store that nobody has asked for is not a problem. */
     Optional<String> problem() {
-        return Optional.ofNullable(failure)
+        return failure()
                 .or(() ->
                         Optional.ofNullable(absence).filter(JobLog::isUnwanted).map(Problem::toString));
     }

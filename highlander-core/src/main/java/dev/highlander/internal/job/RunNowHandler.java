@@ -10,6 +10,7 @@ import dev.highlander.internal.job.RunNowMessage.Proof;
 import dev.highlander.internal.job.RunNowMessage.Start;
 import dev.highlander.internal.job.RunNowMessage.Stop;
 import dev.highlander.internal.job.RunNowMessage.Ticket;
+import dev.highlander.internal.job.RunNowMessage.Trouble;
 import dev.highlander.internal.job.RunNowMessage.Verdict;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.shared.MessageCodec;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,10 +65,8 @@ public final class RunNowHandler {
     void hear(Messages nodes, String text) {
         for (RunNowMessage message : RunNowMessage.parse(text)) {
             if (message instanceof Find find) {
-                storage.send(MessageCodec.texts(jobs.get().stream()
-                        .filter(job -> find.key().map(key -> isCalled(job, key)).orElse(true))
-                        .map(job -> RunNowMessage.write(offer(find.call(), job)))
-                        .toList()));
+                storage.send(MessageCodec.texts(
+                        answers(find).map(RunNowMessage::write).toList()));
             } else if (message instanceof Order order
                     && order.ticket().handler().equals(id)) {
                 Call call = new Call(order, nodes.sender());
@@ -88,6 +88,19 @@ public final class RunNowHandler {
 
     private static boolean isCalled(OpenJob job, Key key) {
         return isSame(job.key(), key) || isSame(Key.of(job.spec().name()), key);
+    }
+
+    private Stream<RunNowMessage> answers(Find find) {
+        List<Offer> offers = jobs.get().stream()
+                .filter(job -> find.key().map(key -> isCalled(job, key)).orElse(true))
+                .map(job -> offer(find.call(), job))
+                .toList();
+        Optional<Trouble> trouble = offers.stream()
+                .filter(Offer::here)
+                .findFirst()
+                .flatMap(held ->
+                        storage.failure().map(why -> new Trouble(find.call(), held.node(), MessageCodec.fitted(why))));
+        return Stream.concat(offers.stream(), trouble.stream());
     }
 
     private Offer offer(String call, OpenJob job) {

@@ -69,6 +69,14 @@ public sealed interface RunNowMessage {
         }
     }
 
+    /** Says why a node's latest use of the stored records has failed, as a part of its answer to {@link Find}. */
+    record Trouble(String call, String node, String why) implements RunNowMessage {
+        public Trouble {
+            MessageCodec.check(node);
+            MessageCodec.check(why);
+        }
+    }
+
     /** The reason that an asker gives for its right. */
     enum Proof {
         /** The asker has stored this very message. */
@@ -219,6 +227,9 @@ public sealed interface RunNowMessage {
             return MessageCodec.message(
                     "job-answer", answer.call, answer.key.toString(), answer.job, word(answer.verdict), answer.detail);
         }
+        if (message instanceof Trouble trouble) {
+            return MessageCodec.message("job-trouble", trouble.call, trouble.node, trouble.why);
+        }
         return MessageCodec.message("job-echo", ((Echo) message).secret);
     }
 
@@ -286,6 +297,7 @@ public sealed interface RunNowMessage {
                         words[3],
                         MessageCodec.constant(Verdict.class, words[4]),
                         words[5]);
+            case "job-trouble" -> new Trouble(words[1], words[2], words[3]);
             case "job-echo" -> new Echo(words[1]);
             default -> null;
         };

@@ -99,12 +99,14 @@ final class JobRules {
                             + ". Change the job so that it ends when it is told to stop."));
         }
         Optional<Stall> stall = Stall.of(job, reading.at(), reading.keyRecords());
-        String remedy = job.running()
+        String usual = job.running()
                 .map(
                         run -> "Check the run on " + run.node()
                                 + ". If it hangs, use highlander stop. If it rightly takes this long, give the job a time limit.")
                 .orElse(
                         "Check that a node has this job, and that no other job of its key hangs. If it was removed, use highlander forget.");
+        // No tick begins until it is recorded, and a run whose end can't be recorded seems to hang.
+        String remedy = job.problem().filter(why -> job.stored()).orElse(usual);
         if (stall.equals(Optional.of(Stall.HANGS))) {
             return Optional.of(PROBLEM.of("A run" + of + " hangs.", remedy));
         } else if (job.overdue()) {

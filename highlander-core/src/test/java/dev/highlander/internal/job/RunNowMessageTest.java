@@ -11,6 +11,7 @@ import dev.highlander.internal.job.RunNowMessage.Proof;
 import dev.highlander.internal.job.RunNowMessage.Start;
 import dev.highlander.internal.job.RunNowMessage.Stop;
 import dev.highlander.internal.job.RunNowMessage.Ticket;
+import dev.highlander.internal.job.RunNowMessage.Trouble;
 import dev.highlander.internal.job.RunNowMessage.Verdict;
 import dev.highlander.internal.job.record.RunId;
 import dev.highlander.lock.Key;
@@ -44,7 +45,8 @@ class RunNowMessageTest {
                 STOP,
                 new Answer("7", KEY, JOB, Verdict.STOPS, "x"),
                 new Answer("7", KEY, JOB, Verdict.ENDED, "x"),
-                new Answer("7", KEY, JOB, Verdict.NOT_RUNNING, "x"));
+                new Answer("7", KEY, JOB, Verdict.NOT_RUNNING, "x"),
+                new Trouble("7", "web:1", "No table."));
 
         assertThat(RunNowMessage.parse(String.join(";", lines))).isEqualTo(meanings);
         assertThat(meanings.stream().map(RunNowMessage::write)).isEqualTo(lines);

@@ -59,6 +59,7 @@ final class Situation {
     private Set<String> endedByPause = Set.of();
     private boolean storesPauses = true;
     private Departures.Scope stored = Departures.Scope.ALL_KEYS;
+    private Optional<String> recordProblem = Optional.empty();
     private Duration lasted = Duration.ZERO;
     private Optional<String> outage = Optional.empty();
 
@@ -220,6 +221,11 @@ final class Situation {
         return job("daily", false, 0, runs);
     }
 
+    Situation recordProblem(String why) {
+        recordProblem = Optional.of(why);
+        return this;
+    }
+
     Situation overdueJob() {
         return job("daily", true, 5);
     }
@@ -287,7 +293,7 @@ final class Situation {
                         at,
                         overdue,
                         true,
-                        Optional.empty(),
+                        recordProblem,
                         runs,
                         Map.of()));
     }

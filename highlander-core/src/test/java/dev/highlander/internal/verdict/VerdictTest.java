@@ -193,6 +193,13 @@ class VerdictTest {
     }
 
     @Test
+    void an_overdue_job_names_the_problem_of_its_record_as_the_cause() {
+        assertThat(running().recordProblem("No right.").overdueJob().verdict().concerns())
+                .map(Concern::remedy)
+                .containsOnly("No right.");
+    }
+
+    @Test
     void a_note_claims_no_takeover_and_demands_no_fix() {
         assertThat(settling().verdict().concerns().toString()).doesNotContain("takeover");
         assertThat(nothing().paused("relay").job(FAILED).verdict().concerns().toString())

@@ -6,6 +6,7 @@ import dev.highlander.internal.job.RunNowMessage;
 import dev.highlander.internal.job.RunNowMessage.Find;
 import dev.highlander.internal.job.RunNowMessage.Kept;
 import dev.highlander.internal.job.RunNowMessage.Offer;
+import dev.highlander.internal.job.RunNowMessage.Trouble;
 import dev.highlander.internal.job.record.AgentRecords;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.request.DirectorySnapshot;
@@ -199,6 +200,11 @@ public record History(
                     requester,
                     snapshot);
             offers.forEach(offer -> known.offered(offer, whyUnread()));
+            for (RunNowMessage message : RunNowMessage.parse(String.join(";", poll.texts()))) {
+                if (message instanceof Trouble trouble && trouble.call().equals(call)) {
+                    known.troubled(trouble, offers);
+                }
+            }
             boolean allAnswer =
                     poll.nodes().silent().isEmpty() && !poll.answers().nodes().isEmpty();
             lacksStore = (lacksStore && !(allAnswer && offers.isEmpty()))

@@ -3,6 +3,7 @@ package dev.highlander.internal.job.request;
 import dev.highlander.internal.job.RunNowMessage;
 import dev.highlander.internal.job.RunNowMessage.Kept;
 import dev.highlander.internal.job.RunNowMessage.Offer;
+import dev.highlander.internal.job.RunNowMessage.Trouble;
 import dev.highlander.internal.job.record.AgentRecords;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.shared.SharedRecord;
@@ -28,6 +29,7 @@ final class KnownJobs {
 
     private final Map<String, Known> byId = new HashMap<>();
     private final Map<String, JobStatus> own = new HashMap<>();
+    private final Map<String, String> troubles = new HashMap<>();
     /** The ids of the jobs that have left their job file, unless a node is known to have them. */
     private final Set<String> removed = new HashSet<>();
 
@@ -102,6 +104,17 @@ final class KnownJobs {
         byId.put(blank.id(), new Known(known.record, known.stamp, known.stored || stored, problem));
     }
 
+    /** Takes a node's trouble with the store. Its jobs show that only while a tick is due, because the next write may succeed. */
+    void troubled(Trouble trouble, List<Offer> offers) {
+        for (Offer offer : offers) {
+            if (offer.here() && offer.node().equals(trouble.node())) {
+                troubles.put(
+                        JobRecord.idOf(offer.key(), offer.job()),
+                        trouble.node() + " can't use the stored record. " + trouble.why());
+            }
+        }
+    }
+
     /** Takes the jobs of the reader's own node. They add their counts and problems, and stand in for missing records. */
     void own(List<JobStatus> jobs) {
         jobs.forEach(job -> own.put(JobRecord.idOf(job.key(), job.name()), job));
@@ -128,7 +141,9 @@ final class KnownJobs {
         List<JobStatus> all = new ArrayList<>();
         byId.forEach((id, each) -> {
             Optional<JobStatus> here = Optional.ofNullable(own.get(id));
-            Optional<String> problem = each.problem.or(() -> here.flatMap(JobStatus::problem));
+            Optional<String> problem = each.problem
+                    .or(() -> here.flatMap(JobStatus::problem))
+                    .or(() -> Optional.ofNullable(troubles.get(id)).filter(why -> each.record.due() <= now));
             JobRecord record = removed.contains(id) && here.isEmpty()
                     ? AgentRecords.unscheduled(each.record, AgentRecords.REMOVED)
                     : each.record;
