@@ -3,6 +3,7 @@ package dev.highlander.jdbc.datasource;
 import dev.highlander.Term;
 import dev.highlander.internal.thread.ConnectionHook;
 import dev.highlander.jdbc.datasource.DetachedCall.Work;
+import dev.highlander.jdbc.internal.connection.PoolSettings;
 import dev.highlander.lock.Subscription;
 import dev.highlander.supervisor.StopReason;
 import java.io.PrintWriter;
@@ -151,7 +152,7 @@ public final class TermDataSource implements DataSource {
                 TermConnection.LOG.log(
                         Level.WARNING,
                         "The key " + term.key() + " is lost during "
-                                + source.getClass().getName() + ".getConnection(), which may ignore the interrupt. "
+                                + PoolSettings.typeOf(source) + ".getConnection(), which may ignore the interrupt. "
                                 + TermConnection.ADVICE);
             }
         });

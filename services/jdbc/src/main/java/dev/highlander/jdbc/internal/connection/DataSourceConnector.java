@@ -50,7 +50,9 @@ public final class DataSourceConnector implements Connector {
 
     @Override
     public String where() {
-        return besideThePool().map(UrlConnector::where).orElse(source.getClass().getSimpleName());
+        return PoolSettings.urlOf(source)
+                .map(PublicUrl::of)
+                .orElseGet(() -> "the data source " + PoolSettings.typeOf(source));
     }
 
     /** Reads the pool anew each time, since a password may change. */

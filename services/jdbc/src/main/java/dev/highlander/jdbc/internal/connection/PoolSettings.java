@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,9 @@ public record PoolSettings(
             List.of("getOverrideDefaultUser", "getUsername", "getUserName", "getUser");
     private static final List<String> PASSWORDS = List.of("getOverrideDefaultPassword", "getPassword");
     private static final List<String> INNER = List.of("getDataSource", "getTargetDataSource", "getWrappedDataSource");
+    private static final List<String> SCHEMAS = List.of("getSchema", "getDefaultSchema");
+    private static final List<String> INITIAL_SQL =
+            List.of("getConnectionInitSql", "getInitSQL", "getConnectionInitSqls", "initialSql");
     private static final List<String> PROPERTIES =
             List.of("getDataSourceProperties", "getDbProperties", "getConnectionProperties", "getProperties");
 
@@ -109,6 +113,24 @@ public record PoolSettings(
         Object provider = STRICT.value(settings, "getCredentialsProvider");
         Object credentials = provider == null ? settings : STRICT.value(provider, "getCredentials");
         return new LogIn(properties, string(credentials, USERS), string(credentials, PASSWORDS));
+    }
+
+    /** The schema that {@link #source} sets on each connection. */
+    public Optional<String> schema() {
+        return Optional.ofNullable((String) LENIENT.first(source, SCHEMAS, PoolSettings::isText));
+    }
+
+    /** The statements that {@link #source} executes on each new connection. */
+    public List<String> initialSql() {
+        Object agroal = agroalFactory(source, LENIENT);
+        Object sql = LENIENT.first(agroal == null ? settings(source, LENIENT) : agroal, INITIAL_SQL, any -> true);
+        Stream<?> all = sql instanceof Collection<?> several ? several.stream() : Stream.ofNullable(sql);
+        return all.map(String::valueOf).toList();
+    }
+
+    /** Names the class of {@code source} for a message. A proxy that a framework has generated gets the name of the class behind it. */
+    public static String typeOf(Object source) {
+        return source.getClass().getName().replaceFirst("\\$\\$.*", "");
     }
 
     /** Tomcat's pool hides its password, but its pool properties show it. */
@@ -251,13 +273,13 @@ public record PoolSettings(
     /** Leaves out the URL, which may contain a password. */
     @Override
     public String toString() {
-        return "settings of a " + source.getClass().getName();
+        return "settings of a " + typeOf(source);
     }
 
     /** Only users of advisory locks see this error. A node on tables takes a connection from such a data source instead. */
     public static IllegalArgumentException unreadable(Object source, String why, @Nullable Throwable cause) {
         return new IllegalArgumentException(
-                "The settings of the data source, a " + source.getClass().getName() + ", can't be read: " + why
+                "The settings of the data source, a " + typeOf(source) + ", can't be read: " + why
                         + ". Give a url(...), or connections(...) that makes new connections outside of any pool.",
                 cause);
     }

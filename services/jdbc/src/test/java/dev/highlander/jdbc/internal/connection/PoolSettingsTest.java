@@ -48,7 +48,17 @@ final class PoolSettingsTest {
         try (HikariDataSource pool = new Routing()) {
             assertThat(PoolSettings.urlOf(pool)).contains(URL);
             assertThatThrownBy(() -> PoolSettings.of(pool)).hasMessageContaining("getJdbcUrl() failed");
-            assertThat(new DataSourceConnector(pool).where()).isEqualTo("Routing");
+            assertThat(new DataSourceConnector(pool).where()).isEqualTo(PublicUrl.of(URL));
+        }
+    }
+
+    @Test
+    void a_pool_that_lends_its_connections_is_named_by_its_url_without_the_password() {
+        try (HikariDataSource pool = new HikariDataSource()) {
+            pool.setJdbcUrl("jdbc:mysql://app:secret@db.example/app?password=secret");
+            pool.setSchema("orders");
+
+            assertThat(new DataSourceConnector(pool).where()).isEqualTo("jdbc:mysql://db.example/app");
         }
     }
 

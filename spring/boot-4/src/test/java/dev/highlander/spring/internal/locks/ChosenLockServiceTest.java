@@ -60,8 +60,8 @@ class ChosenLockServiceTest {
                 @one=PG/a locks=jdbc postgres.ledger=true jdbc.schema=  | locks in tables at PG/a, namespace default
                 @one=PG/a @two=PG/b locks=jdbc postgres.data-source=two | locks in tables at PG/b, namespace default
                 @one=PG/a url=tables:PG/b jdbc.schema=s namespace=n     | locks in tables at PG/b, namespace n, schema s
-                @one=MYSQL/a jdbc.schema=s namespace=n                  | locks in tables at HikariDataSource, namespace n, schema s
-                @one=MYSQL/a postgres.job-records=true                  | locks in tables at HikariDataSource, namespace default
+                @one=MYSQL/a jdbc.schema=s namespace=n                  | locks in tables at MYSQL/a, namespace n, schema s
+                @one=MYSQL/a postgres.job-records=true                  | locks in tables at MYSQL/a, namespace default
                 locks=local local.directory=DIR postgres.url=PG/b       | locks of one machine in DIR, namespace default
                 @one=PG/a url=file://DIR local.directory= lease=1ms     | locks of one machine in DIR, namespace default
                 @one=MYSQL/a TEST local.directory=DIR                   | locks of one machine in TEMPORARY, namespace default
