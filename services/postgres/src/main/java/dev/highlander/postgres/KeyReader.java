@@ -111,15 +111,18 @@ final class KeyReader {
 
         @Override
         public Optional<List<Recorded>> terms(int limit) {
-            return server.ask(link -> PostgresLedger.history(link.connection(), namespace, Optional.empty(), limit))
+            return askLedger(link -> PostgresLedger.history(link.connection(), namespace, Optional.empty(), limit))
                     .map(terms -> terms.stream().map(Directory::recorded).toList());
         }
 
         @Override
         public Optional<List<LastTerm>> lastTerms() {
-            return server.ask(
-                            link -> PostgresLedger.read(link.connection(), namespace, LedgerSql::lastOfAll, List.of()))
+            return askLedger(link -> PostgresLedger.read(link.connection(), namespace, LedgerSql::lastOfAll, List.of()))
                     .map(terms -> terms.stream().map(Directory::last).toList());
+        }
+
+        private <T> T askLedger(Visits.Question<T> question) {
+            return server.ask(link -> server.pool(namespace).reachLedger(link.connection(), () -> question.ask(link)));
         }
 
         @Override
@@ -154,7 +157,10 @@ final class KeyReader {
             link.waker().mayBeWoken(true); // Otherwise a missing answer would end the connection.
             KeyReader reader = new KeyReader(namespace);
             reader.ask(link.connection(), patience);
-            reader.terms = PostgresLedger.lastTerms(link.connection(), namespace, reader.unexplained());
+            reader.terms = server.pool(namespace)
+                    .reachLedger(
+                            link.connection(),
+                            () -> PostgresLedger.lastTerms(link.connection(), namespace, reader.unexplained()));
             return reader.entries();
         });
     }

@@ -24,6 +24,7 @@ import dev.highlander.postgres.internal.job.PostgresJobRecords;
 import dev.highlander.postgres.internal.job.PostgresReservations;
 import dev.highlander.postgres.internal.protocol.LockId;
 import dev.highlander.postgres.internal.session.Connector;
+import dev.highlander.postgres.internal.session.PoolRights;
 import dev.highlander.postgres.internal.session.PostgresSession;
 import dev.highlander.postgres.internal.session.Problems;
 import dev.highlander.postgres.internal.session.SessionSettings;
@@ -82,7 +83,8 @@ public final class PostgresLocks implements Locks {
                 builder.schema,
                 builder.synchronousHeartbeats,
                 builder.quietHeartbeats,
-                builder.stopsOnOutage);
+                builder.stopsOnOutage,
+                new PoolRights(connector.pool(), builder.namespace));
         this.time = builder.time;
         this.session = new PostgresSession(connector, settings, time, builder.listen);
         this.sharedKeys = new SharedKeys(builder.namespace, session.conditions, LOG);
@@ -326,6 +328,8 @@ public final class PostgresLocks implements Locks {
         /**
          * Sets the application's own data source, instead of a URL. Its URL, user, password and properties are read
          * before each connection, so a password may change. No connection is taken from its pool.
+         *
+         * <p>A missing table is created in the pool's schema, and belongs to the role that the pool's initial SQL sets.
          */
         public Builder dataSource(DataSource source) {
             dataSource = Objects.requireNonNull(source, "dataSource");

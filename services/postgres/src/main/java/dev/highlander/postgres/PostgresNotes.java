@@ -7,6 +7,7 @@ import dev.highlander.postgres.internal.session.LedgerAdmission;
 import dev.highlander.postgres.internal.session.LedgerNotes;
 import dev.highlander.postgres.internal.session.LedgerNotes.Reading;
 import dev.highlander.postgres.internal.session.LedgerProblems;
+import dev.highlander.postgres.internal.session.PoolRights;
 import dev.highlander.postgres.internal.session.Query;
 import dev.highlander.postgres.internal.session.RefusedException;
 import dev.highlander.postgres.internal.session.SideTables;
@@ -109,8 +110,8 @@ public final class PostgresNotes implements Notes {
             LedgerAdmission.Found ledger = LedgerAdmission.only(link.connection(), namespace);
             return ledger == null
                     ? Optional.empty()
-                    : Optional.of(work.with(
-                            new LedgerNotes(link.connection(), ledger.table(), namespace, Query.VISITOR_LOCK_MILLIS)));
+                    : Optional.of(work.with(new LedgerNotes(
+                            link.connection(), ledger.table(), namespace, PoolRights.NONE, Query.VISITOR_LOCK_MILLIS)));
         });
     }
 }

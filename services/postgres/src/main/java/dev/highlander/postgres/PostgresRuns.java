@@ -7,6 +7,7 @@ import dev.highlander.postgres.internal.session.DatabaseEncoding;
 import dev.highlander.postgres.internal.session.LedgerAdmission;
 import dev.highlander.postgres.internal.session.LedgerProblems;
 import dev.highlander.postgres.internal.session.LedgerTable;
+import dev.highlander.postgres.internal.session.PoolRights;
 import dev.highlander.postgres.internal.session.Query;
 import dev.highlander.postgres.internal.session.RefusedException;
 import dev.highlander.postgres.internal.session.SideTables;
@@ -213,7 +214,8 @@ public final class PostgresRuns {
      */
     private <T> T with(Work<T> work) {
         return besideLedger((connection, ledger) -> {
-            TableAccess access = SideTables.RUNS.created(connection, ledger, Query.VISITOR_LOCK_MILLIS);
+            TableAccess access =
+                    SideTables.RUNS.created(connection, ledger, PoolRights.NONE, Query.VISITOR_LOCK_MILLIS);
             if (!access.exists()) {
                 throw new RefusedException(LedgerProblems.noSideTable("RUNS_MISSING", access));
             }

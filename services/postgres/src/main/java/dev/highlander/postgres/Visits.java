@@ -2,10 +2,12 @@ package dev.highlander.postgres;
 
 import dev.highlander.internal.access.KeptConnection;
 import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Subscription;
 import dev.highlander.postgres.internal.session.Admission;
 import dev.highlander.postgres.internal.session.Connector;
 import dev.highlander.postgres.internal.session.Connector.Link;
+import dev.highlander.postgres.internal.session.PoolRights;
 import dev.highlander.postgres.internal.session.PoolerCheck;
 import dev.highlander.postgres.internal.session.Problems;
 import dev.highlander.postgres.internal.session.UrlConnector;
@@ -57,6 +59,10 @@ final class Visits implements PostgresNotes.Server {
 
     static <T> T ask(DatabaseUrl url, String name, Question<T> question) {
         return to(url, name).ask(question);
+    }
+
+    PoolRights pool(Namespace namespace) {
+        return new PoolRights(connector.pool(), namespace);
     }
 
     Connector connector() {

@@ -5,11 +5,11 @@ import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.internal.session.Channels;
 import dev.highlander.postgres.internal.session.LedgerAdmission;
 import dev.highlander.postgres.internal.session.LedgerTable;
+import dev.highlander.postgres.internal.session.PoolRights;
 import dev.highlander.postgres.internal.session.Problems;
 import dev.highlander.postgres.internal.session.Query;
 import dev.highlander.postgres.internal.session.RefusedException;
 import dev.highlander.postgres.internal.session.SideTables;
-import dev.highlander.postgres.internal.session.Sql;
 import dev.highlander.postgres.internal.session.TableAccess;
 import dev.highlander.postgres.internal.session.TextRows;
 import java.sql.Connection;
@@ -29,11 +29,14 @@ import org.jspecify.annotations.Nullable;
 final class FoundTable {
     private static final System.Logger LOG = System.getLogger("dev.highlander.postgres");
 
-    /** The owner of a table off the search path that grants nothing to this role or its groups. A superuser is in every group. */
+    /**
+     * The owner of a table off the search path that grants nothing to this role, its groups or the pool's role.
+     * A superuser is in every group.
+     */
     private static final String STRANGER = "select pg_get_userbyid(c.relowner) from pg_class c where c.oid = ?::oid"
             + " and not pg_table_is_visible(c.oid)"
             + " and not exists (select from aclexplode(coalesce(c.relacl, acldefault('r', c.relowner))) a"
-            + " where a.grantee <> 0 and (pg_get_userbyid(a.grantee) = current_user"
+            + " where a.grantee <> 0 and (pg_get_userbyid(a.grantee) in (current_user, ?::name)"
             + " or not current_setting('is_superuser')::bool and pg_has_role(a.grantee, 'USAGE')))";
 
     private final SideTables kind;
@@ -41,6 +44,7 @@ final class FoundTable {
     private final String hash;
     private final boolean visitor;
     private final boolean needsLedger;
+    private final PoolRights pool;
     private final long lockMillis;
     private @Nullable TableAccess found;
 
@@ -60,7 +64,8 @@ final class FoundTable {
         VISITOR
     }
 
-    FoundTable(SideTables kind, Namespace namespace, User user, long lockMillis) {
+    FoundTable(SideTables kind, Namespace namespace, User user, PoolRights pool, long lockMillis) {
+        this.pool = pool;
         this.kind = kind;
         this.namespace = namespace;
         this.hash = Channels.hash(namespace);
@@ -70,7 +75,8 @@ final class FoundTable {
     }
 
     Optional<Problem> absence(Connection connection) throws SQLException, RefusedException {
-        if (found != null && isUsable(TableAccess.of(connection, found.table()))) {
+        TableAccess known = found;
+        if (known != null && isUsable(pool.reach(connection, kind, () -> TableAccess.of(connection, known.table())))) {
             return Optional.empty();
         }
         found = null;
@@ -105,7 +111,7 @@ final class FoundTable {
 
     /** The table is used anyway, because nodes of 0.4.0 use it, and all nodes must agree. */
     private void warnOfStranger(Connection connection, TableAccess access) throws SQLException {
-        String owner = Query.one(connection, STRANGER, access.oid());
+        String owner = Query.one(connection, STRANGER, access.oid(), pool.role());
         if (owner != null) {
             Problem problem = new Problem(
                     "TABLE_OWNER",
@@ -153,8 +159,13 @@ final class FoundTable {
     /** Returns the table, or the place for it. Of several, the one with this namespace's rows counts, or else the oldest. */
     private TableAccess find(Connection connection, LedgerAdmission.@Nullable Found ledger)
             throws SQLException, RefusedException {
+        return pool.reach(connection, kind, () -> choose(connection, ledger));
+    }
+
+    private TableAccess choose(Connection connection, LedgerAdmission.@Nullable Found ledger)
+            throws SQLException, RefusedException {
         if (ledger != null) {
-            return TableAccess.of(connection, kind.in(ledger.table().schema()));
+            return kind.access(connection, ledger.table().schema(), pool);
         }
         List<TableAccess> all = kind.everywhere(connection);
         for (TableAccess each : all) {
@@ -167,11 +178,15 @@ final class FoundTable {
 
     /** Returns the table of a node without a ledger, or the place for it. Reads only the catalog. */
     TableAccess inCatalog(Connection connection) throws SQLException {
-        return oldestUsable(connection, kind.everywhere(connection));
+        return pool.reach(connection, kind, () -> oldestUsable(connection, kind.everywhere(connection)));
     }
 
     /** Whether a table that this role can use has rows of the namespace. Waits at most {@code waitMillis} for each lock. */
     boolean hasRows(Connection connection, long waitMillis) throws SQLException, RefusedException {
+        return pool.reach(connection, kind, () -> anyHasRows(connection, waitMillis));
+    }
+
+    private boolean anyHasRows(Connection connection, long waitMillis) throws SQLException, RefusedException {
         for (TableAccess each : kind.everywhere(connection)) {
             for (String suffix : List.of("", PostgresJobRecords.OF_PAUSES, PostgresJobRecords.OF_KEYS)) {
                 if (isUsable(each) && each.hasRowsOf(connection, hash + suffix, waitMillis)) {
@@ -186,18 +201,18 @@ final class FoundTable {
         if (!all.isEmpty()) {
             return all.stream().filter(this::isUsable).findFirst().orElse(all.get(0));
         }
-        String first = Query.one(connection, Sql.FIRST_SCHEMA);
-        return TableAccess.of(connection, kind.in(first == null ? "public" : first));
+        String first = pool.firstSchema(connection);
+        return kind.access(connection, first == null ? "public" : first, pool);
     }
 
     private void create(Connection connection, LedgerTable table, LedgerAdmission.@Nullable Found ledger)
             throws SQLException {
         if (ledger == null) {
-            kind.createOnly(connection, table.schema(), lockMillis);
+            kind.createOnly(connection, table.schema(), pool, lockMillis);
         } else if (kind == SideTables.OUTPUTS) {
-            kind.createWithoutGrants(connection, table.schema(), lockMillis);
+            kind.createWithoutGrants(connection, table.schema(), pool, lockMillis);
         } else {
-            SideTables.complete(connection, ledger.table(), lockMillis);
+            SideTables.complete(connection, ledger.table(), pool, lockMillis);
         }
     }
 
@@ -216,7 +231,7 @@ final class FoundTable {
         for (boolean fresh = found == null; ; fresh = true) {
             TableAccess access = fresh ? lookUp(connection) : Objects.requireNonNull(found);
             try {
-                return use.of(access.table().sql());
+                return pool.reach(connection, kind, () -> use.of(access.table().sql()));
             } catch (SQLException e) {
                 if (fresh || !Problems.isOfMissingTable(e)) {
                     throw TableAccess.explain(connection, access.table(), e, privileges);

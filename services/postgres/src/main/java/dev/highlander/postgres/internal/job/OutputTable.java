@@ -3,6 +3,7 @@ package dev.highlander.postgres.internal.job;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.internal.session.Channels;
+import dev.highlander.postgres.internal.session.PoolRights;
 import dev.highlander.postgres.internal.session.Query;
 import dev.highlander.postgres.internal.session.SideTables;
 import dev.highlander.postgres.internal.session.TableAccess;
@@ -29,10 +30,15 @@ final class OutputTable implements OutputStore {
         T of(Connection on, String table) throws SQLException;
     }
 
-    OutputTable(JobConnection connection, Namespace namespace, FoundTable.User user, DefaultUse byDefault) {
+    OutputTable(
+            JobConnection connection,
+            Namespace namespace,
+            FoundTable.User user,
+            PoolRights pool,
+            DefaultUse byDefault) {
         this.byDefault = byDefault;
         this.connection = connection;
-        this.found = new FoundTable(SideTables.OUTPUTS, namespace, user, connection.lockMillis());
+        this.found = new FoundTable(SideTables.OUTPUTS, namespace, user, pool, connection.lockMillis());
         this.hash = Channels.hash(namespace);
     }
 

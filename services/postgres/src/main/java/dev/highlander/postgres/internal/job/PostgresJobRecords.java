@@ -14,6 +14,7 @@ import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.internal.job.FoundTable.User;
 import dev.highlander.postgres.internal.session.Connector;
+import dev.highlander.postgres.internal.session.PoolRights;
 import dev.highlander.postgres.internal.session.PostgresSession;
 import dev.highlander.postgres.internal.session.RefusedException;
 import dev.highlander.postgres.internal.session.SessionSettings;
@@ -73,11 +74,13 @@ public final class PostgresJobRecords
         this.connection = new JobConnection(
                 connector, NAME + " " + settings.node().name(), settings.lease(), session::generation);
         User user = settings.keepsLedger() ? User.NODE_WITH_LEDGER : User.NODE;
-        this.jobs = new FoundTable(SideTables.JOBS, settings.namespace(), user, connection.lockMillis());
-        this.visited = new FoundTable(SideTables.JOBS, settings.namespace(), User.VISITOR, connection.lockMillis());
+        this.jobs =
+                new FoundTable(SideTables.JOBS, settings.namespace(), user, settings.pool(), connection.lockMillis());
+        this.visited = new FoundTable(
+                SideTables.JOBS, settings.namespace(), User.VISITOR, settings.pool(), connection.lockMillis());
         this.suffix = "";
         this.byDefault = isAskedFor ? DefaultUse.ALWAYS : new DefaultUse(session);
-        this.outputs = new OutputTable(connection, settings.namespace(), user, byDefault);
+        this.outputs = new OutputTable(connection, settings.namespace(), user, settings.pool(), byDefault);
         this.ticks = settings.keepsLedger() ? new TickTable(settings, connection.lockMillis()) : null;
         this.time = time;
         this.session = session;
@@ -89,11 +92,12 @@ public final class PostgresJobRecords
     /** For a program that is not a node. */
     public PostgresJobRecords(Connector connector, Namespace namespace) {
         this.connection = new JobConnection(connector, NAME, OF_VISITOR, () -> 0);
-        this.jobs = new FoundTable(SideTables.JOBS, namespace, User.VISITOR, connection.lockMillis());
+        PoolRights pool = new PoolRights(connector.pool(), namespace);
+        this.jobs = new FoundTable(SideTables.JOBS, namespace, User.VISITOR, pool, connection.lockMillis());
         this.visited = jobs;
         this.suffix = "";
         this.byDefault = DefaultUse.ALWAYS;
-        this.outputs = new OutputTable(connection, namespace, User.VISITOR, byDefault);
+        this.outputs = new OutputTable(connection, namespace, User.VISITOR, pool, byDefault);
         this.ticks = null;
         this.time = Time.system();
         this.session = null;

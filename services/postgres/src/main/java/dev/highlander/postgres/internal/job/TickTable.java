@@ -32,7 +32,7 @@ final class TickTable {
     /** Leaves out the tables of strangers, whose triggers would run with this role's rights. */
     private static final String OF_KNOWN_OWNERS = "select n.nspname from pg_class c join pg_namespace n"
             + " on n.oid = c.relnamespace where c.relname = 'highlander_ticks' and c.relkind = 'r' and c.relpersistence = 'p'"
-            + " and (pg_get_userbyid(c.relowner) = current_user"
+            + " and (pg_get_userbyid(c.relowner) in (current_user, ?::name)"
             + " or c.relowner in (select relowner from pg_class where relname = ? and relkind = 'r' and relpersistence = 'p'))"
             + " order by c.oid";
 
@@ -90,6 +90,10 @@ final class TickTable {
 
     /** Empty if there is no table that this role can use, and none that an old node has used. */
     private <T> Optional<T> use(Connection connection, Use<T> use) throws SQLException, RefusedException {
+        return settings.pool().reach(connection, SideTables.TICKS, () -> findAndUse(connection, use));
+    }
+
+    private <T> Optional<T> findAndUse(Connection connection, Use<T> use) throws SQLException, RefusedException {
         for (boolean fresh = found == null; ; fresh = true) {
             if (fresh) {
                 found = null;
@@ -126,10 +130,11 @@ final class TickTable {
         }
         LedgerAdmission.Found ledger = LedgerAdmission.only(connection, settings.namespace());
         if (ledger != null) {
-            usual.add(SideTables.TICKS.created(connection, ledger.table(), lockMillis));
+            usual.add(SideTables.TICKS.created(connection, ledger.table(), settings.pool(), lockMillis));
         }
         List<TableAccess> all = new ArrayList<>(usual);
-        for (String other : Query.texts(connection, OF_KNOWN_OWNERS, LedgerTable.nameOf(settings.namespace()))) {
+        for (String other : Query.texts(
+                connection, OF_KNOWN_OWNERS, settings.pool().role(), LedgerTable.nameOf(settings.namespace()))) {
             all.add(TableAccess.of(connection, SideTables.TICKS.in(other)));
         }
         for (TableAccess each : all) {

@@ -96,7 +96,7 @@ public final class Admission {
      * if it names {@code pg_catalog}, which otherwise comes first anyway.
      *
      * @return whether the connection is direct
-     * @throws RefusedException if the search path must be changed, but the pooler shares the session
+     * @throws RefusedException if the search path or the role must be changed, but the pooler shares the session
      */
     public static boolean admitVisitor(Connection connection, Connector connector) throws Exception {
         PGConnection driver = connection.unwrap(PGConnection.class);
@@ -110,6 +110,8 @@ public final class Admission {
         } else if (Query.one(connection, Sql.PATH_NAMES_CATALOG) != null) {
             PoolerCheck.passAsVisitor(connection, connector);
             Query.run(connection, Sql.CATALOG_FIRST);
+        } else if (PoolRights.mayChangeRole(connection, connector.pool())) {
+            PoolerCheck.passAsVisitor(connection, connector);
         }
         return isDirect;
     }

@@ -1,6 +1,7 @@
 package dev.highlander.postgres.internal.session;
 
 import dev.highlander.postgres.internal.protocol.LogInLimit;
+import dev.highlander.postgres.internal.url.PoolSetup;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.Callable;
@@ -35,6 +36,11 @@ public interface Connector {
 
     /** The address of the server, without secrets. */
     String where();
+
+    /** What the application's pool sets on its own connections. The connections of this connector lack it. */
+    default PoolSetup pool() {
+        return PoolSetup.NONE;
+    }
 
     /** The number of hosts that one attempt to connect may ask. */
     default int hosts() {

@@ -26,6 +26,7 @@ public final class LedgerAdmission {
     private final @Nullable String wantedSchema;
     private final Timeline timeline;
     private final long lockMillis;
+    private final PoolRights pool;
 
     LedgerAdmission(Connection connection, SessionSettings settings, Timeline timeline) {
         this.connection = connection;
@@ -34,6 +35,7 @@ public final class LedgerAdmission {
         this.wantedSchema = settings.schema();
         this.timeline = timeline;
         this.lockMillis = settings.lockMillis();
+        this.pool = settings.pool();
     }
 
     LedgerAccess admit() throws SQLException, RefusedException {
@@ -41,10 +43,18 @@ public final class LedgerAdmission {
             throw new RefusedException(LedgerProblems.noTimeline());
         }
         prepareSession();
-        LedgerTable table = find();
-        if (table == null) {
-            table = create();
-        }
+        LedgerTable found = find();
+        LedgerTable table = found == null ? create() : found;
+        long role = pool.roleFor(connection, table.name());
+        Lineage present = present();
+        long database = number("select oid from pg_database where datname = current_database()");
+        LedgerAccess access = PoolRights.as(connection, role, () -> enter(table, present, database, role));
+        complete(table);
+        return access;
+    }
+
+    private LedgerAccess enter(LedgerTable table, Lineage present, long database, long role)
+            throws SQLException, RefusedException {
         checkPrivileges(table);
         checkColumns(table);
         long oid = number("select ?::regclass::oid", table.sql()); // first, so that checks notice any later restore
@@ -52,14 +62,11 @@ public final class LedgerAdmission {
         if (lease.nanos() > ceiling.nanos()) {
             throw new RefusedException(LedgerProblems.aboveCeiling(table, lease, ceiling));
         }
-        complete(table);
-        Lineage present = present();
         long system = present.system();
         LedgerSql sql = LedgerSql.of(table, timeline);
         Query.update(connection, sql.enter(), system, system, system);
         Query.update(connection, sql.recognize());
-        long database = number("select oid from pg_database where datname = current_database()");
-        return new LedgerAccess(table, present, ceiling, database, oid);
+        return new LedgerAccess(table, present, ceiling, database, oid, role);
     }
 
     private long number(String sql, Object... parameters) throws SQLException {
@@ -129,7 +136,7 @@ public final class LedgerAdmission {
         String role = Query.one(connection, "select current_user");
         LedgerTable table;
         if (wantedSchema == null) {
-            String first = Query.one(connection, Sql.FIRST_SCHEMA);
+            String first = pool.firstSchema(connection);
             if (first == null) {
                 throw new RefusedException(LedgerProblems.nowhere(name, String.valueOf(role)));
             }
@@ -140,7 +147,7 @@ public final class LedgerAdmission {
                     connection,
                     "select has_schema_privilege(nspname, 'CREATE')::text from pg_namespace where nspname = ?",
                     wantedSchema);
-            if (!"true".equals(may)) {
+            if (!"true".equals(may) && !pool.creatorIn(connection, wantedSchema).isPool()) {
                 throw new RefusedException(LedgerProblems.missing(table, may != null, String.valueOf(role)));
             }
         }
@@ -157,7 +164,10 @@ public final class LedgerAdmission {
         String lock = "(" + Channels.nodes(namespace) + ", 0)";
         Query.one(connection, "select pg_advisory_lock" + lock);
         if (find() == null) {
-            Query.together(connection, lockMillis, LedgerSchema.statements(table, lease));
+            PoolRights.Creator creator = pool.creatorIn(connection, table.schema());
+            List<String> all = new ArrayList<>(creator.become());
+            all.addAll(creator.withGrants(LedgerSchema.statements(table, lease), table));
+            Query.together(connection, lockMillis, all);
         }
         Query.one(connection, "select pg_advisory_unlock" + lock);
         connection.clearWarnings();
@@ -166,7 +176,7 @@ public final class LedgerAdmission {
     /** No key depends on the tables beside the ledger, so the node is admitted without them. */
     private void complete(LedgerTable table) throws SQLException {
         try {
-            SideTables.complete(connection, table, lockMillis);
+            SideTables.complete(connection, table, pool, lockMillis);
         } catch (SQLException e) {
             if (Problems.isOfConnection(e)) {
                 throw e;

@@ -16,6 +16,7 @@ public final class LedgerNotes {
     private final LedgerTable ledger;
     private final LedgerTable table;
     private final String namespace;
+    private final PoolRights pool;
     private final long lockMillis;
 
     /**
@@ -27,7 +28,9 @@ public final class LedgerNotes {
     public record Reading(Optional<Map<String, String>> notes, Optional<Problem> warning) {}
 
     /** {@code lockMillis} is how long a statement may wait for a lock. */
-    public LedgerNotes(Connection connection, LedgerTable ledger, Namespace namespace, long lockMillis) {
+    public LedgerNotes(
+            Connection connection, LedgerTable ledger, Namespace namespace, PoolRights pool, long lockMillis) {
+        this.pool = pool;
         this.connection = connection;
         this.ledger = ledger;
         this.table = SideTables.NOTES.in(ledger.schema());
@@ -41,6 +44,10 @@ public final class LedgerNotes {
      * @throws RefusedException if there may be notes that this role can't read now
      */
     public Reading read(long waitMillis) throws SQLException, RefusedException {
+        return pool.reach(connection, SideTables.NOTES, () -> readRows(waitMillis));
+    }
+
+    private Reading readRows(long waitMillis) throws SQLException, RefusedException {
         TableAccess access = TableAccess.of(connection, table);
         if (!access.exists()) {
             return new Reading(access.creates() ? Optional.of(Map.of()) : Optional.empty(), Optional.empty());
@@ -72,7 +79,11 @@ public final class LedgerNotes {
 
     /** Returns false if there is no table and this role may not create it, or if it may not write there. */
     public boolean keep(String id, String note) throws SQLException, RefusedException {
-        TableAccess access = SideTables.NOTES.created(connection, ledger, lockMillis);
+        return pool.reach(connection, SideTables.NOTES, () -> keepRow(id, note));
+    }
+
+    private boolean keepRow(String id, String note) throws SQLException, RefusedException {
+        TableAccess access = SideTables.NOTES.created(connection, ledger, pool, lockMillis);
         if (!access.mayWrite()) {
             return false;
         }
@@ -93,7 +104,11 @@ public final class LedgerNotes {
      * @throws RefusedException if the note can't be written
      */
     public boolean replace(String id, String expected, String note) throws SQLException, RefusedException {
-        TableAccess access = SideTables.NOTES.created(connection, ledger, lockMillis);
+        return pool.reach(connection, SideTables.NOTES, () -> replaceRow(id, expected, note));
+    }
+
+    private boolean replaceRow(String id, String expected, String note) throws SQLException, RefusedException {
+        TableAccess access = SideTables.NOTES.created(connection, ledger, pool, lockMillis);
         if (!access.exists()) {
             throw new RefusedException(LedgerProblems.noSideTable("NOTES_MISSING", access));
         }

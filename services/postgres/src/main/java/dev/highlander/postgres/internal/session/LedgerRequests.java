@@ -40,6 +40,11 @@ final class LedgerRequests {
         this.settings = settings;
     }
 
+    /** Runs a request with the role that may use the ledger. */
+    private <T> T withRights(PoolRights.Work<T, RefusedException> request) throws SQLException, RefusedException {
+        return PoolRights.as(connection.plain(), access.role(), request);
+    }
+
     /** The columns that a check needs for {@link #obstacle}. Their parameter is the {@link #schema}. */
     String checkColumns() {
         return LedgerSql.check(access);
@@ -71,6 +76,10 @@ final class LedgerRequests {
     }
 
     Reply read(List<LockId> locks) throws SQLException, RefusedException {
+        return withRights(() -> lastTerms(locks));
+    }
+
+    private Reply lastTerms(List<LockId> locks) throws SQLException, RefusedException {
         PreparedStatement statement = connection.prepare(sql.read(), locks);
         Map<LockId, LedgerRow> last = new HashMap<>();
         LedgerView view = null;
@@ -121,7 +130,7 @@ final class LedgerRequests {
                 settings.node().run().toString(),
                 Math.toIntExact(settings.lease().length().toMillis()),
                 access.present().system());
-        return connection.tokens(statement, locks);
+        return withRights(() -> connection.tokens(statement, locks));
     }
 
     /** Returns the locks whose terms have ended. */
@@ -135,14 +144,14 @@ final class LedgerRequests {
                 connection.texts(locks, notes::endingOf),
                 connection.channel(),
                 connection.channel());
-        return connection.places(statement, locks);
+        return withRights(() -> connection.places(statement, locks));
     }
 
     Reply open() throws SQLException, RefusedException {
         Lineage present = access.present();
         PreparedStatement statement =
                 connection.prepare(sql.open(), present.system(), present.timeline(), access.oid());
-        statement.executeUpdate();
+        withRights(statement::executeUpdate);
         connection.refuseWarnings(statement);
         return new Reply.Checked(true);
     }

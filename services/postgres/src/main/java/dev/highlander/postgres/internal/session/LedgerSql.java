@@ -139,11 +139,12 @@ public record LedgerSql(
      */
     static String check(LedgerAccess access) {
         String table = access.oid() + "::oid";
+        String role = access.role() == PoolRights.LOGIN ? "" : access.role() + "::oid, ";
         String may = LedgerSchema.PRIVILEGES.stream()
-                .map(privilege -> " and has_table_privilege(" + table + ", '" + privilege + "')")
+                .map(privilege -> " and has_table_privilege(" + role + table + ", '" + privilege + "')")
                 .collect(Collectors.joining());
         return ", case when has_table_privilege(" + table + ", 'SELECT') is not null"
-                + " then has_schema_privilege(?, 'USAGE')" + may + " end, bool_or(l.relation = " + table
+                + " then has_schema_privilege(" + role + "?, 'USAGE')" + may + " end, bool_or(l.relation = " + table
                 + " and l.database = " + access.database() + "::oid"
                 + " and l.mode in ('ShareLock', 'ShareRowExclusiveLock', 'ExclusiveLock', 'AccessExclusiveLock'))";
     }

@@ -62,9 +62,11 @@ public final class ReservationMark {
     /** Takes the mark for a session that lacks it, if the role may use the tables. After a failure, the session must end. */
     void take(Connection on) throws SQLException {
         String sql = Query.within(settings.lockMillis(), Sql.TAKE_SHARED_LOCK + " where " + tables.allUsable());
+        List<Integer> id = List.of(lock.classId(), lock.objId());
         try {
-            become(Query.all(on, sql, List.of(lock.classId(), lock.objId()), row -> row.getBoolean(1))
-                    .contains(true));
+            List<Boolean> taken =
+                    settings.pool().reach(on, SideTables.JOBS, () -> Query.all(on, sql, id, row -> row.getBoolean(1)));
+            become(taken.contains(true));
         } catch (SQLException e) {
             if (!isDenied(e) && !Problems.isLeftUndone(e)) {
                 throw uncertain(e);

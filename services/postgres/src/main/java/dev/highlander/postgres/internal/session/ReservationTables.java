@@ -31,6 +31,7 @@ public final class ReservationTables {
     private final String search;
     private final String hash;
     private final String namespace;
+    private final PoolRights pool;
     private final long lockMillis;
 
     /** The schemas that have a usable table, the oldest table first. */
@@ -48,6 +49,7 @@ public final class ReservationTables {
                 + (settings.keepsLedger() ? besideLedger : "") + " order by c.oid";
         this.hash = Channels.hash(settings.namespace());
         this.namespace = hash + TextRows.OF_KEYS;
+        this.pool = settings.pool();
         this.lockMillis = lockMillis;
         this.read = statementsOfRead();
     }
@@ -60,7 +62,7 @@ public final class ReservationTables {
     /** Reads only the catalog. */
     void search(Connection on) throws SQLException {
         try (PreparedStatement statement = on.prepareStatement(Query.within(lockMillis, search))) {
-            statement.execute();
+            pool.reach(on, SideTables.JOBS, () -> statement.execute());
             see(nextResult(statement));
         }
     }
@@ -72,12 +74,17 @@ public final class ReservationTables {
 
     /** Says why the tables are not {@linkplain #areUsable usable}. */
     Problem hindrance(Connection on) throws SQLException {
-        TableAccess access = TableAccess.of(on, SideTables.JOBS.in(String.valueOf(unusable)));
+        TableAccess access =
+                pool.reach(on, SideTables.JOBS, () -> TableAccess.of(on, SideTables.JOBS.in(String.valueOf(unusable))));
         return access.mayWrite() ? access.unfit(".") : access.denied(TableAccess.WRITE);
     }
 
     /** The result is complete only if the tables {@linkplain #areUsable are usable} afterwards. */
     Map<String, String> read(Connection on, Collection<String> ids) throws SQLException, RefusedException {
+        return pool.reach(on, SideTables.JOBS, () -> readRows(on, ids));
+    }
+
+    private Map<String, String> readRows(Connection on, Collection<String> ids) throws SQLException, RefusedException {
         for (int attempt = 0; attempt < 3; attempt++) {
             List<String> asked = schemas;
             try {
@@ -170,6 +177,11 @@ public final class ReservationTables {
 
     /** Like {@link TextRows#replace}. */
     public boolean replace(Connection on, String id, String expected, String text, boolean isDurable)
+            throws SQLException, RefusedException {
+        return pool.reach(on, SideTables.JOBS, () -> replaceRow(on, id, expected, text, isDurable));
+    }
+
+    private boolean replaceRow(Connection on, String id, String expected, String text, boolean isDurable)
             throws SQLException, RefusedException {
         search(on);
         if (!areUsable()) {

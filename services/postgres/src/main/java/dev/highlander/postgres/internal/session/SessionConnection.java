@@ -74,7 +74,8 @@ public final class SessionConnection {
         this.requests = new LockRequests(this, settings, timeline, ledger);
         this.notes = access == null
                 ? null
-                : new LedgerNotes(connection, access.table(), settings.namespace(), settings.lockMillis());
+                : new LedgerNotes(
+                        connection, access.table(), settings.namespace(), settings.pool(), settings.lockMillis());
     }
 
     LockRequests requests() {

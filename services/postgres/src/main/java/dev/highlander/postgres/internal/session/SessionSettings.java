@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param synchronous whether heartbeats wait for the standbys that the server's commits wait for
  * @param quiet whether heartbeats are never announced
  * @param stopsOnOutage whether every hold ends with its session
+ * @param pool the role and the schemas of the application's pool
  */
 public record SessionSettings(
         Node node,
@@ -24,7 +25,8 @@ public record SessionSettings(
         @Nullable String schema,
         boolean synchronous,
         boolean quiet,
-        boolean stopsOnOutage) {
+        boolean stopsOnOutage,
+        PoolRights pool) {
     /** A synchronous heartbeat is never announced, because all notifications of the server would wait for its standbys. */
     public boolean announcesBeats() {
         return !quiet && !synchronous;

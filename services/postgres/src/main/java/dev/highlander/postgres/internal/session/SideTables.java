@@ -1,6 +1,7 @@
 package dev.highlander.postgres.internal.session;
 
 import dev.highlander.lock.Namespace;
+import dev.highlander.postgres.internal.session.PoolRights.Creator;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -72,11 +73,11 @@ public enum SideTables {
                     + " where c.relname = ? and c.relkind in ('r', 'p') and c.relpersistence <> 't' order by c.oid";
 
     /**
-     * The tables that are missing in a schema, if this role may create them there. Ticks are looked up by the search path, so a
+     * The tables that are missing in a schema, if the pool's role or this one may create them. Ticks are looked up by the search path, so a
      * new table must not hide one that is in use.
      */
     private static final String MISSING = "select t from pg_namespace n, unnest(?::text[]) t where n.nspname = ?"
-            + " and has_schema_privilege(n.oid, 'CREATE') and not exists (select from pg_class c where c.relname = t::name"
+            + " and (? or has_schema_privilege(n.oid, 'CREATE')) and not exists (select from pg_class c where c.relname = t::name"
             + " and (c.relnamespace = n.oid"
             + " or t = ? and pg_table_is_visible(c.oid) and n.nspname = any (current_schemas(false))))";
 
@@ -106,6 +107,10 @@ public enum SideTables {
         this.columns = columns;
     }
 
+    String tableName() {
+        return table;
+    }
+
     public LedgerTable in(String schema) {
         return new LedgerTable(schema, table);
     }
@@ -119,13 +124,24 @@ public enum SideTables {
         return LedgerSchema.withGrants(create, in(schema), roles);
     }
 
+    /** The rights on this table in {@code schema}. The pool's role counts for the right to create it. */
+    public TableAccess access(Connection connection, String schema, PoolRights pool) throws SQLException {
+        TableAccess own = TableAccess.of(connection, in(schema));
+        return own.exists()
+                        || own.creates()
+                        || !pool.creatorIn(connection, schema).isPool()
+                ? own
+                : new TableAccess(own.table(), own.role(), 0, false, false, false, true);
+    }
+
     /** Finds this table. Creates a missing one if this role may, because earlier versions create only the ledger. */
-    public TableAccess created(Connection connection, LedgerTable ledger, long lockMillis) throws SQLException {
-        TableAccess access = TableAccess.of(connection, in(ledger.schema()));
+    public TableAccess created(Connection connection, LedgerTable ledger, PoolRights pool, long lockMillis)
+            throws SQLException {
+        TableAccess access = access(connection, ledger.schema(), pool);
         if (access.exists() || !access.creates()) {
             return access;
         }
-        complete(connection, ledger, lockMillis);
+        complete(connection, ledger, pool, lockMillis);
         return TableAccess.of(connection, access.table());
     }
 
@@ -139,41 +155,55 @@ public enum SideTables {
     }
 
     /** Creates this table without a ledger, unless another node has just created it in any schema. */
-    public void createOnly(Connection connection, String schema, long lockMillis) throws SQLException {
-        String block = "do $highlander$ begin perform " + ALONE + "; if not exists ("
+    public void createOnly(Connection connection, String schema, PoolRights pool, long lockMillis) throws SQLException {
+        Creator creator = pool.creatorIn(connection, schema);
+        String block = "do $highlander$ begin if not exists ("
                 + EVERYWHERE.replace("?", "'" + table + "'") + ") then "
-                + String.join("; ", statements(schema, List.of())) + "; end if; end $highlander$";
-        Query.together(connection, lockMillis, List.of(block));
+                + String.join("; ", creation(schema, creator)) + "; end if; end $highlander$";
+        createAlone(connection, creator, lockMillis, List.of(block));
     }
 
     /** Creates this table beside a ledger, but without the ledger's grants. */
-    public void createWithoutGrants(Connection connection, String schema, long lockMillis) throws SQLException {
+    public void createWithoutGrants(Connection connection, String schema, PoolRights pool, long lockMillis)
+            throws SQLException {
+        Creator creator = pool.creatorIn(connection, schema);
+        createAlone(connection, creator, lockMillis, creation(schema, creator));
+    }
+
+    private List<String> creation(String schema, Creator creator) {
+        return creator.withGrants(statements(schema, List.of()), in(schema));
+    }
+
+    private static void createAlone(Connection connection, Creator creator, long lockMillis, List<String> statements)
+            throws SQLException {
         List<String> all = new ArrayList<>(List.of("select " + ALONE));
-        all.addAll(statements(schema, List.of()));
+        all.addAll(creator.become());
+        all.addAll(statements);
         Query.together(connection, lockMillis, all);
     }
 
     /**
-     * Creates all missing tables, with the owner and the grants of {@code ledger}. Does nothing if this role may not create
-     * tables in that schema.
+     * Creates all missing tables, with the owner and the grants of {@code ledger}. If the pool's role creates them, it stays
+     * their owner. Does nothing if neither role may create tables in that schema.
      */
-    public static void complete(Connection connection, LedgerTable ledger, long lockMillis) throws SQLException {
+    public static void complete(Connection connection, LedgerTable ledger, PoolRights pool, long lockMillis)
+            throws SQLException {
         String schema = ledger.schema();
         String names = "{" + RUNS.table + "," + NOTES.table + "," + TICKS.table + "," + JOBS.table + "}";
-        List<String> missing = Query.texts(connection, MISSING, names, schema, TICKS.table);
+        Creator creator = pool.creatorIn(connection, schema);
+        List<String> missing = Query.texts(connection, MISSING, names, schema, creator.isPool(), TICKS.table);
         if (missing.isEmpty()) {
             return;
         }
         List<String> all = new ArrayList<>();
-        all.add("select " + ALONE);
         for (SideTables each : OF_EVERY_LEDGER) {
             if (missing.contains(each.table)) {
-                all.addAll(each.statements(schema, List.of()));
-                for (String sql : List.of(GRANTS, OWNER)) {
+                all.addAll(each.creation(schema, creator));
+                for (String sql : creator.isPool() ? List.of(GRANTS) : List.of(GRANTS, OWNER)) {
                     all.addAll(Query.texts(connection, sql, each.in(schema).sql(), schema, ledger.name()));
                 }
             }
         }
-        Query.together(connection, lockMillis, all);
+        createAlone(connection, creator, lockMillis, all);
     }
 }

@@ -149,7 +149,7 @@ final class TakeoverRehearsal implements Claimant {
             }
         };
         SessionSettings settings = new SessionSettings(
-                Node.named(NAME), Namespace.DEFAULT, Lease.DEFAULT, false, null, false, false, false);
+                Node.named(NAME), Namespace.DEFAULT, Lease.DEFAULT, false, null, false, false, false, PoolRights.NONE);
         PostgresSession session = new PostgresSession(nowhere, settings, Time.system(), Listen.OFF);
         session.start();
         session.claim(Key.number(1), LockId.of(1), this).withdraw();

@@ -8,6 +8,7 @@ import dev.highlander.postgres.internal.url.ClientCertificate;
 import dev.highlander.postgres.internal.url.DataSourceSettings;
 import dev.highlander.postgres.internal.url.DriverSettings;
 import dev.highlander.postgres.internal.url.ParsedUrl;
+import dev.highlander.postgres.internal.url.PoolSetup;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -43,6 +44,7 @@ public final class UrlConnector implements Connector {
 
     private final Supplier<ParsedUrl> source;
     private volatile ParsedUrl url;
+    private final PoolSetup pool;
     private final Properties more;
     private final String node;
     /** The last socket of an attempt that is under way. */
@@ -51,12 +53,13 @@ public final class UrlConnector implements Connector {
     private volatile boolean cancelled;
 
     public UrlConnector(ParsedUrl url, Properties more, String node) {
-        this(() -> url, more, node);
+        this(() -> url, PoolSetup.NONE, more, node);
     }
 
     /** {@code source} is asked at once, so that an error is reported early, and again before each connection. */
-    private UrlConnector(Supplier<ParsedUrl> source, Properties more, String node) {
+    private UrlConnector(Supplier<ParsedUrl> source, PoolSetup pool, Properties more, String node) {
         this.source = source;
+        this.pool = pool;
         this.url = source.get();
         this.more = more;
         this.node = node;
@@ -76,12 +79,12 @@ public final class UrlConnector implements Connector {
             DriverSettings.refuseContradictions(url, more, lease);
             return url;
         };
-        return new UrlConnector(present, more, node);
+        return new UrlConnector(present, DataSourceSettings.setup(source), more, node);
     }
 
     @Override
     public Connector forVisitor(String name) {
-        return new UrlConnector(source, more, name);
+        return new UrlConnector(source, pool, more, name);
     }
 
     @Override
@@ -212,6 +215,11 @@ public final class UrlConnector implements Connector {
         Problem problem = Problems.of(e, where());
         return new RefusedException(
                 new Problem(problem.code(), problem.what() + " " + account.get(), problem.remedy()), e);
+    }
+
+    @Override
+    public PoolSetup pool() {
+        return pool;
     }
 
     @Override

@@ -16,6 +16,8 @@
  *   <li>The reply and the notifications go back to the conversation, which tells the claimants.
  *   <li>If the connection fails, its locks are lost. {@code Problems} explains why, and the thread connects again.
  * </ol>
+ *
+ * <p>A statement that creates or uses a table goes through {@code PoolRights}, because it may need the role of the application's pool.
  */
 @NullMarked
 package dev.highlander.postgres.internal.session;

@@ -20,6 +20,19 @@ public final class DataSourceSettings {
         return PoolSettings.of(source, BaseDataSource.class).map(DataSourceSettings::parse);
     }
 
+    /** Reads the role and the search path that {@code source} gives its connections. */
+    public static PoolSetup setup(DataSource source) {
+        return setup(PoolSettings.of(source, BaseDataSource.class).orElse(null));
+    }
+
+    private static PoolSetup setup(@Nullable PoolSettings settings) {
+        if (settings == null) {
+            return PoolSetup.NONE;
+        }
+        PoolSetup inner = setup(settings.inner());
+        return settings.schema().map(inner::inSchema).orElse(inner).after(String.join("\n;", settings.initialSql()));
+    }
+
     private static ParsedUrl parse(PoolSettings settings) {
         Properties beside = properties(settings.logIn());
         PoolSettings inner = settings.inner();

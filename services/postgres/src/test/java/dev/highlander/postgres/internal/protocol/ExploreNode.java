@@ -160,7 +160,7 @@ final class ExploreNode implements ExploreSingleton.Outside {
     }
 
     private LedgerAccess ledger() {
-        return new LedgerAccess(new LedgerTable("explored", "ledger"), new Lineage(1, 2), lease, 1, 1);
+        return new LedgerAccess(new LedgerTable("explored", "ledger"), new Lineage(1, 2), lease, 1, 1, 0);
     }
 
     void replied(Reply reply, List<SessionConnection.Notification> came) {

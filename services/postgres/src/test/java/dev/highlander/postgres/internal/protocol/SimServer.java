@@ -566,7 +566,7 @@ final class SimServer {
             if (backend.alive) {
                 backend.listening = true;
                 LedgerAccess access = member.ledger()
-                        ? new LedgerAccess(TABLE, backend.home.lineage, backend.home.ledger.ceiling(), 1, 1)
+                        ? new LedgerAccess(TABLE, backend.home.lineage, backend.home.ledger.ceiling(), 1, 1, 0)
                         : null;
                 toNode.accept(SimPacket.welcome(backend.pid, access));
             }

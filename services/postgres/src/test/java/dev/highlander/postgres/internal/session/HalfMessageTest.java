@@ -60,7 +60,15 @@ final class HalfMessageTest {
                         DatabaseUrlParser.parse(url(), System.getenv(), new Properties()), new Properties(), "half")
                 .connect(TimeUnit.SECONDS.toMillis(30));
         SessionSettings settings = new SessionSettings(
-                Node.named("half"), Namespace.DEFAULT, Lease.DEFAULT, false, null, false, false, false);
+                Node.named("half"),
+                Namespace.DEFAULT,
+                Lease.DEFAULT,
+                false,
+                null,
+                false,
+                false,
+                false,
+                PoolRights.NONE);
         SessionConnection wire = new SessionConnection(link, settings, Timeline.OF_LOG, null, null);
         try (Statement statement = link.connection().createStatement()) {
             statement.execute("listen half");
