@@ -1,14 +1,23 @@
 package dev.highlander.cli;
 
 import dev.highlander.Request;
+import dev.highlander.cli.agent.OutputFiles;
+import dev.highlander.cli.agent.OutputFolder;
+import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.input.Settings;
 import dev.highlander.cli.place.Place;
+import dev.highlander.internal.job.record.LastOutput;
 import dev.highlander.internal.job.request.ForgetNode;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
+import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Node;
+import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -20,7 +29,7 @@ import picocli.CommandLine.Parameters;
             "A key is missing if its last holder died and nobody took over. Without --job, status and the page stop reporting the key"
                     + " and its dead agents. No lock changes, so a node may claim the key again at any time.",
             "",
-            "A job's history is lost, and it counts as new if it comes back. The record of a job that a running node has is"
+            "A job's history and output are lost, and it counts as new if it comes back. The record of a job that a running node has is"
                     + " never removed, and a reserved key stays reserved.",
             "",
             "--node retires a node that is gone. It is no longer missed as a standby or as the last holder of a key, and its drain ends."
@@ -58,6 +67,9 @@ final class ForgetCommand extends RequestCommand implements Settings.Aware {
             description = "The node or machine to retire. Counts only on the command line.")
     private @Nullable Node node;
 
+    @Mixin
+    private final OutputFiles outputs = new OutputFiles();
+
     private Settings settings = Settings.none();
 
     @Override
@@ -69,13 +81,46 @@ final class ForgetCommand extends RequestCommand implements Settings.Aware {
     public Integer call() {
         Node retired = node;
         if (retired == null || settings.origin("node") != Settings.Origin.COMMAND_LINE) {
-            return super.call(); // a variable or the configuration file names this machine's own node
+            return forgetKey(); // a variable or the configuration file names this machine's own node
         }
         if (key != null || settings.origin("job") == Settings.Origin.COMMAND_LINE) {
             throw FailedException.usage("--node retires a whole node. Leave out the key and --job.");
         }
         Place place = place();
         return print(place.ask(access -> ForgetNode.request(retired.name(), access, asker())), place, false);
+    }
+
+    private int forgetKey() {
+        int status = super.call();
+        if (status == ExitStatus.OK) {
+            try {
+                forgetFiles(given(key));
+            } catch (LocksUnavailableException | FailedException e) {
+                tell("WARN", "Output of " + key + " may be left on this machine. " + e.getMessage());
+            }
+        }
+        return status;
+    }
+
+    /** The request also succeeds if it has only retired a dead standby. The job then keeps its output. */
+    private void forgetFiles(Key forgotten) {
+        OutputFolder folder = new OutputFolder(outputs.directory(environment), where.namespace());
+        List<Key> kept = LastOutput.placesOf(forgotten).stream()
+                .filter(each -> folder.read(each).isPresent())
+                .toList();
+        if (kept.isEmpty()) {
+            return;
+        }
+        Place place = place();
+        if (place.history()
+                        .only(Optional.of(forgotten), Optional.empty())
+                        .jobs()
+                        .isEmpty()
+                && place.held(forgotten, gap -> tell("WARN", gap))
+                        .filter(entry -> entry.state() != KeyDirectory.State.SILENT)
+                        .isEmpty()) {
+            kept.forEach(folder::remove);
+        }
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.input.PrintableText;
 import dev.highlander.cli.log.Terminal;
 import dev.highlander.cli.place.Place;
+import dev.highlander.internal.job.record.FailedRuns;
 import dev.highlander.internal.job.record.LastOutput;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Key;
@@ -25,14 +26,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
         name = "logs",
-        customSynopsis = "highlander logs KEY [--locks URL] [OPTIONS]%n",
+        customSynopsis = "highlander logs KEY [--failed] [--locks URL] [OPTIONS]%n",
         header = "Prints the end of the output of an agent's job.",
         description = {
-            "An agent keeps the last 64 kB of each job's last start. Postgres, SQL tables and Redis store it for all"
+            "An agent keeps the last 64 kB of each job's last start and last failure. Postgres, SQL tables and Redis store it for all"
                     + " machines, under a right of its own. It is also in a file on the job's machine, which only the"
                     + " agent's user and root can read. If neither has the output, this command names that machine.%n",
         },
@@ -43,10 +45,16 @@ import picocli.CommandLine.Parameters;
             "69:the lock service can't be asked, or does not let this role read output",
             "70:a bug in highlander",
         },
-        footer = {"  highlander logs backup"})
+        footer = {"  highlander logs backup", "  highlander logs backup --failed"})
 final class LogsCommand extends PlaceCommand {
     @Parameters(arity = "0..1", paramLabel = "KEY", description = "The key of the job.")
     private @Nullable Key key;
+
+    @Option(
+            names = "--failed",
+            order = 1,
+            description = "Print the output of the last run that failed or reached its time limit.")
+    private boolean failed;
 
     @Mixin
     private final OutputFiles outputs = new OutputFiles();
@@ -72,11 +80,12 @@ final class LogsCommand extends PlaceCommand {
         }
         Place place = place();
         OutputFolder folder = new OutputFolder(outputs.directory(environment), where.namespace());
+        Key kept = failed ? LastOutput.placeOfFailure(wanted) : wanted;
         List<FailedException> failures = new ArrayList<>();
-        Optional<LastOutput> stored = tried(() -> place.output(wanted), failures);
+        Optional<LastOutput> stored = tried(() -> place.output(kept), failures);
         Optional<Start> latest = tried(() -> latest(place, wanted), failures);
         boolean mayBeOutdated = latest.isEmpty() && !failures.isEmpty();
-        Optional<LastOutput> local = tried(() -> LastOutput.read(folder, wanted), failures);
+        Optional<LastOutput> local = tried(() -> LastOutput.read(folder, kept), failures);
         // A file may be from another lock service, whose tokens are greater.
         Optional<LastOutput> last = Stream.concat(stored.stream(), local.stream())
                 .filter(output ->
@@ -93,14 +102,15 @@ final class LogsCommand extends PlaceCommand {
             if (latest.isPresent()) {
                 tell(
                         "ERROR",
-                        "The job " + wanted + " has last started on " + latest.get().node
+                        "The job " + wanted + (failed ? " has last failed on " : " has last started on ")
+                                + latest.get().node
                                 + ", and that output is not available here or in " + folder.directory()
                                 + ". Unless the job has keep-output: false, run this command on that machine,"
                                 + " as the agent's user or as root.");
             } else if (failures.isEmpty()) {
                 tell(
                         "ERROR",
-                        "No run of " + wanted + " is known, and " + folder.directory()
+                        (failed ? "No failure of " : "No run of ") + wanted + " is known, and " + folder.directory()
                                 + " has no output of it. 'highlander status' lists the jobs.");
             }
             return failures.isEmpty() ? ExitStatus.NOT_HELD : failures.get(0).status();
@@ -123,19 +133,21 @@ final class LogsCommand extends PlaceCommand {
         return Optional.empty();
     }
 
-    /** A scheduled job has a history. A daemon has only its holder. */
+    /** A scheduled job has a history. A daemon has only its holder, which says nothing of a failure. */
     private Optional<Start> latest(Place place, Key key) {
         List<JobStatus> jobs =
                 place.history().only(Optional.of(key), Optional.empty()).jobs();
         if (!jobs.isEmpty()) {
             return jobs.get(0).history().stream()
-                    .filter(run -> run.began().isPresent())
+                    .filter(run -> run.began().isPresent() && (!failed || FailedRuns.hasFailed(run)))
                     .findFirst()
                     .map(run -> new Start(run.node(), OptionalLong.of(run.token()), run.began()));
         }
-        return place.held(key, gap -> tell("WARN", gap))
-                .flatMap(KeyDirectory.Entry::holder)
-                .map(holder -> new Start(holder.node(), holder.token(), Optional.empty()));
+        return failed
+                ? Optional.empty()
+                : place.held(key, gap -> tell("WARN", gap))
+                        .flatMap(KeyDirectory.Entry::holder)
+                        .map(holder -> new Start(holder.node(), holder.token(), Optional.empty()));
     }
 
     /** A terminal would obey the escape sequences in a job's output. */

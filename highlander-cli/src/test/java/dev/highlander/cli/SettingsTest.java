@@ -43,6 +43,7 @@ class SettingsTest {
             Map.entry("crontab-format", List.of("null", "user", "system")),
             Map.entry("names-from", List.of("null", "/a", "/b")),
             Map.entry("same-machine", List.of("null", "a", "b")),
+            Map.entry("failed", List.of("false", "true", "false")),
             Map.entry("output-directory", List.of("null", "/a", "/b")),
             Map.entry("token-file", List.of("null", "/a", "/b")),
             Map.entry("control", List.of("false", "true", "false")),

@@ -13,7 +13,7 @@ import java.util.Optional;
  *
  * <p>All methods block, for a bounded time, and never use more connections than the {@link JobRecords} do. They throw
  * {@link LocksUnavailableException}, with a remedy, if they fail. A node may create the place only in {@link #version},
- * {@link #replace}, and {@link #retain} with some keys. A visitor only reads.
+ * {@link #replace}, and {@link #retain} with some keys. A visitor only reads and removes.
  */
 public interface OutputStore {
     /** Output is deleted when nobody has written or retained it for this long. */

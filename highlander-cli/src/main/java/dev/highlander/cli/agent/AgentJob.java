@@ -1,6 +1,7 @@
 package dev.highlander.cli.agent;
 
 import dev.highlander.Highlander;
+import dev.highlander.Reason;
 import dev.highlander.Singleton;
 import dev.highlander.State;
 import dev.highlander.TermStart;
@@ -25,6 +26,7 @@ import dev.highlander.supervisor.Shutdown;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,8 @@ final class AgentJob implements ScheduledCommand.Listener {
     private static final long OUTPUT_NANOS = 1_000_000_000L;
     /** A standby notices a free key within this time. */
     private static final Duration ASIDE = Duration.ofSeconds(2);
+
+    private static final Set<Reason> FAILURES = Set.of(Reason.FAILED, Reason.START_FAILED, Reason.CRASH_LOOP);
 
     private final JobDefinition job;
     private final Agent.Parts parts;
@@ -106,6 +110,15 @@ final class AgentJob implements ScheduledCommand.Listener {
             case STARTED -> listed(job, Listing.Kind.READY, "");
             default -> listed;
         };
+        if (job.timing().isEmpty()
+                && FAILURES.contains(change.reason())
+                && change.cause().isPresent()) {
+            parts.keeper()
+                    .failed(
+                            job.key(),
+                            start -> start.token() == change.token().orElse(0)
+                                    && !start.began().isAfter(change.at()));
+        }
         if (!next.equals(listed)) {
             listed = next;
             whenListedAnew.run();
@@ -175,6 +188,10 @@ final class AgentJob implements ScheduledCommand.Listener {
     /** A retry is left to another machine if one stands by, because the failure may be this machine's. */
     @Override
     public void ended(Run run, boolean succeeded) {
+        Instant since = began;
+        ((CommandRun) run)
+                .whenFailed(() ->
+                        parts.keeper().failed(job.key(), start -> !start.began().isBefore(since)));
         var unused = surroundings.flush();
         notices.ended(run);
         Timing timing = job.timing().orElseThrow();
@@ -209,6 +226,7 @@ final class AgentJob implements ScheduledCommand.Listener {
     /** Call this after the end of the singleton. Blocks for the last script, and completes after the last ping and output. */
     CompletableFuture<?> finish() {
         launch.drain(OUTPUT_NANOS);
+        parts.keeper().closed(job.key());
         hook.ifPresent(ChangeHook::close);
         return CompletableFuture.allOf(
                 surroundings.flush(), pings.map(Pings::sent).orElse(CompletableFuture.completedFuture(null)));

@@ -2,6 +2,7 @@ package dev.highlander.cli.agent;
 
 import dev.highlander.cli.jobfile.JobDefinition;
 import dev.highlander.cli.log.Narrator;
+import dev.highlander.internal.job.record.LastOutput;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
 import dev.highlander.spi.OutputStore;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,9 +21,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Keeps the end of each job's last output: in a file of this machine, and in the lock service if that has a place for it. */
+/**
+ * Keeps the end of the output of each job's last start and last failure: in files of this machine, and in the lock service if that has a
+ * place for it.
+ */
 final class OutputKeeper {
     static final int KEPT_BYTES = 64 * 1024;
     /** A quarter of the launcher's heap. More than 256 jobs share it, and so keep less. */
@@ -36,9 +42,10 @@ final class OutputKeeper {
     // Guarded by this.
     private Set<Key> optedOut = Set.of();
     /** A process of an earlier start may still write, but only the latest start counts. */
-    private final Map<Key, Long> latest = new HashMap<>();
+    private final Map<Key, OutputEnd> latest = new HashMap<>();
 
-    private long starts;
+    /** The keys whose latest start has failed. */
+    private final Set<Key> failed = new HashSet<>();
 
     OutputKeeper(OutputFolder folder, Locks locks, Narrator narrator) {
         this.node = locks.node().name();
@@ -72,8 +79,11 @@ final class OutputKeeper {
         List<Key> keeping = Objects.requireNonNull(keys.get(true));
         limit = Math.min(KEPT_BYTES, BYTES_OF_ALL / Math.max(1, keeping.size()));
         optedOut = Set.copyOf(Objects.requireNonNull(keys.get(false)));
-        optedOut.forEach(key -> tell(key, Optional.empty()));
-        writers.values().forEach(writer -> writer.retain(keeping));
+        optedOut.forEach(this::remove);
+        List<Key> places = keeping.stream()
+                .flatMap(key -> LastOutput.placesOf(key).stream())
+                .toList();
+        writers.values().forEach(writer -> writer.retain(places));
     }
 
     /** Returns the stream for the output of a new start. {@code isHeld} tells whether its term still has the key. */
@@ -81,21 +91,44 @@ final class OutputKeeper {
         Key key = job.key().normal();
         if (!job.keepsOutput()) {
             latest.remove(key);
-            tell(key, Optional.empty()); // an agent with an older file may have stored some meanwhile
+            remove(key); // an agent with an older file may have stored some meanwhile
             return OutputStream.nullOutputStream();
         }
-        long number = ++starts;
-        latest.put(key, number);
         OutputEnd.Start start = new OutputEnd.Start(node, token, Instant.now(), isHeld);
-        OutputEnd end = new OutputEnd(start, () -> limit, it -> changed(key, number, it));
-        changed(key, number, end);
+        OutputEnd end = new OutputEnd(start, () -> limit, it -> changed(key, it));
+        latest.put(key, end);
+        failed.remove(key);
+        changed(key, end);
         return end;
     }
 
-    private synchronized void changed(Key key, long number, OutputEnd end) {
-        if (number == latest.getOrDefault(key, 0L) && !optedOut.contains(key)) {
-            tell(key, Optional.of(end));
+    /** Keeps the latest output as that of the last failure. A command that could not start has none, so its start must match. */
+    synchronized void failed(Key job, Predicate<OutputEnd.Start> isMeant) {
+        Key key = job.normal();
+        OutputEnd end = latest.get(key);
+        if (end != null && isMeant.test(end.start) && failed.add(key)) {
+            changed(key, end);
+            var unused = flush(key);
         }
+    }
+
+    /** Frees the memory of a job whose singleton has ended. */
+    synchronized void closed(Key job) {
+        latest.remove(job.normal());
+        failed.remove(job.normal());
+    }
+
+    private synchronized void changed(Key key, OutputEnd end) {
+        if (end.equals(latest.get(key)) && !optedOut.contains(key)) {
+            tell(key, Optional.of(end));
+            if (failed.contains(key)) {
+                tell(LastOutput.placeOfFailure(key), Optional.of(end));
+            }
+        }
+    }
+
+    private void remove(Key key) {
+        LastOutput.placesOf(key).forEach(place -> tell(place, Optional.empty()));
     }
 
     private void tell(Key key, Optional<OutputEnd> output) {
@@ -105,7 +138,7 @@ final class OutputKeeper {
     /** Writes a key's output now. Completes when each place has it, or has failed. */
     CompletableFuture<?> flush(Key key) {
         return CompletableFuture.allOf(writers.values().stream()
-                .map(writer -> writer.flush(key.normal()))
+                .flatMap(writer -> LastOutput.placesOf(key).stream().map(writer::flush))
                 .toArray(CompletableFuture<?>[]::new));
     }
 

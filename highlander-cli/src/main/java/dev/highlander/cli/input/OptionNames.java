@@ -25,6 +25,7 @@ public final class OptionNames {
             "directory",
             "dns",
             "drivers",
+            "failed",
             "flow-schema",
             "force",
             "grace",

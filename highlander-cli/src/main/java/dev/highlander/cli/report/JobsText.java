@@ -1,6 +1,7 @@
 package dev.highlander.cli.report;
 
 import dev.highlander.cli.input.PrintableText;
+import dev.highlander.internal.job.record.FailedRuns;
 import dev.highlander.internal.request.Sentences;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord;
@@ -88,6 +89,9 @@ public final class JobsText {
             if (job.overdue()) {
                 labels.put(job.label() + " is overdue: a run hangs, or no node runs the job.", List.of());
             }
+            FailedRuns.last(job.history())
+                    .filter(run -> !latest(job).equals(Optional.of(run)))
+                    .ifPresent(run -> labels.put(lastFailure(job, run), List.of()));
             job.problem()
                     .ifPresent(why -> labels.computeIfAbsent(": " + why, any -> new ArrayList<>())
                             .add(job.label()));
@@ -95,6 +99,12 @@ public final class JobsText {
         return labels.entrySet().stream()
                 .map(each -> "\n" + PrintableText.escaped(Sentences.list(each.getValue()) + each.getKey()))
                 .collect(Collectors.joining());
+    }
+
+    /** The table of runs may end long before this entry. */
+    private static String lastFailure(JobStatus job, RunRecord run) {
+        return job.label() + (run.outcome() == RunRecord.Outcome.FAILED ? " last failed on " : " last timed out on ")
+                + run.node() + " at " + time(run.began()) + (run.detail().isEmpty() ? "." : ": " + run.detail() + ".");
     }
 
     /** A skip says less than the run that caused it. */

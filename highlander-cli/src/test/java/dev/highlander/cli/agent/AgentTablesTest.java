@@ -12,6 +12,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -107,5 +108,36 @@ class AgentTablesTest extends Agents {
 
         assertThat(askHere("history")).contains("succeeded");
         assertThat(askHere("status")).contains("note: report:");
+    }
+
+    @Test
+    void the_output_of_the_last_failure_stays_until_the_job_is_forgotten() throws Exception {
+        execute("grant create on schema public to " + role);
+        write("""
+                orders: {shell: 'mkdir DIR/o && { echo refused; exit 3; }; echo fine; sleep 600', every: 1s}
+                slow: {shell: 'mkdir DIR/s && { echo stuck; sleep 600; }; echo fine', every: 1s, time-limit: 8s}
+                relay: {shell: 'mkdir DIR/r && { echo crashed; exit 3; }; echo fine; sleep 600', restart: always}
+                """);
+        Map<String, String> causes = Map.of("orders", "refused", "slow", "stuck", "relay", "crashed");
+        Wrapper agent = agent("a");
+        for (String key : causes.keySet()) {
+            agent.awaitOut(key + ": fine");
+        }
+        agent.signal("TERM"); // the run of orders is lost, which is not a failure
+        assertThat(agent.await()).isZero();
+
+        causes.forEach((key, cause) -> assertThat(askHere("logs", key, "--failed", "--output-directory", outputOf("b")))
+                .contains(cause));
+        assertThat(logs(0, "orders", "b")).contains("fine");
+
+        askHere("forget", "orders", "--output-directory", outputOf("a"));
+        askHere("forget", "relay", "--output-directory", outputOf("a"));
+        assertThat(execute("select count(*) from highlander_outputs")).isEqualTo("2");
+        assertThat(Path.of(outputOf("a"))).isDirectoryNotContaining("glob:**/{orders,relay}*");
+
+        execute("revoke all on highlander_outputs from " + role);
+        askHere(69, "logs", "slow", "--failed", "--output-directory", outputOf("b"));
+        assertThat(askHere("forget", "slow", "--output-directory", outputOf("b")))
+                .contains("highlander_outputs");
     }
 }

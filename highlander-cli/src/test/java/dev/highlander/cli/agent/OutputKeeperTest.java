@@ -113,4 +113,26 @@ class OutputKeeperTest {
         assertThat(Files.getLastModifiedTime(other).toMillis()).isZero();
         assertThat(folder.read(key).orElseThrow()).containsExactly(1);
     }
+
+    @Test
+    void the_output_of_a_failure_outlasts_later_starts_but_not_an_opt_out() throws IOException {
+        JobDefinition job = load(1, true);
+        Key place = LastOutput.placeOfFailure(job.key());
+        OutputStream failing = keeper.started(job, 1, () -> true);
+        failing.write(1);
+        keeper.failed(job.key(), start -> true);
+        keeper.flush(job.key()).join();
+        failing.write(2); // its last words may arrive after its end
+        keeper.started(job, 1, () -> true).write(3);
+        keeper.failed(job.key(), start -> false);
+
+        assertThat(kept(job).orElseThrow()).containsExactly(3);
+        assertThat(LastOutput.read(folder, place).orElseThrow().bytes()).containsExactly(1, 2);
+
+        load(1, false);
+        keeper.failed(job.key(), start -> true);
+
+        assertThat(kept(job)).isEmpty();
+        assertThat(folder.read(place)).isEmpty();
+    }
 }

@@ -2,6 +2,7 @@ package dev.highlander.cli.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.internal.job.record.Entries;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord;
@@ -27,5 +28,15 @@ class JobsTextTest {
                 .status(0, 0, true, Optional.empty(), Map.of());
 
         assertThat(JobsText.runs(List.of(job), 1)).contains("right");
+    }
+
+    @Test
+    void the_history_names_a_failure_that_is_beyond_its_limit() {
+        JobStatus job = JobRecord.blank(Key.of("backup"), "backup")
+                .with(Entries.ended(run("a", 1), RunRecord.Outcome.FAILED, 2000, "exit status 3"))
+                .with(run("a", 10))
+                .status(0, 0, true, Optional.empty(), Map.of());
+
+        assertThat(HistoryText.tables(Optional.empty(), List.of(job), 1)).contains("exit status 3");
     }
 }

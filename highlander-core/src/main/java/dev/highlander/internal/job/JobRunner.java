@@ -225,6 +225,9 @@ final class JobRunner {
                 run,
                 () -> on(() -> {
                     limit.cancel();
+                    if (outcome == Outcome.FAILED || isOverLimit()) {
+                        run.whenFailed.run();
+                    }
                     machine.ended(outcome, detail, end);
                     if (work != null || run.hasKilledBackground) {
                         machine.background(run.entry, work != null ? BackgroundWork.GOES_ON : BackgroundWork.KILLED);
@@ -239,6 +242,13 @@ final class JobRunner {
         if (work != null) {
             work.ended().thenAccept(exit -> child.leaveBackground(work, () -> on(() -> backgroundEnded(run, exit))));
         }
+    }
+
+    private boolean isOverLimit() {
+        return machine.record()
+                .flatMap(JobRecord::open)
+                .filter(FailedRuns::hasFailed)
+                .isPresent();
     }
 
     private void backgroundEnded(RunThread run, Exit exit) {

@@ -34,15 +34,24 @@ public record NodeSource(Highlander highlander) implements Source {
 
     @Override
     public Optional<LastOutput> output(Key key, String job) {
-        List<Singleton> own = highlander.singletons().stream()
-                .filter(each -> each.key().normal().equals(key.normal()))
-                .toList();
+        List<Singleton> own = singletonsOf(key);
         if (!own.isEmpty()) {
             return own.stream()
                     .flatMap(each -> ((OpenSingleton) each).lastTrace(job).stream())
                     .findFirst();
         }
         return OutputStore.beside(highlander.locks().jobRecords()).flatMap(store -> LastOutput.read(store, key));
+    }
+
+    @Override
+    public Optional<LastOutput> failure(Key key) throws InterruptedException {
+        return singletonsOf(key).isEmpty() ? Source.super.failure(key) : Optional.empty();
+    }
+
+    private List<Singleton> singletonsOf(Key key) {
+        return highlander.singletons().stream()
+                .filter(each -> each.key().normal().equals(key.normal()))
+                .toList();
     }
 
     @Override

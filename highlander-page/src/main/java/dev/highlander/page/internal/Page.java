@@ -2,6 +2,7 @@ package dev.highlander.page.internal;
 
 import dev.highlander.Receipt;
 import dev.highlander.Request;
+import dev.highlander.internal.job.record.LastOutput;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.page.internal.Picture.Permit;
@@ -46,7 +47,14 @@ public final class Page implements AutoCloseable {
 
     record Refusal(String error) {}
 
-    record Output(String node, long token, Instant began, Instant saved, String text) {}
+    record Output(String node, long token, Instant began, Instant saved, String text, Optional<Failure> failure) {}
+
+    record Failure(String node, long token, Instant began, String text) {
+        static Failure of(LastOutput kept) {
+            return new Failure(
+                    kept.node(), kept.token(), kept.began(), new String(kept.bytes(), StandardCharsets.UTF_8));
+        }
+    }
 
     /** Reads nothing yet. After a viewer has come, the page reads the lock service until it has had none for {@code linger}. */
     public Page(Source source, Site site, Duration linger) {
@@ -80,13 +88,14 @@ public final class Page implements AutoCloseable {
                         TimeUnit.SECONDS);
     }
 
-    /** Answers with the last output of a key. Blocks. */
+    /** Answers with the last output of a key, and that of its last failure. Blocks. */
     public Reply output(@Nullable String key, @Nullable String job) {
         if (site.output() == Permit.OFF) {
             return withoutOutput();
         }
         return answer(() -> {
             String name = required("name", key);
+            Optional<Failure> failure = source.failure(Key.parse(name)).map(Failure::of);
             return source.output(Key.parse(name), job == null ? name : job)
                     .map(last -> Reply.json(
                             200,
@@ -95,7 +104,8 @@ public final class Page implements AutoCloseable {
                                     last.token(),
                                     last.began(),
                                     last.saved(),
-                                    new String(last.bytes(), StandardCharsets.UTF_8))))
+                                    new String(last.bytes(), StandardCharsets.UTF_8),
+                                    failure)))
                     .orElseGet(
                             () -> Reply.error(
                                     404,

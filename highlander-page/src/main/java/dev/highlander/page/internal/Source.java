@@ -24,6 +24,11 @@ public interface Source {
     /** The last output of a command, or the last exception of a job. */
     Optional<LastOutput> output(Key key, String job) throws InterruptedException;
 
+    /** The output of a command's last failure. Empty for Java code, whose {@link #output} is always that of a failure. */
+    default Optional<LastOutput> failure(Key key) throws InterruptedException {
+        return output(LastOutput.placeOfFailure(key), key.toString());
+    }
+
     /** The connection of the node that serves the page, if that is a node. Other nodes can't see a node that is refused. */
     Optional<Locks> own();
 

@@ -99,7 +99,8 @@ async function loadOutput(isAsked) {
   render();
   const { status, body } = await call('output?' + new URLSearchParams({ name: route.key, job: route.job ?? route.key }), { withToken: true });
   if (route !== state.route) return;
-  state.output = body.error ? body : { ...body, text: terminalText(body.text) };
+  const readable = output => output && { ...output, text: terminalText(output.text) };
+  state.output = body.error ? body : { ...readable(body), failure: readable(body.failure) };
   if (isTokenRefused(status, body)) {
     forgetToken();
     if (isAsked) askForToken(() => loadOutput(true), body.error);

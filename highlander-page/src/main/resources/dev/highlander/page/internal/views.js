@@ -94,9 +94,15 @@ function keyView() {
 const factList = facts => h('dl.facts', facts.filter(([, value]) => value).map(([name, value]) => h('div', h('dt', name), h('dd', value))));
 
 function jobCard(key, job) {
+  const failure = job.runs.find(run => ['failed', 'timed_out'].includes(run.outcome));
   return h('section.card', { 'data-id': 'job ' + job.name },
     h('div.heading', h('h2', 'Runs of ', h('bdi', job.name)), h('div.line', jobButtons(key, job))),
-    factList([['Schedule', scheduleOf(job)], ['Next run', nextRunOf(key, job)], ['Last success', job.lastSuccess ? clock(job.lastSuccess) : 'none']]),
+    factList([
+      ['Schedule', scheduleOf(job)],
+      ['Next run', nextRunOf(key, job)],
+      ['Last success', job.lastSuccess ? clock(job.lastSuccess) : 'none'],
+      ['Last failure', failure && clock(timeOfRun(failure))],
+    ]),
     !job.runs.length && h('p.remark', 'The job has not run yet.'),
     h('ul.runs', job.runs.map(run => {
       const isOpen = state.route.job === job.name && state.route.run === idOfRun(run);
@@ -114,7 +120,16 @@ function jobCard(key, job) {
     })));
 }
 
-// Only the latest output of a key is kept. It must not pass for that of another run.
+// The history has a gap after an old failure, so a run's end counts too.
+const ownerOf = (output, job) => job?.runs.find(run => run.token === output.token
+  && Date.parse(run.began) <= Date.parse(output.began) && (!run.ended || Date.parse(output.began) <= Date.parse(run.ended)));
+
+const printed = (output, label, origin, button) => [
+  h('div.line', button, faint(origin, h('bdi', output.node), ` at ${clock(output.began)}.`)),
+  output.text ? h('pre', { tabindex: 0, role: 'region', 'aria-label': label }, output.text) : h('p.faint', 'The output is empty.'),
+];
+
+// Only the latest output of a key and that of its last failure are kept. Neither must pass for that of another run.
 function outputOf(key, job, run) {
   const { site } = state.picture;
   const { output } = state;
@@ -123,7 +138,9 @@ function outputOf(key, job, run) {
   if (!output) return h('div.line', load('Show output'), site.output === 'token' && faint('Output needs the token.'));
   if (output.isLoading) return h('div.line', load('Refresh'), faint('Reading the output.'));
   if (output.error) return h('div.line', load('Refresh'), faint(output.error));
-  const owner = job?.runs.find(each => each.token === output.token && Date.parse(each.began) <= Date.parse(output.began));
+  const { failure } = output;
+  if (run && failure && ownerOf(failure, job) === run) return printed(failure, 'Output', 'From ', load('Refresh'));
+  const owner = ownerOf(output, job);
   if (run && owner !== run && Date.parse(output.began) < Date.parse(run.began)) {
     return h('div.line', load('Refresh'), faint('No output of this run is available here. Read the page or the log of ', h('bdi', run.node), '.'));
   }
@@ -133,7 +150,7 @@ function outputOf(key, job, run) {
       faint('No output of this run is kept. The latest is that of ', owner ? h('a', { href: linkTo(key.key, job, owner) }, time) : time, '.'));
   }
   return [
-    h('div.line', load('Refresh'), faint('From ', h('bdi', output.node), ` at ${clock(output.began)}.`)),
-    output.text ? h('pre', { tabindex: 0, role: 'region', 'aria-label': 'Output' }, output.text) : h('p.faint', 'The output is empty.'),
+    printed(output, 'Output', 'From ', load('Refresh')),
+    !run && failure && failure.began !== output.began && printed(failure, 'Output of the last failure', 'The last failure, started on '),
   ];
 }

@@ -180,6 +180,8 @@ class PageTest {
 
         assertThat(state(page).at("/keys/0/holder/address").asString()).isEqualTo(ODD);
         assertThat(state(page).at("/keys/0/holder/token").stringValue()).isEqualTo("9223372036854775807");
+        assertThat(json(page.output("relay", null)).at("/failure/text").asString())
+                .isEqualTo(ODD);
         assertThat(json(page.output("relay", null)).at("/text").asString()).isEqualTo(ODD);
     }
 

@@ -2,15 +2,22 @@ package dev.highlander.internal.job.record;
 
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Finds in a job's history where it keeps failing. */
+/** Finds in a job's history its last failure, and where it keeps failing. */
 public final class FailedRuns {
 
     public static final int IN_A_ROW = 3;
 
     private FailedRuns() {}
+
+    /** The latest run that has failed or reached its time limit. A record keeps it, however many entries follow. */
+    public static Optional<RunRecord> last(List<RunRecord> history) {
+        return history.stream().filter(FailedRuns::hasFailed).findFirst();
+    }
 
     /** Whether the job keeps failing in the term with {@code token}. */
     public static boolean inTerm(JobRecord record, long token) {

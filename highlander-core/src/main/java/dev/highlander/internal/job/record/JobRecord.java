@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +63,16 @@ public record JobRecord(
     private static final String HEAD = "job";
     private static final String SUCCESS = "job-success";
     private static final String ENTRY = "job-run";
+
+    /**
+     * A full history keeps the newest entry of each of these kinds. Without the last two, an old failure could pass for the latest
+     * result, or for the run to retry.
+     */
+    private static final List<Predicate<RunRecord>> KEPT = List.of(
+            RunRecord::isOpen,
+            FailedRuns::hasFailed,
+            entry -> !entry.isOpen() && entry.outcome() != Outcome.SKIPPED,
+            JobRecord::isRunOfATick);
 
     /** How the term of a record has ended. The names are part of the format. */
     public enum Ending {
@@ -143,9 +154,11 @@ public record JobRecord(
 
     /** The latest run that nobody has asked for by hand. */
     public Optional<RunRecord> lastRunOfATick() {
-        return history.stream()
-                .filter(each -> !each.byHand() && each.attempt() > 0)
-                .findFirst();
+        return history.stream().filter(JobRecord::isRunOfATick).findFirst();
+    }
+
+    private static boolean isRunOfATick(RunRecord entry) {
+        return !entry.byHand() && entry.attempt() > 0;
     }
 
     /** Adds an entry. Ticks that did not run join the newest entry if that has the same reason. */
@@ -201,9 +214,18 @@ public record JobRecord(
         return new JobRecord(key, name, schedule, term, ending, due, retryAt, lastSuccess, since, entries, waited);
     }
 
-    /** An open run stays, or a successor would not know that it was lost. */
+    /** Drops the oldest entry that is not {@link #KEPT}. An open run always stays, or a successor would not know that it was lost. */
     private static void dropOldest(List<RunRecord> entries) {
         int last = entries.size() - 1;
+        for (int at = last; at > 0; at--) {
+            RunRecord entry = entries.get(at);
+            List<RunRecord> newer = entries.subList(0, at);
+            if (KEPT.stream()
+                    .noneMatch(kind -> kind.test(entry) && newer.stream().noneMatch(kind))) {
+                entries.remove(at);
+                return;
+            }
+        }
         entries.remove(entries.get(last).isOpen() && last > 0 ? last - 1 : last);
     }
 

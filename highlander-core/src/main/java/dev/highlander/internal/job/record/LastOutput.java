@@ -1,5 +1,6 @@
 package dev.highlander.internal.job.record;
 
+import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.spi.OutputStore;
@@ -10,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -21,6 +23,27 @@ import java.util.Optional;
 @SuppressWarnings("ArrayRecordComponent") // nobody compares or changes it
 public record LastOutput(String node, long token, Instant began, Instant saved, byte[] bytes) {
     private static final int LONGEST_TRACE = 65_536;
+
+    /** Leaves room in a key for the end of {@link #placeOfFailure}. */
+    private static final int LONGEST_PREFIX = 180;
+
+    /**
+     * The key under which a store keeps the output of the last failure of {@code key}. It is part of the format. It begins with the
+     * job's key, so that a right on that prefix covers it.
+     */
+    public static Key placeOfFailure(Key key) {
+        String text = key.normal().toString();
+        String prefix = text.replaceFirst("^#", "_");
+        while (prefix.getBytes(StandardCharsets.UTF_8).length > LONGEST_PREFIX) {
+            prefix = prefix.substring(0, prefix.offsetByCodePoints(prefix.length(), -1));
+        }
+        return Key.of(prefix + ".failed-" + SharedRecord.nameOf(text).substring(0, 8));
+    }
+
+    /** All keys under which a store keeps output of {@code key}. */
+    public static List<Key> placesOf(Key key) {
+        return List.of(key.normal(), placeOfFailure(key));
+    }
 
     /** Returns the start of a stack trace as an output. */
     public static LastOutput of(String node, long token, Instant began, Throwable thrown) {

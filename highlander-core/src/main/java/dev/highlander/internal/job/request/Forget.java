@@ -12,8 +12,10 @@ import dev.highlander.internal.job.RunNowHandler;
 import dev.highlander.internal.job.RunNowMessage;
 import dev.highlander.internal.job.RunNowMessage.Find;
 import dev.highlander.internal.job.RunNowMessage.Offer;
+import dev.highlander.internal.job.record.AgentRecords;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.KeyRecords;
+import dev.highlander.internal.job.record.LastOutput;
 import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.Requester;
 import dev.highlander.internal.request.Sentences;
@@ -26,6 +28,7 @@ import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.KeyDirectory.Entry;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.spi.Access;
+import dev.highlander.spi.OutputStore;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -101,6 +104,15 @@ public final class Forget {
                         + " has that job.");
             }
         }
+        boolean isGone = removed.stream().anyMatch(record -> record.id().equals(JobRecord.idOf(key, key.toString())))
+                || (ofKey.isEmpty()
+                        && users.isEmpty()
+                        && livingEntries(snapshot).isEmpty());
+        if (isGone
+                && texts.containsValue(
+                        AgentRecords.AGENTS)) { // only agents store output, which needs a right of its own
+            forgetOutput().ifPresent(kept::add);
+        }
         if (!removed.isEmpty()) {
             done.add(0, "Removed the record of " + labels(removed) + ".");
         }
@@ -115,6 +127,20 @@ public final class Forget {
             KeyRecords.read(store).ifPresent(records -> records.removeAcknowledgement(record));
         }
         return isRemoved;
+    }
+
+    /** Returns a warning if the output can't be removed. */
+    private Optional<String> forgetOutput() throws InterruptedException {
+        try {
+            return access.withJobRecords(records -> {
+                OutputStore.beside(records)
+                        .ifPresent(store -> LastOutput.placesOf(key).forEach(store::remove));
+                return Optional.empty();
+            });
+        } catch (LocksUnavailableException e) {
+            return Optional.of("Any stored output of " + key + " stays for " + OutputStore.RETENTION.toDays()
+                    + " days. " + e.getMessage());
+        }
     }
 
     /** Removes only a free record, because the node of any other may be cut off and still run. */

@@ -191,13 +191,21 @@ class JobMachineTest {
     }
 
     @Test
-    void a_retry_is_not_dropped_in_silence_when_its_run_has_left_the_history() {
+    void a_tick_is_retried_however_many_runs_by_hand_come_between() {
         OneJob job = new OneJob(HOURLY.retries(1)).until(3600).end(FAILED);
         for (int i = 0; i < JobRecord.MOST_ENTRIES; i++) {
             job.runNow();
             job.succeed();
         }
-        assertThat(job.until(3700).warnings).singleElement().asString().startsWith("is not retried");
+        assertThat(job.until(3700).started).endsWith("3600 try 2");
+    }
+
+    @Test
+    void a_retry_is_not_dropped_in_silence_when_an_older_node_has_dropped_its_run() {
+        OneJob job = new OneJob(HOURLY.retries(1)).until(3600).end(FAILED).stop();
+        job.stored = JobRecord.parse(job.stored.orElseThrow().content().replaceFirst(";job-run .*", ""));
+
+        assertThat(job.termAt(3601).until(3700).warnings).singleElement().asString().startsWith("is not retried");
     }
 
     @Test
