@@ -13,8 +13,6 @@ import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
-import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.TypeConversionException;
 
 /**
  * A job file that was made from a crontab.
@@ -48,12 +46,12 @@ public record CrontabImport(String yaml, List<String> remarks) {
         }
     }
 
-    public static final class OfSharedKey implements ITypeConverter<Key> {
+    public static final class OfSharedKey extends Converters.Reader<Key> {
         @Override
-        public Key convert(String text) {
+        protected Key read(String text) {
             try {
                 return Values.machineKey(text);
-            } catch (IllegalArgumentException | TypeConversionException e) {
+            } catch (IllegalArgumentException e) {
                 throw Durations.refusal(text, "is not a name for a shared key. Give one such as billing.");
             }
         }

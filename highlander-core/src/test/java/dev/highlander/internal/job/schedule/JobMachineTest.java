@@ -205,7 +205,10 @@ class JobMachineTest {
         OneJob job = new OneJob(HOURLY.retries(1)).until(3600).end(FAILED).stop();
         job.stored = JobRecord.parse(job.stored.orElseThrow().content().replaceFirst(";job-run .*", ""));
 
-        assertThat(job.termAt(3601).until(3700).warnings).singleElement().asString().startsWith("is not retried");
+        assertThat(job.termAt(3601).until(3700).warnings)
+                .singleElement()
+                .asString()
+                .startsWith("is not retried");
     }
 
     @Test
