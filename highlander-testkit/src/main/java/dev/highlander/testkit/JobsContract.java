@@ -15,6 +15,7 @@ import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Messages;
 import dev.highlander.spi.OutputStore;
+import dev.highlander.testkit.LocksContract.Ability;
 import dev.highlander.time.Time;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -23,6 +24,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.UUID;
@@ -39,20 +41,8 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
 /** The part of {@link LocksContract} that jobs rely on: their records, and the previous token of a hold. */
-abstract class JobsContract {
+abstract class JobsContract extends ContractBase {
     private final String id = newId();
-
-    abstract Locks open(String node) throws Exception;
-
-    abstract Locks openInAnotherNamespace(String node) throws Exception;
-
-    protected abstract Duration patience();
-
-    abstract Key key(String text);
-
-    abstract Recorder claim(Locks locks, Key key);
-
-    abstract void awaitReady(Locks locks) throws InterruptedException;
 
     @Test
     void a_job_record_is_written_only_if_it_is_exactly_the_expected_one() throws Exception {
@@ -241,7 +231,8 @@ abstract class JobsContract {
             terms.add(hold);
         }
 
-        Assumptions.assumeTrue(
+        needs(
+                Ability.PREVIOUS_TOKENS,
                 terms.stream().anyMatch(hold -> hold.previousToken().isPresent()),
                 "this service knows no previous tokens");
         assertThat(isEverKnown).as("some hold names the term just before").isTrue();
@@ -317,14 +308,17 @@ abstract class JobsContract {
     }
 
     private OutputStore outputs(Locks locks) throws InterruptedException {
-        return OutputStore.beside(records(locks)).orElseGet(() -> Assumptions.abort("this service stores no output"));
+        Optional<OutputStore> outputs = OutputStore.beside(records(locks));
+        needs(Ability.OUTPUT, outputs.isPresent(), "this service stores no output");
+        return outputs.orElseThrow();
     }
 
     /** Skips the test unless the service stores records of jobs. */
     private JobRecords records(Locks locks) throws InterruptedException {
         awaitReady(locks);
         JobRecords records = locks.jobRecords();
-        records.absence().ifPresent(why -> Assumptions.abort("this service stores no records of jobs: " + why));
+        records.absence()
+                .ifPresent(why -> needs(Ability.JOB_RECORDS, false, "this service stores no records of jobs: " + why));
         return records;
     }
 

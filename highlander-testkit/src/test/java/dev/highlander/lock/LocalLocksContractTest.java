@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -19,6 +21,11 @@ class LocalLocksContractTest {
     class InOneDirectory extends LocksContract {
         @TempDir
         Path parent;
+
+        @Override
+        protected Set<Ability> expectedAbilities() {
+            return EnumSet.complementOf(EnumSet.of(Ability.OUTPUT));
+        }
 
         @Override
         protected Locks open(String node, Namespace namespace) {

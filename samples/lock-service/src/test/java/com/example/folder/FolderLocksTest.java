@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,11 @@ class FolderLocksTest extends LocksContract {
     @BeforeEach
     void createFolder(@TempDir Path temporary) throws IOException {
         folder = Files.createDirectory(temporary.resolve("locks"));
+    }
+
+    @Override
+    protected Set<Ability> expectedAbilities() {
+        return Set.of(Ability.DIRECTORY);
     }
 
     @Override

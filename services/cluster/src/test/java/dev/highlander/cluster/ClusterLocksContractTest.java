@@ -5,16 +5,35 @@ import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
 import dev.highlander.testkit.LocksContract;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** The contract of lock services, on a network inside this JVM. */
+/** The contract of lock services, mostly on a network inside this JVM. */
 @Execution(ExecutionMode.CONCURRENT)
 final class ClusterLocksContractTest extends LocksContract {
     private final String cluster = "contract-" + UUID.randomUUID();
     private final Loopback network = new Loopback();
+    private List<String> peers = List.of();
+    private int bound;
+
+    /** The directory asks the members at their ports, so its tests need TCP. Each of them opens three nodes. */
+    @BeforeEach
+    void chooseNetwork(TestInfo test) {
+        if (test.getTestMethod().orElseThrow().getName().matches("the_(directory|roster)_.*")) {
+            peers = FreePorts.of(3).stream().map(port -> "127.0.0.1:" + port).toList();
+        }
+    }
+
+    @Override
+    protected Set<Ability> expectedAbilities() {
+        return Set.of(Ability.DIRECTORY, Ability.MESSAGES, Ability.PREVIOUS_TOKENS);
+    }
 
     @Override
     protected boolean leavesOutUnusedTerms() {
@@ -28,9 +47,10 @@ final class ClusterLocksContractTest extends LocksContract {
 
     @Override
     protected Locks open(String node, Namespace namespace) {
-        ClusterLocks locks = ClusterLocks.builder()
-                .transport(network.transport(node))
-                .timings(Loopback.PATIENT)
+        ClusterBuilder builder = peers.isEmpty()
+                ? ClusterLocks.builder().transport(network.transport(node))
+                : ClusterLocks.builder().bind(peers.get(bound++)).peers(peers);
+        ClusterLocks locks = builder.timings(Loopback.PATIENT)
                 .namespace(namespace)
                 .node(Node.named(node))
                 .join(cluster);

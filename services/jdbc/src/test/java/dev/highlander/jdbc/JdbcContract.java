@@ -10,7 +10,9 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
@@ -49,6 +51,11 @@ abstract class JdbcContract extends LocksContract {
                 statement.execute("grant select, insert, update, delete on " + table + " to " + USER);
             }
         }
+    }
+
+    @Override
+    protected Set<Ability> expectedAbilities() {
+        return EnumSet.allOf(Ability.class);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.highlander.postgres;
 
+import java.util.EnumSet;
+import java.util.Set;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 @EnabledIfSystemProperty(named = "highlander.majors", matches = "all", disabledReason = "runs with -Pmajors")
@@ -12,4 +14,9 @@ final class Postgres14LedgerContractTest extends PostgresContract {
     PostgresLocks.Builder with(PostgresLocks.Builder builder) {
         return builder.ledger();
     }
+
+@Override
+protected Set<Ability> expectedAbilities() {
+return EnumSet.allOf(Ability.class);
+}
 }

@@ -5,6 +5,7 @@ import dev.highlander.lock.Namespace;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -39,5 +40,10 @@ final class Postgres18LedgerContractTest extends PostgresContract {
         } catch (SQLException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    @Override
+    protected Set<Ability> expectedAbilities() {
+        return EnumSet.allOf(Ability.class);
     }
 }

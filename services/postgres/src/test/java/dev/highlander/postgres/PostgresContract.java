@@ -7,8 +7,10 @@ import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
 import dev.highlander.testkit.LocksContract;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -32,6 +34,11 @@ abstract class PostgresContract extends LocksContract {
                         .major(major)
                         .setting("max_connections", "200")
                         .start());
+    }
+
+    @Override
+    protected Set<Ability> expectedAbilities() {
+        return EnumSet.complementOf(EnumSet.of(Ability.NOTES, Ability.ATOMIC_NOTES));
     }
 
     @Override

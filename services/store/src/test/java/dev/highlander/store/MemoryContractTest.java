@@ -8,7 +8,9 @@ import dev.highlander.store.spi.Store;
 import dev.highlander.store.spi.StoreService;
 import dev.highlander.testkit.LocksContract;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -17,6 +19,11 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class MemoryContractTest extends LocksContract {
     private final MemoryStore store = new MemoryStore();
+
+    @Override
+    protected Set<Ability> expectedAbilities() {
+        return EnumSet.complementOf(EnumSet.of(Ability.OUTPUT));
+    }
 
     @Override
     protected boolean leavesOutUnusedTerms() {

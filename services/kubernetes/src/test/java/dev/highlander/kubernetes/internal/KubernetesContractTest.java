@@ -13,7 +13,9 @@ import dev.highlander.store.spi.Store;
 import dev.highlander.store.spi.StoreService;
 import dev.highlander.testkit.LocksContract;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
@@ -26,6 +28,11 @@ class KubernetesContractTest extends LocksContract {
     private final KubernetesServer server = Scene.server();
     private String url = Scene.urlByKubectl();
     private Optional<KubernetesProxy> proxy = Optional.empty();
+
+    @Override
+    protected Set<Ability> expectedAbilities() {
+        return EnumSet.complementOf(EnumSet.of(Ability.OUTPUT));
+    }
 
     @Override
     protected Locks open(String node, Namespace namespace) {

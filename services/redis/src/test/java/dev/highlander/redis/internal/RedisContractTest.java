@@ -5,7 +5,9 @@ import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
 import dev.highlander.testkit.LocksContract;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -28,6 +30,11 @@ class RedisContractTest extends LocksContract {
     @AfterAll
     static void stop() throws Exception {
         SHARED.close();
+    }
+
+    @Override
+    protected Set<Ability> expectedAbilities() {
+        return EnumSet.allOf(Ability.class);
     }
 
     @Override

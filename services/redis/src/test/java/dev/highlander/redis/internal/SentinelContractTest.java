@@ -5,6 +5,8 @@ import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
 import dev.highlander.testkit.LocksContract;
 import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -27,6 +29,11 @@ class SentinelContractTest extends LocksContract {
     @AfterAll
     static void stop() throws Exception {
         SHARED.close();
+    }
+
+    @Override
+    protected Set<Ability> expectedAbilities() {
+        return EnumSet.allOf(Ability.class);
     }
 
     @Override
