@@ -40,8 +40,10 @@
   </modules>
 
   <properties>
-    <!-- Tests with the tag "thorough" take long, so they run only with -Pthorough, as in CI. -->
-    <tests.without.tag>thorough</tests.without.tag>
+    <!-- A test with one of these tags runs with the profile of the same name. CI uses -Pthorough. -->
+    <tests.without.tag>thorough|drills|majors</tests.without.tag>
+    <!-- A test with this tag needs an argument, such as a seed, so it runs only with -Dtest. -->
+    <tests.excluded>${tests.without.tag}|on-request</tests.excluded>
     <!-- A test that hangs fails by name, with a thread dump. A JVM that still hangs is killed after surefire.timeout seconds. -->
     <test.timeout>10m</test.timeout>
     <surefire.timeout>1800</surefire.timeout>
@@ -50,10 +52,9 @@
     <!-- proof/test-log prints each failure with the output of its test. It prints other output only if test.log is "all". -->
     <test.log>failures</test.log>
     <maven.test.additionalClasspath>${maven.multiModuleProjectDirectory}/proof/test-log/resources</maven.test.additionalClasspath>
-    <!-- Tests read these as system properties, and the profiles thorough, drills, majors and soak raise them. -->
+    <!-- Tests read their size from these system properties, which the profiles raise. -->
     <highlander.thorough>false</highlander.thorough>
     <highlander.drills>short</highlander.drills>
-    <highlander.majors>ends</highlander.majors>
     <highlander.soak.events>0</highlander.soak.events>
     <test.options></test.options>
     <!-- A database or a process may write a last file while JUnit deletes its folder. That is no failure of the test. -->
@@ -63,7 +64,7 @@
       -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dtest.log=${test.log} ${test.options}
       -Djunit.jupiter.execution.timeout.default=${test.timeout} -Djunit.jupiter.execution.timeout.threaddump.enabled=true
       -Dhighlander.thorough=${highlander.thorough} -Dhighlander.drills=${highlander.drills}
-      -Dhighlander.majors=${highlander.majors} -Dhighlander.soak.events=${highlander.soak.events}
+      -Dhighlander.soak.events=${highlander.soak.events}
     </argLine>
 
     <!-- Versions that are used more than once. docs/dependencies.md gives the reason for each. -->
@@ -254,7 +255,7 @@
         <version>${surefire.version}</version>
         <configuration>
           <useModulePath>false</useModulePath>
-          <excludedGroups>${tests.without.tag}</excludedGroups>
+          <excludedGroups>${tests.excluded}</excludedGroups>
           <!-- No lines for each test class, only the totals. -->
           <statelessTestsetInfoReporter><disable>true</disable></statelessTestsetInfoReporter>
           <properties><configurationParameters>${junit.parameters}</configurationParameters></properties>
@@ -266,7 +267,7 @@
         <version>${surefire.version}</version>
         <configuration>
           <useModulePath>false</useModulePath>
-          <excludedGroups>${tests.without.tag}</excludedGroups>
+          <excludedGroups>${tests.excluded}</excludedGroups>
           <statelessTestsetInfoReporter><disable>true</disable></statelessTestsetInfoReporter>
           <properties><configurationParameters>${junit.parameters}</configurationParameters></properties>
           <runOrder>${surefire.runOrder}</runOrder>
@@ -371,8 +372,18 @@
     <profile>
       <id>thorough</id>
       <properties>
-        <tests.without.tag></tests.without.tag>
+        <tests.without.tag>drills|majors</tests.without.tag>
         <highlander.thorough>true</highlander.thorough>
+      </properties>
+    </profile>
+
+    <profile>
+      <id>on-request</id>
+      <activation>
+        <property><name>test</name></property>
+      </activation>
+      <properties>
+        <tests.excluded>${tests.without.tag}</tests.excluded>
       </properties>
     </profile>
 
@@ -443,7 +454,7 @@
     <profile>
       <id>drills</id>
       <properties>
-        <tests.without.tag></tests.without.tag>
+        <tests.without.tag>majors</tests.without.tag>
         <highlander.thorough>true</highlander.thorough>
         <highlander.drills>long</highlander.drills>
         <test.log>all</test.log>
@@ -455,9 +466,8 @@
     <profile>
       <id>majors</id>
       <properties>
-        <tests.without.tag></tests.without.tag>
+        <tests.without.tag>drills</tests.without.tag>
         <highlander.thorough>true</highlander.thorough>
-        <highlander.majors>all</highlander.majors>
         <test.log>all</test.log>
         <test.timeout>20m</test.timeout>
       </properties>
@@ -466,7 +476,7 @@
     <profile>
       <id>soak</id>
       <properties>
-        <tests.without.tag></tests.without.tag>
+        <tests.without.tag>drills|majors</tests.without.tag>
         <highlander.thorough>true</highlander.thorough>
         <highlander.soak.events>1000000000</highlander.soak.events>
         <test.log>all</test.log>
@@ -478,7 +488,7 @@
     <profile>
       <id>coverage</id>
       <properties>
-        <tests.without.tag></tests.without.tag>
+        <tests.without.tag>drills|majors</tests.without.tag>
         <highlander.thorough>true</highlander.thorough>
         <!-- More seeds cover nothing more. -->
         <test.options>-Dsim.seeds=2000</test.options>

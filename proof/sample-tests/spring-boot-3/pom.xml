@@ -128,6 +128,15 @@
     </resources>
     <plugins>
       <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <!-- CI runs this drill only on Boot 4. It runs here if -Dit.test names it, as .ci/full does. -->
+          <excludes>
+            <exclude>**/ScheduledJobsIT</exclude>
+          </excludes>
+        </configuration>
+      </plugin>
+      <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
         <executions>

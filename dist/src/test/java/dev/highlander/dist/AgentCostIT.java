@@ -18,7 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Prints the connections, memory and time of a stop of three agents. Half of the jobs are daemons, and half run every minute. */
 @EnabledOnOs(OS.LINUX)
-@EnabledIfSystemProperty(named = "highlander.drills", matches = "long")
+@Tag("drills")
 class AgentCostIT {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 

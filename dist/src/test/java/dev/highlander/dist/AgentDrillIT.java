@@ -13,14 +13,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /** Three packaged agents are stopped, killed, frozen, cut off, drained and reloaded, and single runs are stopped. */
 @EnabledOnOs(OS.LINUX)
-@EnabledIfSystemProperty(named = "highlander.drills", matches = "long")
+@Tag("drills")
 class AgentDrillIT {
     private static final int FAULTS = Integer.getInteger("drills.faults", 36);
     private static final List<String> LEASE = List.of("--lease", Long.getLong("drills.lease", 8) + "s");

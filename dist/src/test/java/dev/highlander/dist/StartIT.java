@@ -2,7 +2,6 @@ package dev.highlander.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.embedded.PostgresServer;
 import java.io.IOException;
@@ -20,15 +19,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * What the packaged command costs: from its start to its first try of its key, as the server's log has it, and the memory
- * of a standby. Measured with {@code -Pdrills}, printed, and asserted nowhere:
- *
- * <pre>./mvnw -Pdrills -pl dist -am verify -Dtest=None -Dit.test=StartIT -Dsurefire.failIfNoSpecifiedTests=false
- *     -Dfailsafe.failIfNoSpecifiedTests=false</pre>
+ * of a standby. Measured by {@code .ci/full start-cost}, printed, and asserted nowhere.
  */
+@Tag("drills")
 class StartIT {
     private static final int TURNS = 10;
 
@@ -37,7 +35,6 @@ class StartIT {
 
     @BeforeEach
     void start() throws Exception {
-        assumeTrue(System.getProperty("highlander.drills").equals("long"), "measured with -Pdrills only");
         server = PostgresServer.builder()
                 .major(18)
                 .setting("log_statement", "all")

@@ -12,8 +12,8 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 class KubernetesTest {
     /** Returns all that a command prints. It gets no variables, so it is never in a pod. */
@@ -62,7 +62,7 @@ class KubernetesTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")
+    @Tag("drills")
     void a_command_runs_once_and_status_shows_where() throws Exception {
         Optional<String> missing = KubernetesServer.missing();
         assumeTrue(missing.isEmpty(), missing::orElseThrow);

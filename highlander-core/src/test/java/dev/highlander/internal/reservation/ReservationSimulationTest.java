@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -68,7 +67,7 @@ class ReservationSimulationTest {
                 .isEmpty();
     }
 
-    @EnabledIfSystemProperty(named = "highlander.drills", matches = "long")
+    @Tag("drills")
     @Test
     void each_check_of_the_model_has_its_expected_result() throws IOException, InterruptedException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();

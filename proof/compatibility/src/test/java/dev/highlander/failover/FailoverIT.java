@@ -13,14 +13,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Without any setting, an hourly job in a blocking call finishes exactly once through a failover, and no JVM is halted. */
-@EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")
+@Tag("drills")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 class FailoverIT {
     private static final List<Integer> OUTAGE_SECONDS = List.of(5, 30, 120);

@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** No fault on either side of a reservation's limit makes two runs overlap, or repeats a tick. All lanes run side by side. */
-@EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")
+@Tag("drills")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 class OutlastDrillIT {
     private final long seed = Long.getLong("drills.seed", System.nanoTime() & 0xffff);

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Deployments between 0.4.0, which knows no reservations, and this version. A run is open at each step. */
-@EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")
+@Tag("drills")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 class RollingUpgradeIT {
     @Test

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -88,7 +87,7 @@ class OldBesideNewIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "highlander.drills", matches = "long")
+    @Tag("drills")
     void nodes_share_keys_on_postgres() throws Exception {
         takeTurns(LockService.postgres(database()), old);
     }
@@ -99,7 +98,7 @@ class OldBesideNewIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "highlander.drills", matches = "long")
+    @Tag("drills")
     void nodes_share_keys_on_postgres_with_a_ledger_that_this_version_made() throws Exception {
         shareLedger(present);
     }
@@ -143,14 +142,14 @@ class OldBesideNewIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "highlander.drills", matches = "long")
+    @Tag("drills")
     void nodes_of_the_release_cooperate_on_tables_that_this_version_made() throws Exception {
         since("0.2.0");
         shareNotes(LockService.tables(jdbcDatabase()), present, old, present);
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "highlander.drills", matches = "long")
+    @Tag("drills")
     void nodes_of_the_release_cooperate_on_postgres() throws Exception {
         since("0.2.0");
         shareTexts(LockService.postgres(database()), present, old);
@@ -185,7 +184,7 @@ class OldBesideNewIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "highlander.drills", matches = "long")
+    @Tag("drills")
     void nodes_of_the_release_cooperate_in_lock_files() throws Exception {
         since("0.2.0");
         shareNotes(LockService.files(directory.resolve("locks")), present, old, old);
@@ -279,7 +278,7 @@ class OldBesideNewIT {
 
     /** The second upgrade finds the outdated records of the first. */
     @Test
-    @EnabledIfSystemProperty(named = "highlander.drills", matches = "long")
+    @Tag("drills")
     void an_upgrade_from_0_3_0_without_records_and_its_rollback_repeat_no_tick_and_keep_a_pause() throws Exception {
         assumeTrue(Version.TESTED.equals("0.3.0"), "only 0.3.0 has jobs that store no records by default");
         String url = database();

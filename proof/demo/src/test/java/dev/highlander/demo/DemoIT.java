@@ -15,8 +15,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 class DemoIT {
@@ -27,7 +27,7 @@ class DemoIT {
     Path directory;
 
     @Test
-    @EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")
+    @Tag("drills")
     void splits_and_heals_a_peer_cluster_and_shows_the_receipts() {
         ByteArrayOutputStream told = new ByteArrayOutputStream();
         Paper paper = new Paper(new PrintStream(told, true, UTF_8), false);

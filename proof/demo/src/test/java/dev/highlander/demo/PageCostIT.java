@@ -16,14 +16,14 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /** Measures the page with a thousand jobs, and prints the figures. Only the profile {@code drills} runs it. */
 @EnabledOnOs(OS.LINUX)
-@EnabledIfSystemProperty(named = "highlander.drills", matches = "long")
+@Tag("drills")
 class PageCostIT {
     private static final int JOBS = 1000;
     private static final Duration COUNTED = Duration.ofSeconds(30);

@@ -21,11 +21,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** The faults after which a standby counts its settle from an announced heartbeat. The module's README has the options. */
-@EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")
+@Tag("drills")
 class AnnouncementDrillIT {
     private static final Lease LEASE = Lease.of(Duration.ofSeconds(Long.getLong("drills.lease", 2)));
     private static final Fault[] ROUND = {

@@ -10,7 +10,6 @@ import static dev.highlander.drills.fault.Fault.SILENCE;
 import static dev.highlander.drills.fault.Fault.SILENCE_FROM_SERVER;
 import static dev.highlander.drills.fault.Fault.TERMINATE_BACKEND;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.drills.NodeArguments.Mode;
 import dev.highlander.drills.fault.Fault;
@@ -19,12 +18,14 @@ import dev.highlander.drills.judge.Verdict;
 import dev.highlander.embedded.PostgresServer;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The same with nodes that listen for each other: whoever is killed is taken over from at once, and nobody else. Deaths are
  * forged where this machine lets us.
  */
+@Tag("drills")
 class CertificateDrillIT {
     /** A settle counts from the last announced heartbeat before the fault, which may have been late. */
     private static final long SHORTEST_SETTLE = Drills.LEASE.settle() - 2 * Drills.LEASE.heartbeat();
@@ -33,7 +34,6 @@ class CertificateDrillIT {
 
     @Test
     void no_fault_makes_two_run_with_certificates_either_and_a_death_is_known_at_once() throws InterruptedException {
-        assumeTrue(Drills.LONG, "with -Pdrills: of a single kill it may not be known that it was one");
         List<Fault> faults = new ArrayList<>(Drills.each(
                 21,
                 seed,

@@ -32,7 +32,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,7 +81,7 @@ class DrillIT {
      * a machine that is too busy to let the watchdog run.
      */
     @Test
-    @EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")
+    @Tag("drills")
     void no_fault_makes_two_run() throws InterruptedException {
         faultsOn("a task", Mode.TASK);
     }
@@ -130,7 +129,7 @@ class DrillIT {
 
     /** A command can't check its term. So after a thaw it runs beside its successor, until its node has found and signalled it. */
     @Test
-    @EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")
+    @Tag("drills")
     void a_command_meets_its_successor_only_for_a_moment_after_a_thaw() throws InterruptedException {
         List<Fault> faults = Drills.each(20, seed, FREEZE_GROUP, SIGTERM);
 

@@ -6,10 +6,10 @@ import dev.highlander.drills.FirstHandover.End;
 import dev.highlander.drills.FirstHandover.Way;
 import dev.highlander.drills.NodeArguments.Mode;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-@EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")
+@Tag("drills")
 class FirstHandoverIT {
     /** Says nothing about speed, because people read the figures on a quiet machine. */
     @Test

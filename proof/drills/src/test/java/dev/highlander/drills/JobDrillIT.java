@@ -26,10 +26,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 /** Twenty jobs under faults and deployments. The lock services run side by side, each with a server of its own. */
+@Tag("drills")
 class JobDrillIT {
     private static final int FAULTS = Integer.getInteger("drills.faults", 200);
     private static final int DEPLOYMENTS = Integer.getInteger("drills.deployments", 5);
@@ -38,7 +40,6 @@ class JobDrillIT {
 
     @Test
     void no_tick_begins_twice_or_is_lost_in_silence() {
-        assumeTrue(Drills.LONG, "with -Pdrills");
         List<Service> services = Stream.of(System.getProperty("drills.service", "ledger,job_records,postgres,mariadb")
                         .toUpperCase(Locale.ROOT)
                         .split(",", -1))

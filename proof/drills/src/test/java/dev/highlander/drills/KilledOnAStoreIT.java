@@ -28,7 +28,6 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** With {@code listen=auto}, the death of a real process frees its task, and leaves its tree and its run alone. */
 class KilledOnAStoreIT {
@@ -73,7 +72,7 @@ class KilledOnAStoreIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")
+    @Tag("drills")
     void on_kubernetes() throws Exception {
         Optional<String> missing = KubernetesServer.missing();
         assumeTrue(missing.isEmpty(), missing::get);

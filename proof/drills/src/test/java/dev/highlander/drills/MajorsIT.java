@@ -7,12 +7,12 @@ import dev.highlander.drills.fault.Fault;
 import dev.highlander.drills.judge.Report;
 import dev.highlander.drills.judge.Verdict;
 import java.util.List;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A short drill on each major of Postgres, with {@code -Pmajors}. */
-@EnabledIfSystemProperty(named = "highlander.majors", matches = "all", disabledReason = "runs with -Pmajors")
+@Tag("majors")
 class MajorsIT {
     private final long seed = Drills.seed();
 

@@ -1,16 +1,16 @@
 package dev.highlander.drills;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("drills")
 class ManyKeysIT {
     /** Prints the table; that it is fast is said by people who read it on a quiet machine. */
     @Test
     void ten_thousand_keys_of_one_node_are_taken_over_together() throws InterruptedException {
-        assumeTrue(Drills.LONG, "with -Pdrills");
 
         List<ManyKeys.Row> rows = ManyKeys.run(new int[] {1, 10_000}, 20, Drills.logs("many-keys"));
 

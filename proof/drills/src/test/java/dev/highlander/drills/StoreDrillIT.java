@@ -43,12 +43,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.function.Executable;
 
 /** The faults of {@link DrillIT} on Kubernetes and Redis, and the loss of their records. The set-ups run side by side. */
-@EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")
+@Tag("drills")
 class StoreDrillIT {
     private static final int FAULTS = Integer.getInteger("drills.faults", 150);
     private static final boolean CERTIFICATES = Boolean.getBoolean("drills.certificates");

@@ -32,10 +32,12 @@ import java.util.logging.Logger;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Cuts a node's connection before and after each message of a claim, a handover and a request. */
+@Tag("drills")
 class SweepIT {
     private static final int SIDE_BY_SIDE = Integer.getInteger("drills.trials", 24);
     private static final Pattern CHOSEN = Pattern.compile(System.getProperty("drills.cuts", ""));
@@ -58,7 +60,6 @@ class SweepIT {
     @ParameterizedTest
     @EnumSource
     void one_copy_of_each_key_runs_in_time_and_no_session_waits(Service service) throws Exception {
-        assumeTrue(Drills.LONG, "with -Pdrills");
         String name = service.name().toLowerCase(Locale.ROOT);
         assumeTrue(System.getProperty("drills.service", name).equals(name), "-Ddrills.service names another");
         assumeTrue(service != Service.TABLES_IN_MARIADB || Make.MARIADB.isInstalled(), Make.MARIADB.missing());

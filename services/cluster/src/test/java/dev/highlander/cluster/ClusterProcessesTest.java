@@ -155,6 +155,7 @@ class ClusterProcessesTest {
     /** Compares with an election by JGroups alone. */
     @Test
     @Timeout(value = 1, unit = TimeUnit.HOURS)
+    @Tag("on-request")
     void figures() throws Exception {
         Integer times = Integer.getInteger("cluster.figures");
         assumeTrue(times != null, "with -Dcluster.figures=N");

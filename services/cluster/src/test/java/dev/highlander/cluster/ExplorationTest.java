@@ -124,6 +124,7 @@ class ExplorationTest {
 
     /** Takes a minute because nodes come and go. */
     @Test
+    @Tag("on-request")
     void a_goodbye_has_to_say_with_whom_it_was() {
         assumeTrue(Boolean.getBoolean("explore.goodbyes"), "with -Dexplore.goodbyes=true");
         Config config = config("2,2,2,3,2,0,0,6,1");
@@ -136,6 +137,7 @@ class ExplorationTest {
 
     @Test
     @Timeout(value = 4, unit = TimeUnit.HOURS)
+    @Tag("on-request")
     void what_is_asked_for() {
         assumeTrue(OTHER != null, "with -Dexplore=nodes,spares,quorum,steps,views,faults,ends,underWay,leaves");
         explore(config(OTHER));

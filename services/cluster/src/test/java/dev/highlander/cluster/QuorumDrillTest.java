@@ -229,8 +229,8 @@ class QuorumDrillTest {
     }
 
     @Test
+    @Tag("drills")
     void a_holder_in_a_crash_loop_is_taken_over_while_it_comes_and_goes() throws Exception {
-        assumeTrue(FAULTS != null || "long".equals(System.getProperty("highlander.drills")), "with -Pdrills");
         // Several restarts fit into a settle, even on a busy machine. Each costs the start of a JVM.
         leaseSeconds = FAULTS == null ? 12 : 30;
         startAll(2);
@@ -261,8 +261,8 @@ class QuorumDrillTest {
     }
 
     @Test
+    @Tag("drills")
     void without_a_quorum_the_same_drill_sees_two_that_work_at_once() throws Exception {
-        assumeTrue(FAULTS != null, "with -Dcluster.faults=N");
         startAll(0);
 
         strike(Fault.CUT, 0);

@@ -119,6 +119,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("on-request")
     void one_seed_is_shown() {
         Long seed = Long.getLong("sim.seed");
         assumeTrue(seed != null, "with -Dsim.seed=N");

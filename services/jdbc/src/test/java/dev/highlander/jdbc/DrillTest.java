@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -31,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real processes on real servers, killed, frozen, cut off and robbed of commits: never two children at once. */
@@ -46,11 +45,14 @@ final class DrillTest {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
 
+    static List<Make> makes() {
+        return LONG ? List.of(Make.values()) : List.of(Make.MARIADB);
+    }
+
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("makes")
     @Execution(ExecutionMode.CONCURRENT)
     void on_servers_that_speak_as_mysql(Make make) throws Exception {
-        Assumptions.assumeTrue(LONG || make == Make.MARIADB, "MySQL runs with -Pdrills");
         Assumptions.assumeTrue(make.isInstalled(), make.missing());
         try (MySqlServer server = MySqlServer.start(make)) {
             run(make.name(), server);
@@ -68,7 +70,7 @@ final class DrillTest {
     /** Nodes that listen, beside one that does not. proof/drills/README.md has the options. */
     @ParameterizedTest
     @ValueSource(strings = {"postgres", "mariadb"})
-    @EnabledIfSystemProperty(named = "highlander.drills", matches = "long")
+    @Tag("drills")
     @Timeout(value = 4, unit = TimeUnit.HOURS)
     void with_certificates(String database) throws Exception {
         Assumptions.assumeTrue(

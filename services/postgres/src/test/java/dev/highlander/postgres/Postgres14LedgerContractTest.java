@@ -2,9 +2,9 @@ package dev.highlander.postgres;
 
 import java.util.EnumSet;
 import java.util.Set;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.Tag;
 
-@EnabledIfSystemProperty(named = "highlander.majors", matches = "all", disabledReason = "runs with -Pmajors")
+@Tag("majors")
 final class Postgres14LedgerContractTest extends PostgresContract {
     Postgres14LedgerContractTest() {
         super(14);
@@ -15,8 +15,8 @@ final class Postgres14LedgerContractTest extends PostgresContract {
         return builder.ledger();
     }
 
-@Override
-protected Set<Ability> expectedAbilities() {
-return EnumSet.allOf(Ability.class);
-}
+    @Override
+    protected Set<Ability> expectedAbilities() {
+        return EnumSet.allOf(Ability.class);
+    }
 }

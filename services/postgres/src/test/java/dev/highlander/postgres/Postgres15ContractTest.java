@@ -1,8 +1,8 @@
 package dev.highlander.postgres;
 
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.Tag;
 
-@EnabledIfSystemProperty(named = "highlander.majors", matches = "all", disabledReason = "runs with -Pmajors")
+@Tag("majors")
 final class Postgres15ContractTest extends PostgresContract {
     Postgres15ContractTest() {
         super(15);

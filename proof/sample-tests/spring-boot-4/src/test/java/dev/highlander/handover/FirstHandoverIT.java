@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 /** Prints how long the first handover of two applications takes, beside that of a plain lock. People read the figures. */
 @EnabledIfSystemProperty(named = "handovers", matches = "\\d+", disabledReason = "runs with -Dhandovers=N")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
+@Tag("on-request")
 class FirstHandoverIT {
     private static final int TIMES = Integer.getInteger("handovers", 0);
 

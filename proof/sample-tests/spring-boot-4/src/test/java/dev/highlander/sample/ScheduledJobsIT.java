@@ -2,7 +2,6 @@ package dev.highlander.sample;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.jobs.FiveJobs;
@@ -19,12 +18,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.boot.SpringBootVersion;
 import org.springframework.util.StringUtils;
 
 /**
@@ -44,11 +41,6 @@ class ScheduledJobsIT {
     private final PostgresServer server = PostgresServer.shared(18);
     private final String database = server.newDatabase();
     private final List<Instance> instances = new ArrayList<>();
-
-    @BeforeAll
-    static void onBoot3OnlyWithDrills() {
-        assumeTrue(LONG || !SpringBootVersion.getVersion().startsWith("3."), "on Boot 3 with -Pdrills");
-    }
 
     @BeforeEach
     void table() throws SQLException {

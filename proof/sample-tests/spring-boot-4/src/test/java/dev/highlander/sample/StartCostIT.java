@@ -1,7 +1,6 @@
 package dev.highlander.sample;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -10,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.SpringApplication;
@@ -19,12 +19,12 @@ import org.springframework.boot.SpringApplication;
  * which other processes of the machine hardly change, in new JVMs with and without it, in turns.
  */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
+@Tag("drills")
 class StartCostIT {
     private static final int PAIRS = 10;
 
     @Test
     void the_sample_starts_with_and_without_the_starter() throws Exception {
-        assumeTrue("long".equals(System.getProperty("highlander.drills")), "measured with -Pdrills");
         List<Long> with = new ArrayList<>();
         List<Long> without = new ArrayList<>();
         for (int i = 0; i < PAIRS; i++) {

@@ -10,8 +10,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** An idle node writes only its heartbeats, and at most one a second. */
 class IdleWritesTest extends Scene {
@@ -21,7 +21,7 @@ class IdleWritesTest extends Scene {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")
+    @Tag("drills")
     void with_a_thousand_keys() throws InterruptedException {
         assertIdleWith(1000, Lease.of(Duration.ofSeconds(30))); // a busy machine is slow with so many
     }

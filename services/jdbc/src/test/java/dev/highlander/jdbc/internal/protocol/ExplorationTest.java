@@ -98,6 +98,7 @@ final class ExplorationTest {
 
     @Test
     @Timeout(value = 4, unit = TimeUnit.HOURS)
+    @Tag("on-request")
     void what_is_asked_for() {
         assumeTrue(OTHER != null, "with -Dexplore=faults,terms");
         String[] words = OTHER.split(",", -1);

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Every interleaving of the real core and the real protocol on a few nodes with a few faults: see {@code proof/spec}.
@@ -105,20 +106,31 @@ class ExplorationTest {
 
     @ParameterizedTest
     @Tag("thorough")
-    @CsvSource({"AFTER_A_CLEAN_RELEASE, false", "LEDGER, false", "ANNOUNCED_CHECKS, true", "CERTIFICATES, true"})
-    void a_holder_that_takes_its_key_back(Way way, boolean isLong) {
-        assumeTrue(OTHER == null && (LONG || !isLong), "with -Pdrills");
-        Exploration.Outcome outcome =
-                explore(ExploreConfig.of(2, 2, LONG && !isLong ? 2 : 1, 2, Way.AFTER_A_CLEAN_RELEASE, way)
-                        .kinds(Fault.SERVER_ENDS_A_SESSION, Fault.NODE_LOSES_ITS_SESSION, Fault.PROMOTION)
-                        .options(SimOptions.real().takingBack()));
+    @EnumSource(names = {"AFTER_A_CLEAN_RELEASE", "LEDGER"})
+    void a_holder_that_takes_its_key_back(Way way) {
+        exploreTakeBack(way, LONG ? 2 : 1);
+    }
+
+    @ParameterizedTest
+    @Tag("drills")
+    @EnumSource(names = {"ANNOUNCED_CHECKS", "CERTIFICATES"})
+    void a_holder_that_takes_its_key_back_with_faster_takeovers(Way way) {
+        exploreTakeBack(way, 1);
+    }
+
+    private void exploreTakeBack(Way way, int faults) {
+        assumeTrue(OTHER == null, "another exploration is asked for");
+        Exploration.Outcome outcome = explore(ExploreConfig.of(2, 2, faults, 2, Way.AFTER_A_CLEAN_RELEASE, way)
+                .kinds(Fault.SERVER_ENDS_A_SESSION, Fault.NODE_LOSES_ITS_SESSION, Fault.PROMOTION)
+                .options(SimOptions.real().takingBack()));
 
         assertReached(outcome, Seen.TAKEN_BACK, Seen.MADE_WAY, Seen.LEASE_ENDED_WHILE_RUNNING);
     }
 
     @Test
+    @Tag("drills")
     void a_session_that_ends_after_its_announcements_did() {
-        assumeTrue(OTHER == null && LONG, "with -Pdrills");
+        assumeTrue(OTHER == null, "another exploration is asked for");
 
         explore(ExploreConfig.of(2, 2, 2, 2, Way.AFTER_A_CLEAN_RELEASE, Way.ANNOUNCED_CHECKS)
                 .kinds(Fault.SERVER_ENDS_A_SESSION, Fault.NO_ROOM_TO_ANNOUNCE, Fault.ANNOUNCEMENT_FAILS));
@@ -166,6 +178,7 @@ class ExplorationTest {
 
     @Test
     @Timeout(value = 4, unit = TimeUnit.HOURS)
+    @Tag("on-request")
     void what_is_asked_for() {
         assumeTrue(OTHER != null, "with -Dexplore=nodes,steps,faults,terms");
         String[] words = OTHER.split(",");

@@ -14,6 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -34,6 +35,7 @@ class SoakTest {
     private final AtomicLong events = new AtomicLong();
 
     @Test
+    @Tag("on-request")
     void everything_for_long() throws Exception {
         assumeTrue(EVENTS > 0, "only with -Psoak");
         int threads = Runtime.getRuntime().availableProcessors();

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -89,6 +90,7 @@ class TlcTest {
     }
 
     @TestFactory
+    @Tag("on-request")
     Stream<DynamicTest> eachConfigurationComesToWhatTheSpecificationSays() throws IOException {
         String jar = System.getProperty("tlc.jar", "");
         if (jar.isBlank()) {

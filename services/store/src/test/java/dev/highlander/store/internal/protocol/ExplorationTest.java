@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -42,7 +41,7 @@ final class ExplorationTest {
 
     @ParameterizedTest
     @MethodSource
-    @EnabledIfSystemProperty(named = "highlander.drills", matches = "long")
+    @Tag("drills")
     void two_faults(List<Strike> plan) {
         assertHolds(plan);
     }

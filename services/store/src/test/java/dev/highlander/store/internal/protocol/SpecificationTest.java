@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** {@code proof/spec/record.md} agrees with the code and the model. */
 final class SpecificationTest {
@@ -58,7 +58,7 @@ final class SpecificationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "highlander.drills", matches = "long")
+    @Tag("drills")
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void each_configuration_of_the_model_has_its_expected_result() throws IOException, InterruptedException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();

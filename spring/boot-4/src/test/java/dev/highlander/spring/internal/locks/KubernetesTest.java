@@ -18,8 +18,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -51,7 +51,7 @@ class KubernetesTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "highlander.drills", matches = "long", disabledReason = "runs with -Pdrills")
+    @Tag("drills")
     void a_singleton_runs_on_leases() throws InterruptedException {
         Optional<String> missing = KubernetesServer.missing();
         assumeTrue(missing.isEmpty(), missing::orElseThrow);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @EnabledIfEnvironmentVariable(named = "CONTRACT_URL", matches = ".+")
 @Execution(ExecutionMode.CONCURRENT)
-class OwnDatabaseTest extends LocksContract {
+class OwnDatabaseCheck extends LocksContract {
     @Override
     protected Locks open(String node, Namespace namespace) {
         return JdbcLocks.builder()
