@@ -32,6 +32,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.snakeyaml.engine.v2.api.Load;
@@ -151,6 +152,7 @@ class MonitoringFilesTest {
 
     /** By Prometheus' own checker, where it is installed. */
     @Test
+    @Tag("thorough")
     void promtool_accepts_the_alerts_and_they_fire_when_they_should() throws Exception {
         assumeTrue(promtoolIsThere(), NO_PROMTOOL);
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("thorough")
 class DaemonsTest extends Agents {
     @Test
     void a_daemon_has_its_own_surroundings_and_keeps_highlander_run_waiting() throws Exception {
@@ -43,7 +44,6 @@ class DaemonsTest extends Agents {
     }
 
     @Test
-    @Tag("thorough")
     void a_reload_changes_what_has_changed_and_a_broken_file_changes_nothing() throws Exception {
         String stays = "stays: {shell: 'echo $$; exec sleep 600'}\n";
         write(stays + "changes: {shell: 'echo old $$; exec sleep 600'}\ngoes: {shell: 'echo $$; exec sleep 600'}\n");
@@ -84,7 +84,6 @@ class DaemonsTest extends Agents {
     }
 
     @Test
-    @Tag("thorough")
     void a_job_that_floods_or_kills_its_group_harms_no_other() throws Exception {
         write("""
                 flood: {command: ['yes']}
@@ -105,7 +104,6 @@ class DaemonsTest extends Agents {
     }
 
     @Test
-    @Tag("thorough")
     void the_check_names_what_this_machine_lacks() throws Exception {
         write("""
                 good: {shell: 'true', schedule: '@daily'}
@@ -136,7 +134,6 @@ class DaemonsTest extends Agents {
     }
 
     @Test
-    @Tag("thorough")
     void root_accepts_the_file_of_a_config_map() throws Exception {
         assumeTrue(new ProcessBuilder("sh", "-c", "unshare -m true").start().waitFor() == 0, "This user can't mount.");
         write("report: {shell: 'true', every: 1h}");

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("thorough")
 class ScheduledCommandsTest extends Agents {
     /** A schedule that no test meets, so that all runs are by hand. */
     private static final String SELDOM = "schedule: '0 0 29 2 *'";
@@ -61,7 +62,6 @@ class ScheduledCommandsTest extends Agents {
     }
 
     @Test
-    @Tag("thorough")
     void a_run_that_ignores_its_time_limit_is_killed() throws Exception {
         write("hangs: {shell: 'trap \"\" TERM; echo $$; sleep 600', time-limit: 3s, grace: 6s, " + SELDOM + "}");
         Wrapper agent = agent("a");
@@ -76,7 +76,6 @@ class ScheduledCommandsTest extends Agents {
     }
 
     @Test
-    @Tag("thorough")
     void a_stop_ends_all_processes_of_one_run_and_is_its_last_try() throws Exception {
         HttpServer monitor = monitor();
         try {
@@ -103,7 +102,6 @@ class ScheduledCommandsTest extends Agents {
     }
 
     @Test
-    @Tag("thorough")
     void a_drain_and_a_reload_let_a_run_finish_and_the_end_of_the_agent_does_not() throws Exception {
         String job =
                 "slow: {shell: 'echo %s; until [ -e DIR/%1$s ]; do sleep 0.1; done', grace: 100ms, " + SELDOM + "}";
@@ -129,7 +127,6 @@ class ScheduledCommandsTest extends Agents {
     }
 
     @Test
-    @Tag("thorough")
     void a_run_is_stopped_and_recorded_as_lost_when_a_drain_does_not_wait_or_its_guard_is_killed() throws Exception {
         String job = ": {shell: 'echo up $$; exec sleep 600', " + SELDOM + "}\n";
         write("first" + job + "second" + job);
@@ -151,7 +148,6 @@ class ScheduledCommandsTest extends Agents {
 
     /** Waits for a full minute. */
     @Test
-    @Tag("thorough")
     void a_tick_is_retried_on_another_machine_and_its_success_ends_a_cron_line() throws Exception {
         usePostgres("8s");
         write("""
@@ -177,7 +173,6 @@ class ScheduledCommandsTest extends Agents {
     }
 
     @Test
-    @Tag("thorough")
     void a_retry_raises_no_alarm_and_like_a_reload_leaves_the_other_jobs_of_its_machine_alone() throws Exception {
         HttpServer monitor = monitor();
         try {
@@ -209,7 +204,6 @@ class ScheduledCommandsTest extends Agents {
     }
 
     @Test
-    @Tag("thorough")
     void background_work_goes_on_while_the_key_is_held_and_its_kill_is_recorded() throws Exception {
         write("""
                 mail: {shell: '(until [ -e DIR/go ]; do sleep 0.2; done; echo one; sleep 0.2; echo sent) &', background: keep, %1$s}

@@ -38,6 +38,7 @@ class GuardTest extends Commands {
     }
 
     @Test
+    @Tag("thorough")
     void the_whole_tree_dies_with_a_killed_wrapper_and_only_then_the_next_node_starts() throws Exception {
         Wrapper first = tree("node-a");
         Tree tree = Tree.await(first).isWhole();

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -454,6 +455,7 @@ class CrontabImportTest {
     }
 
     @Test
+    @Tag("thorough")
     void every_import_is_a_valid_job_file_with_the_same_commands() throws IOException {
         List<String> parts = List.of(
                 "a",

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.core.env.MapPropertySource;
@@ -26,6 +27,7 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /** The ledger and the tables beside it: runs of commands, ticks of schedules, and notes. An application of Spring makes them all. */
+@Tag("thorough")
 class PromisedBesideLedgerTest {
     private static final Promises ROWS = Promises.in("postgres-rows.txt");
     private static final Key KEY = Key.of("caf\u00e9 relay");

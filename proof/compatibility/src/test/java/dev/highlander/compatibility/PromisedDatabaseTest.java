@@ -22,6 +22,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -31,6 +32,7 @@ import org.postgresql.PGNotification;
 /** The locks and notifications of a node, as nodes of other versions see them in their database. */
 @Execution(ExecutionMode.CONCURRENT)
 @SuppressWarnings("deprecation") // also covers the released directory, which delegates
+@Tag("thorough")
 class PromisedDatabaseTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String CHANNEL = "highlander_fc7cb8c212ba7349"; // of the namespace "default"

@@ -30,6 +30,7 @@ import tools.jackson.databind.ObjectMapper;
 /** The routes of {@code --http}, with the fields and metrics that they answer. */
 @DisabledOnOs(OS.WINDOWS)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("thorough")
 class PromisedRoutesTest {
     private final SortedSet<String> lines = new TreeSet<>();
     private final HttpClient client = HttpClient.newHttpClient();
@@ -60,7 +61,6 @@ class PromisedRoutesTest {
     }
 
     @Test
-    @Tag("thorough")
     @EnabledOnOs(OS.LINUX)
     void an_agent_gives_the_same_answers(@TempDir Path directory) throws Exception {
         Path file = Files.writeString(

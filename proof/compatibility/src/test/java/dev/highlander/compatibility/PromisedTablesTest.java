@@ -26,6 +26,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** The tables of {@link JdbcLocks}: their definitions for each database, and the rows that nodes write. */
 @Execution(ExecutionMode.CONCURRENT)
 @SuppressWarnings("deprecation") // also covers the released directory, which delegates
+@Tag("thorough")
 class PromisedTablesTest {
     private static final Promises ROWS = Promises.in("sql-rows.txt");
     private static final Pattern TABLE = Pattern.compile("(?s)create table (\\w+) \\((.*)\\)(.*)");

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The sample lock service of a release, compiled against that release, serves the present command. */
 @EnabledOnOs(OS.LINUX)
 @DisabledIfSystemProperty(named = "highlander.released", matches = "0\\.[12]\\.0", disabledReason = "needs 0.3.0")
+@Tag("thorough")
 class ReleasedLockServiceIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final String SAMPLE = Version.COMMITS.get(Version.TESTED) + ":samples/lock-service/src/main";

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 
 /** A simulation that finds no mutant proves nothing. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES) // The work takes seconds, but machines are busy.
+@Tag("thorough")
 class SimMutantsTest {
     @TestFactory
     Stream<DynamicTest> everyMistakeIsFound() {

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * takeover depends on the machine, so it is only printed.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("thorough")
 final class CostTest {
     /** The number of statements after which the rate is computed. An idle node repeats them once in each lease. */
     private static final int COUNTED = 20;
@@ -48,7 +49,6 @@ final class CostTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     @Test
-    @Tag("thorough")
     void the_load_does_not_grow_with_the_keys_on_postgres() throws Exception {
         try (PostgresServer server = PostgresServer.start(18)) {
             measure("Postgres", server.url());
@@ -56,7 +56,6 @@ final class CostTest {
     }
 
     @Test
-    @Tag("thorough")
     void the_load_does_not_grow_with_the_keys_on_mariadb() throws Exception {
         Assumptions.assumeTrue(Make.MARIADB.isInstalled(), Make.MARIADB.missing());
         try (MySqlServer server = MySqlServer.start(Make.MARIADB)) {

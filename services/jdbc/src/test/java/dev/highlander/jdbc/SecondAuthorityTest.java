@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Nodes of one database keep their keys in different places, and each would run a copy. */
 @Execution(ExecutionMode.CONCURRENT)
 @SuppressWarnings("deprecation") // also covers the released directory, which delegates
+@Tag("thorough")
 final class SecondAuthorityTest {
     private final PostgresServer server = PostgresServer.shared(18);
     private final String url = server.url(server.newDatabase());
@@ -99,7 +100,6 @@ final class SecondAuthorityTest {
     }
 
     @Test
-    @Tag("thorough")
     void a_dead_holder_in_the_other_set_blocks_nothing_for_good() throws Exception {
         createBothSets();
         String id = KeyId.of(Key.of("relay"), Namespace.DEFAULT);

@@ -32,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -80,6 +81,7 @@ class RecipesGuideTest {
     }
 
     @Test
+    @Tag("thorough")
     void a_frozen_step_of_the_outbox_does_not_block_the_next_node(
             Highlander highlander, FakeLocks locks, ManualTime time) throws Exception {
         Term older = nextTerm(highlander, locks, time);

@@ -48,6 +48,7 @@ import org.postgresql.PGConnection;
 import org.postgresql.PGNotification;
 
 /** A holder takes its key back from a real server. */
+@Tag("thorough")
 final class OutageTest {
     private static final Key KEY = Key.of("backup");
     /** So long that no test sees a deadline, a settle or a regular check. */
@@ -120,7 +121,6 @@ final class OutageTest {
     }
 
     @Test
-    @Tag("thorough")
     void a_term_outlasts_a_restart_and_a_crash_and_then_ends_cleanly() throws Throwable {
         try (PostgresServer server = PostgresServer.start(18)) {
             nodes = new Nodes(server);
@@ -270,7 +270,6 @@ final class OutageTest {
     }
 
     @Test
-    @Tag("thorough")
     void a_second_log_in_overtakes_one_that_hangs() throws Throwable {
         AtomicBoolean hangs = new AtomicBoolean();
         CountDownLatch over = new CountDownLatch(1);
@@ -301,7 +300,6 @@ final class OutageTest {
     }
 
     @Test
-    @Tag("thorough")
     void a_node_that_was_refused_for_its_lease_settles_for_the_longer_one() throws Exception {
         hold(logsInAfter(() -> assertThat(isShutOut).isFalse()), KEY);
         PostgresLocks shorter = nodes.open(nodes.builder("shorter").lease(Lease.DEFAULT));
@@ -316,7 +314,6 @@ final class OutageTest {
     /** Without a ledger, nothing knows the name of a disconnected node, so its drain is refused. */
     @ParameterizedTest(name = "ledger: {0}, drain: {1}")
     @CsvSource({"false, false", "true, true"})
-    @Tag("thorough")
     @Execution(ExecutionMode.CONCURRENT)
     void a_request_is_confirmed_only_after_a_disconnected_holder_has_stopped(boolean ledger, boolean drains)
             throws Exception {

@@ -90,6 +90,7 @@ final class PostgresLocksTest {
     }
 
     @Test
+    @Tag("thorough")
     void a_lock_that_a_foreign_session_holds_is_waited_for_and_then_taken() throws Exception {
         try (Connection foreign = nodes.server.connect("postgres");
                 Statement statement = foreign.createStatement()) {
@@ -148,6 +149,7 @@ final class PostgresLocksTest {
     }
 
     @Test
+    @Tag("thorough")
     void a_node_has_one_connection_whatever_the_number_of_its_singletons() throws Exception {
         PostgresLocks locks = nodes.open("d3-holder");
         PostgresLocks waiting = nodes.open("d3-waiter");
@@ -353,6 +355,7 @@ final class PostgresLocksTest {
     }
 
     @Test
+    @Tag("thorough")
     void a_log_that_fails_costs_no_more_than_the_session_that_it_was_to_tell_of() throws Exception {
         Handler full = new Handler() {
             @Override

@@ -34,6 +34,7 @@ class CronAtClockChangesTest {
             "* 0 * * sun");
 
     @Test
+    @Tag("thorough")
     void berlinChangesByAnHour() {
         compareWithTheDaemon("Europe/Berlin", "2026-03-29", 60);
         compareWithTheDaemon("Europe/Berlin", "2026-10-25", -60);

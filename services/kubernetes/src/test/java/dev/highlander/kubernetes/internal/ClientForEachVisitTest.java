@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Before Java 21, a client's threads and connections last until it is garbage. An open page would pile them up in an agent. */
+@Tag("thorough")
 class ClientForEachVisitTest {
     private static final byte[] NO_LEASES =
             "{\"kind\":\"LeaseList\",\"metadata\":{\"resourceVersion\":\"1\"},\"items\":[]}".getBytes(US_ASCII);

@@ -49,6 +49,7 @@ final class ExplorationTest {
     }
 
     @Test
+    @Tag("thorough")
     void a_fault() {
         assumeTrue(OTHER == null, "another exploration is asked for");
         Exploration outcome = explore(world(

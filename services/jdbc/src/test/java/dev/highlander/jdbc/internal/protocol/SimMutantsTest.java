@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.explore.SimJudge;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Without any one of the rules two copies run, a token is wrong or a key stays blocked, and the simulation sees it. */
+@Tag("thorough")
 final class SimMutantsTest {
     private static final long MOST_SEEDS = 20_000;
 

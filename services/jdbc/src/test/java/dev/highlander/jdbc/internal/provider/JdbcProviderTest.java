@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class JdbcProviderTest {
@@ -32,6 +33,7 @@ class JdbcProviderTest {
     }
 
     @Test
+    @Tag("thorough")
     void the_first_node_of_a_database_has_a_status_at_once() throws Exception {
         try (Highlander highlander = Highlander.connect("jdbc:h2:mem:fresh;DB_CLOSE_DELAY=-1")) {
             assertThat(highlander.status().keys()).isEmpty();

@@ -6,12 +6,14 @@ import dev.highlander.explore.Seeds;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The simulation sees: with any one rule dropped it finds two children, or another breach of the promise. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES) // of work alone, seconds; but machines are busy
+@Tag("thorough")
 class SimMutantsTest {
     static Set<String> mistakes() {
         return SimMutants.all().keySet();

@@ -21,6 +21,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -109,6 +110,7 @@ class WakeableSocketTest {
 
     /** Both ends learn of a new connection at the same time, so some closes fall into the last steps of connecting. */
     @Test
+    @Tag("thorough")
     void a_close_while_connecting_succeeds_and_the_driver_gets_an_io_exception() throws Exception {
         listening.setSoTimeout(120_000);
         for (int i = 0; i < CLOSES; i++) {

@@ -3,10 +3,12 @@ package dev.highlander.store.internal.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Without any one of the rules or conditions two copies run or a token falls, and the simulation sees it. */
+@Tag("thorough")
 final class SimMutantsTest {
     private static final long MOST_SEEDS = 20_000;
 

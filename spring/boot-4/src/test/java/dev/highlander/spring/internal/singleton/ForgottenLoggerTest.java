@@ -11,9 +11,11 @@ import java.util.TreeSet;
 import java.util.logging.Logger;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What locks in tables logged at the end of the JVM was lost, because their logger was missing among those that are kept. */
+@Tag("thorough")
 class ForgottenLoggerTest {
     private static final Pattern LOGGER =
             Pattern.compile("(?:System\\.getLogger|LastingLog\\.named)\\(\"(dev\\.highlander[^\"]*)\"\\)");

@@ -14,6 +14,7 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -35,6 +36,7 @@ import org.springframework.scheduling.config.ScheduledTaskHolder;
  * A singleton once ran nowhere if Highlander did not see its annotation: behind a proxy, or in a package with a name like Spring's.
  * The {@code @Scheduled} methods of a class behind a proxy ran on every instance.
  */
+@Tag("thorough")
 class HiddenAnnotationTest {
     private static final Key JOBS = Key.of("jobs");
 
