@@ -181,7 +181,7 @@
     </profile>
     <!-- The log-in and the contract with all pool and driver versions that applications use. -->
     <profile>
-      <id>drills</id>
+      <id>pools</id>
       <build>
         <plugins>
           <plugin>
