@@ -9,6 +9,7 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Messages;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -51,6 +52,8 @@ final class Publisher {
     /** Is prepared beforehand, because the answer must precede that to the roll call. */
     private volatile Function<String, List<String>> answers = call -> List.of();
 
+    private volatile Optional<Listing> prepared = Optional.empty();
+
     // Guarded by marking.
     private boolean hasComplained;
     private boolean lacksStore;
@@ -68,7 +71,11 @@ final class Publisher {
         this.listing = listing;
         this.isScheduled = isScheduled;
         parts.locks().messages().ifPresent(nodes -> {
-            var unused = nodes.listen(text -> Listing.callIn(text).ifPresent(call -> answer(nodes, call)));
+            var unused = nodes.listen(text -> {
+                Listing.callIn(text).ifPresent(call -> answer(nodes, call));
+                prepared.flatMap(own -> own.signOfLife(text))
+                        .ifPresent(sign -> MessageCodec.send(nodes, List.of(sign)));
+            });
         });
     }
 
@@ -86,7 +93,9 @@ final class Publisher {
     }
 
     private synchronized void prepare() {
-        answers = listing.get().answers();
+        Listing present = listing.get();
+        prepared = Optional.of(present);
+        answers = present.answers();
     }
 
     /** Call this after each reading of the file, and after the end of a job that has left it. */

@@ -120,7 +120,13 @@ class StatusOfAgentsTest extends Agents {
         awaitKeyRecord("other [1-9]\\d* OPEN b ");
         b.signal("KILL");
         b.await();
-        agent("c"); // it replaces b, so b is not missed as a standby
+        Wrapper c = agent("c"); // it replaces b, so b is not missed as a standby
         awaitKeyRecord("^(?!.* OPEN b ).*other [1-9]\\d* OPEN c ");
+
+        write("unfit: {command: [secret-program], " + SELDOM + "}");
+        c.signal("HUP");
+        awaitKeyRecord("other \\d+ REMOVED c ");
+        awaitStatus(status -> assertThat(status).doesNotContain("other"));
+        askHere(1, "forget", "--node", "c"); // it is alive, although it claims no key
     }
 }

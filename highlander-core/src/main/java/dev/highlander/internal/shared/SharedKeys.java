@@ -14,6 +14,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,7 @@ public final class SharedKeys {
     /** Asks for the nodes that claim no key. Nothing else listens in a node without a singleton, so it would seem frozen. */
     public static final String WHO_IS_IDLE = "list-idle";
 
+    private static final String IDLE = "node-idle";
     private static final int HASH_DIGITS = 16;
 
     private final Namespace namespace;
@@ -71,7 +73,12 @@ public final class SharedKeys {
 
     /** The answer of {@code node} to {@link #WHO_IS_IDLE}. */
     public static String idle(String node) {
-        return MessageCodec.message("node-idle", node);
+        return MessageCodec.message(IDLE, node);
+    }
+
+    /** The nodes that have given that answer. */
+    public static Stream<String> idleIn(List<String> texts) {
+        return MessageCodec.read(String.join(";", texts), words -> words[0].equals(IDLE) ? words[1] : null).stream();
     }
 
     /** Counts {@code key} until the returned claim is withdrawn. Numeric keys don't count, because they exist to be shared. */

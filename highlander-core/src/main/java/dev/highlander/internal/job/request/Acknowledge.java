@@ -15,6 +15,7 @@ import dev.highlander.job.RunRecord;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
 import dev.highlander.spi.Access;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /** Stores an {@link Acknowledgement}. No node takes part, so only the lock service checks the asker's right. */
@@ -57,8 +58,8 @@ public final class Acknowledge {
             return failure(Outcome.NOT_DONE, label + " has no failure to acknowledge, because " + why, List.of());
         }
         records.acknowledge(job, Acknowledgement.of(last, asker));
-        String message = "Acknowledged the failure of " + label + " at " + last.lastTick()
-                + ". Its next failure is a problem again.";
+        String message = "Acknowledged the failure of " + label + " at "
+                + last.lastTick().truncatedTo(ChronoUnit.SECONDS) + ". Its next failure is a problem again.";
         return new Receipt(Outcome.DONE, message, List.of(), List.of(), List.of(), List.of(), true);
     }
 }

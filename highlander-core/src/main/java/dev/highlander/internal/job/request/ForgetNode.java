@@ -53,7 +53,8 @@ public final class ForgetNode {
         Requester.Poll poll = Requester.with(
                 access, asker, nodes -> nodes.poll(List.of(SharedKeys.WHO_IS_IDLE), snapshot, Optional.empty()));
         List<String> living = poll.nodes().living();
-        if (living.stream().anyMatch(this::isMeant) || poll.texts().contains(SharedKeys.idle(name))) {
+        if (living.stream().anyMatch(this::isMeant)
+                || SharedKeys.idleIn(poll.texts()).anyMatch(this::isMeant)) {
             return failure(
                     Outcome.NOT_DONE,
                     name
