@@ -139,7 +139,8 @@ function endOf(term) {
   if (!term.ended) return 'It has not ended.';
   if (term.lost) return 'Its node crashed, hung or lost its connection.';
   if (term.reason) return `Its node released the key: ${term.reason}.`;
-  return term.precision === 'exact' ? 'Its node released the key.' : CIRCUMSTANCES[term.seen] ?? 'The cause of its end is not recorded.';
+  if (CIRCUMSTANCES[term.seen]) return CIRCUMSTANCES[term.seen];
+  return term.precision === 'exact' ? 'Its node released the key.' : 'The cause of its end is not recorded.';
 }
 
 // The time without a copy between two terms.

@@ -180,7 +180,7 @@ class PageIT {
         browser.run("picture.keys.forEach(key => Object.assign(key.terms[1], {lost: false, reason: undefined}))"); // no
         // ledger
         assertThat(browser.awaitText(".moves", "not recorded")).contains("148 more");
-        browser.run("picture.keys.forEach(key => key.terms[1].seen = 'drain')");
+        browser.run("picture.keys.slice(0, 50).forEach(key => key.terms[1].seen = 'drain')");
         browser.awaitText(".moves", "Its node was drained.");
 
         assertThat(browser.text(".concerns button")).isEqualTo("147 more");
