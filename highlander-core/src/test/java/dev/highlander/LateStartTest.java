@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -28,7 +29,7 @@ class LateStartTest {
     private final AtomicInteger withdrawn = new AtomicInteger();
     private final JvmHalt halts = new JvmHalt() {
         @Override
-        public void prepare(String why) {}
+        public void prepare(String why, Predicate<Thread> isStuck) {}
 
         @Override
         public void now() {

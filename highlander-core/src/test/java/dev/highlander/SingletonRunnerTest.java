@@ -31,6 +31,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -272,7 +273,7 @@ class SingletonRunnerTest {
         Singleton singleton = Highlander.with(locks)
                 .halt(new JvmHalt() {
                     @Override
-                    public void prepare(String why) {
+                    public void prepare(String why, Predicate<Thread> isStuck) {
                         prepared.countDown();
                     }
 

@@ -20,6 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** A singleton on fake locks, under a clock that is turned by hand. */
 final class Stage {
@@ -202,7 +203,7 @@ final class Stage {
         }
 
         @Override
-        public void prepare(String why) {
+        public void prepare(String why, Predicate<Thread> isStuck) {
             prepared.add(why);
         }
 

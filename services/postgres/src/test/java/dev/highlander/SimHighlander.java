@@ -4,6 +4,7 @@ import dev.highlander.internal.singleton.JvmHalt;
 import dev.highlander.internal.singleton.OpenSingletons;
 import dev.highlander.lock.Locks;
 import java.util.function.DoubleSupplier;
+import java.util.function.Predicate;
 
 /** What a simulation of whole nodes needs to set in {@link Highlander} beside what users set. */
 public final class SimHighlander {
@@ -13,7 +14,7 @@ public final class SimHighlander {
     public static Highlander with(Locks locks, DoubleSupplier random, Runnable halt) {
         return Highlander.with(locks).withoutShutdownHook().random(random).halt(new JvmHalt() {
             @Override
-            public void prepare(String why) {}
+            public void prepare(String why, Predicate<Thread> isStuck) {}
 
             @Override
             public void now() {

@@ -3,6 +3,7 @@ package dev.highlander.internal.job;
 import dev.highlander.NotHeldException;
 import dev.highlander.Term;
 import dev.highlander.internal.supervisor.ChildThreads;
+import dev.highlander.internal.thread.ThreadDump;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Run;
 import dev.highlander.job.RunRecord;
@@ -35,7 +36,7 @@ final class RunThread implements Run, CommandRun {
     final List<Runnable> stopAnswers = new CopyOnWriteArrayList<>();
 
     // Guarded by this.
-    private @Nullable Thread thread;
+    private volatile @Nullable Thread thread;
     private @Nullable String interrupted;
     private boolean returned;
 
@@ -171,7 +172,8 @@ final class RunThread implements Run, CommandRun {
         return Optional.ofNullable(thread);
     }
 
-    synchronized boolean owns(Thread other) {
+    /** Takes no lock, because an interrupt can block while it holds this one, and a thread dump must not wait for that. */
+    boolean owns(Thread other) {
         return other == thread || adopted.contains(other);
     }
 
@@ -223,8 +225,15 @@ final class RunThread implements Run, CommandRun {
     @Override
     public Subscription adoptThread() {
         Thread current = Thread.currentThread();
+        if (owns(current)) {
+            return () -> {};
+        }
         adopted.add(current);
-        return () -> adopted.remove(current);
+        ThreadDump.include(current);
+        return () -> {
+            adopted.remove(current);
+            ThreadDump.forget(current);
+        };
     }
 
     @Override

@@ -3,14 +3,16 @@ package dev.highlander.internal.singleton;
 import dev.highlander.WhenStuck;
 import dev.highlander.internal.supervisor.RunningCommands;
 import dev.highlander.internal.thread.Daemons;
+import dev.highlander.internal.thread.ThreadDump;
+import java.util.function.Predicate;
 
 /** Kills the commands of this JVM and halts it, without shutdown hooks. Tests replace it. */
 public interface JvmHalt {
     /** How long a halt waits for the search for descendants. With the last signals, it is at most 500 ms late. */
     long SEARCH_MILLIS = 400;
 
-    /** Writes a thread dump for later diagnosis. Returns at once. */
-    void prepare(String why);
+    /** Writes a thread dump that begins with the stuck threads. Returns at once. */
+    void prepare(String why, Predicate<Thread> isStuck);
 
     /** Begins to halt; returns at once, since a halt can take long and other children still have to be stopped. */
     void now();
@@ -27,8 +29,8 @@ public interface JvmHalt {
     static JvmHalt real() {
         return new JvmHalt() {
             @Override
-            public void prepare(String why) {
-                Daemons.shared("highlander-thread-dump", () -> printThreads(why))
+            public void prepare(String why, Predicate<Thread> isStuck) {
+                Daemons.shared("highlander-thread-dump", () -> printThreads(why, isStuck))
                         .start();
             }
 
@@ -73,17 +75,8 @@ public interface JvmHalt {
         }
     }
 
-    private static void printThreads(String why) {
-        System.err.println(
-                "Highlander is about to halt this JVM: " + why); // first, because the halt may cut the dump short
-        StringBuilder text = new StringBuilder();
-        Thread.getAllStackTraces().forEach((thread, frames) -> {
-            text.append("\"" + thread.getName() + "\" " + thread.getState() + "\n");
-            for (StackTraceElement frame : frames) {
-                text.append("    at " + frame + "\n");
-            }
-        });
-        System.err.print(text);
-        System.err.flush();
+    private static void printThreads(String why, Predicate<Thread> isStuck) {
+        System.err.println("Highlander is about to halt this JVM: " + why);
+        ThreadDump.print(isStuck);
     }
 }

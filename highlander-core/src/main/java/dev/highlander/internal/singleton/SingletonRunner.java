@@ -536,8 +536,11 @@ public final class SingletonRunner implements Child {
         String cause = lost ? LogLines.disturbed(disturbances) + " " + advice() : "";
         reporter.stuck(lost, halting, cause);
         if (halting) {
-            halt.prepare("the child " + spec.id() + " of singleton " + key
-                    + " still runs while its key is lost, and must not meet its successor." + cause);
+            ChildUnderTerm present = child;
+            halt.prepare(
+                    "the child " + spec.id() + " of singleton " + key
+                            + " still runs while its key is lost, and must not meet its successor." + cause,
+                    thread -> present != null && present.owns(thread));
         }
     }
 

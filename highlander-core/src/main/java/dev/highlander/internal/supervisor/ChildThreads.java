@@ -1,6 +1,7 @@
 package dev.highlander.internal.supervisor;
 
 import dev.highlander.internal.thread.Daemons;
+import dev.highlander.internal.thread.ThreadDump;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.time.Instant;
@@ -59,7 +60,12 @@ public final class ChildThreads implements Time {
         AtomicBoolean ours = new AtomicBoolean();
         Thread made = factory.newThread(() -> {
             if (ours.get()) {
-                work.run();
+                ThreadDump.include(Thread.currentThread());
+                try {
+                    work.run();
+                } finally {
+                    ThreadDump.forget(Thread.currentThread());
+                }
             }
         });
         if (made == null) {

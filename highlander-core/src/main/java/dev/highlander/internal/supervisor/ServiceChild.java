@@ -29,7 +29,7 @@ public final class ServiceChild<S> implements Child {
     private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
     private final CompletableFuture<Exit> ended = new CompletableFuture<>();
     private volatile @Nullable Consumer<@Nullable Throwable> whenDying;
-    private @Nullable Thread stopper;
+    private volatile @Nullable Thread stopper;
     private volatile boolean killed;
 
     private ServiceChild(String id, Service<S> service, S started, ThreadFactory threads) {
@@ -85,6 +85,7 @@ public final class ServiceChild<S> implements Child {
         if (stopper == null) {
             Thread made = ChildThreads.make(threads, () -> {
                 Thread.currentThread().setContextClassLoader(loader); // not the loader of the calling thread
+                stopper = Thread.currentThread(); // owns() takes no lock, and the stop may ask it at once
                 try {
                     service.stop(started, why);
                     ended.complete(exit);
@@ -117,7 +118,7 @@ public final class ServiceChild<S> implements Child {
     }
 
     @Override
-    public synchronized boolean owns(Thread other) {
+    public boolean owns(Thread other) {
         return other == stopper;
     }
 

@@ -1,0 +1,94 @@
+package dev.highlander;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.highlander.ScriptedLocks.ScriptedHold;
+import dev.highlander.internal.singleton.JvmHalt;
+import dev.highlander.job.JobSpec;
+import dev.highlander.job.Schedule;
+import dev.highlander.lock.Claimant;
+import dev.highlander.lock.Loss;
+import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.supervisor.Supervisor;
+import dev.highlander.time.Time;
+import java.io.BufferedReader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.Predicate;
+import java.util.logging.LogManager;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A halt may cut its dump short, so the stuck thread has to come first. */
+@Tag("thorough")
+class ThreadDumpTest {
+    /** Loses the key of a stuck child. It leaves out the halt itself, which on a busy machine might come before the dump. */
+    static final class Application implements JvmHalt {
+        private static final Semaphore BEGAN = new Semaphore(0);
+
+        public static void main(String[] args) throws Exception {
+            LogManager.getLogManager().reset();
+            ScriptedLocks locks = new ScriptedLocks(Time.system());
+            Highlander highlander = Highlander.with(locks).halt(new Application());
+            ChildSpec child = args[0].equals("job")
+                    ? highlander.jobs("relay", JobSpec.of("send", Schedule.oncePerTerm(), run -> waitForPartner()))
+                    : ChildSpec.tree(
+                            "relay", Supervisor.oneForOne(ChildSpec.task("send", Application::waitForPartner)));
+            highlander.start(args[1].equals("virtual") ? child.threads(virtualThreads()) : child);
+            Claimant claimant = locks.nextClaim();
+            ScriptedHold hold = locks.grantTo(claimant);
+            BEGAN.acquire();
+            hold.deadBy = Time.system().nanos();
+            claimant.lost(hold, Loss.DISCONNECTED);
+            Thread.currentThread().join();
+        }
+
+        private static ThreadFactory virtualThreads() throws ReflectiveOperationException {
+            Object builder = Thread.class.getMethod("ofVirtual").invoke(null);
+            return (ThreadFactory) Class.forName("java.lang.Thread$Builder")
+                    .getMethod("factory")
+                    .invoke(builder);
+        }
+
+        private static void waitForPartner() {
+            BEGAN.release();
+            new Semaphore(0).acquireUninterruptibly();
+        }
+
+        @Override
+        public void prepare(String why, Predicate<Thread> isStuck) {
+            JvmHalt.real().prepare(why, isStuck);
+        }
+
+        @Override
+        public void now() {}
+    }
+
+    @ParameterizedTest
+    @CsvSource({"tree, platform", "job, platform", "tree, virtual", "job, virtual"})
+    void the_stuck_thread_comes_first_and_the_others_follow(String child, String threads) throws Exception {
+        assumeTrue(
+                threads.equals("platform") || Runtime.version().feature() >= 21,
+                "There are no virtual threads before Java 21.");
+        List<String> command = new ArrayList<>(ShutdownOfTheJvmTest.java(Application.class));
+        command.addAll(List.of(child, threads));
+        Process jvm = new ProcessBuilder(command).start();
+        try (BufferedReader errors = jvm.errorReader()) {
+            List<String> beforeMain = errors.lines()
+                    .takeWhile(line -> !line.startsWith("\"main\""))
+                    .toList();
+
+            assertThat(beforeMain.stream()
+                            .dropWhile(line -> !line.startsWith("\""))
+                            .skip(1)
+                            .takeWhile(line -> !line.startsWith("\"")))
+                    .anyMatch(frame -> frame.contains("waitForPartner"));
+        } finally {
+            jvm.destroyForcibly();
+        }
+    }
+}
