@@ -7,6 +7,7 @@ import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.thread.ConnectionHook;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.jdbc.datasource.DetachedCall.Work;
+import dev.highlander.jdbc.internal.connection.Abort;
 import dev.highlander.jdbc.internal.connection.PublicUrl;
 import dev.highlander.lock.Subscription;
 import dev.highlander.supervisor.StopReason;
@@ -111,6 +112,9 @@ final class TermConnection {
     /** Completes when the child has waited long enough for the cancel and the abort. */
     private final CompletableFuture<Boolean> givenUp = new CompletableFuture<>();
 
+    /** Completes when the abort has returned. The cancel may still wait for the server then. */
+    private final CompletableFuture<Boolean> abortReturned = new CompletableFuture<>();
+
     /** Completes when the cut no longer touches the connection. */
     private final CompletableFuture<Boolean> aborted = new CompletableFuture<>();
 
@@ -207,6 +211,10 @@ final class TermConnection {
         } else if (isCut()) {
             // Never on the child's thread: a pool may roll back here, or open a replacement.
             var unused = aborted.thenCompose(done -> callsEnded()).thenRunAsync(this::discard, DetachedCall.THREADS);
+            if (!detached) {
+                // JTA would now roll back and give the connection to its pool, where no abort may follow it.
+                CompletableFuture.anyOf(abortReturned, givenUp).join();
+            }
         }
     }
 
@@ -358,7 +366,7 @@ final class TermConnection {
     private void cancelAndAbort(boolean closing, long beforeAbortMillis) {
         CompletableFuture<?> abort = cancelled
                 .completeOnTimeout(false, beforeAbortMillis, MILLISECONDS)
-                .thenRunAsync(this::abort, DetachedCall.THREADS);
+                .thenRunAsync(() -> abort(closing), DetachedCall.THREADS);
         try {
             if (closing) { // no cancel: the connection may be another user's at any moment
                 var unused = callsEnded().thenRun(() -> cancelled.complete(true));
@@ -399,7 +407,7 @@ final class TermConnection {
         cancelled.complete(true);
     }
 
-    private void abort() {
+    private void abort(boolean closing) {
         watches.forEach(Subscription::close);
         var unused = givenUp.thenRunAsync(
                 this::reportCalls, CompletableFuture.delayedExecutor(LOOK_MILLIS, MILLISECONDS, DetachedCall.THREADS));
@@ -413,10 +421,16 @@ final class TermConnection {
                                 : (term.isHeld() ? "The time for the work under the key " : "The term of the key ")
                                         + term.key()
                                         + " is over: aborting a database connection that its child still uses.");
-                connection.abort(Runnable::run);
+                if (closing) { // only the pool knows whether the driver's connection is still the child's
+                    connection.abort(Runnable::run);
+                } else {
+                    Abort.inDriver(connection);
+                }
             }
         } catch (SQLException | RuntimeException e) {
             LOG.log(Level.WARNING, "A connection of the child of " + term.key() + " can't be aborted.", e);
+        } finally {
+            abortReturned.complete(true);
         }
     }
 

@@ -104,7 +104,7 @@ public final class LogIns {
     public static void close(Connection open, boolean used) {
         try (open) {
             if (used) {
-                open.abort(Runnable::run);
+                Abort.inDriver(open);
             }
         } catch (SQLException | RuntimeException e) {
             // The connection is closed already, or the database will notice that it is gone.

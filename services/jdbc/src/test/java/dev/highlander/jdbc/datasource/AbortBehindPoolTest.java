@@ -1,0 +1,93 @@
+package dev.highlander.jdbc.datasource;
+
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.highlander.Highlander;
+import dev.highlander.WhenStuck;
+import dev.highlander.embedded.CarelessHandle;
+import dev.highlander.embedded.PostgresServer;
+import dev.highlander.jdbc.internal.connection.LogIns;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Loss;
+import dev.highlander.testkit.FakeLocks;
+import dev.highlander.time.Time;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** An abort reaches the driver, but only while the connection is borrowed. */
+class AbortBehindPoolTest {
+    private final Connection driver;
+    private final CarelessHandle handle;
+
+    AbortBehindPoolTest() throws SQLException {
+        driver = DriverManager.getConnection(PostgresServer.shared(18).url());
+        handle = new CarelessHandle(driver);
+    }
+
+    @AfterEach
+    void close() throws SQLException {
+        driver.close();
+    }
+
+    @Test
+    void the_end_of_a_term_aborts_the_driver_and_the_pool_gets_its_connection_back() throws Exception {
+        Connection tied = TiedConnectionTest.inOneTerm(() -> TermDataSource.tie(handle.connection()));
+
+        tied.close();
+
+        await().atMost(1, MINUTES).until(handle::isReturned);
+        assertThat(driver.isClosed()).isTrue();
+    }
+
+    @Test
+    void so_does_the_end_of_a_session_on_tables() throws Exception {
+        LogIns.close(handle.connection(), true);
+
+        assertThat(driver.isClosed()).isTrue();
+        assertThat(handle.isReturned()).isTrue();
+    }
+
+    @Test
+    void a_connection_that_is_back_in_its_pool_is_left_alone() throws Exception {
+        Connection tied = TiedConnectionTest.inOneTerm(() -> {
+            Connection taken = TermDataSource.tie(handle.connection());
+            handle.connection().close(); // as a transaction manager does
+            return taken;
+        });
+
+        tied.close();
+        LogIns.close(handle.connection(), true);
+
+        assertThat(driver.isValid(60)).isTrue();
+    }
+
+    /** Under JTA, the rollback follows the close. It would wait for a frozen server, or lend the connection out before its abort. */
+    @Test
+    void a_task_that_closes_its_connection_after_a_loss_waits_for_the_abort() throws Exception {
+        CompletableFuture<Boolean> aborted = new CompletableFuture<>();
+        try (FakeLocks locks = FakeLocks.withLease(Time.system(), Lease.of(Duration.ofMinutes(1)))
+                        .automatic();
+                Highlander highlander = Highlander.with(locks).whenStuck(WhenStuck.REPORT)) {
+            highlander.run("relay", term -> {
+                Connection tied = TermDataSource.tie(handle.connection());
+                long limit = System.nanoTime() + Duration.ofSeconds(1).toNanos();
+                locks.lose(Key.of("relay"), Loss.DISCONNECTED);
+                while (term.isHeld()) {
+                    Thread.onSpinWait();
+                }
+                tied.close();
+                // A pause of the machine can use up the wait.
+                aborted.complete(driver.isClosed() || System.nanoTime() - limit > 0);
+            });
+            assertThat(aborted.get(1, MINUTES)).isTrue();
+        }
+    }
+}
