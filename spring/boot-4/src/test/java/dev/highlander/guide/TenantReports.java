@@ -1,13 +1,17 @@
 package dev.highlander.guide;
 
 import dev.highlander.Highlander;
+import dev.highlander.Receipt.Outcome;
+import dev.highlander.Request;
 import dev.highlander.Singleton;
 import dev.highlander.job.Schedule;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
@@ -21,6 +25,7 @@ public class TenantReports {
     private final Highlander highlander;
     private final JdbcTemplate database;
     private final Map<Row, Singleton> open = new HashMap<>();
+    private final Set<String> removed = new HashSet<>();
 
     TenantReports(Highlander highlander, JdbcTemplate database) {
         this.highlander = highlander;
@@ -29,19 +34,27 @@ public class TenantReports {
 
     /** Has no key, because every instance has to know the jobs. */
     @Scheduled(fixedDelay = 60_000)
-    public synchronized void follow() {
+    public synchronized void follow() throws InterruptedException {
         List<Row> rows = database.query(
                 "select tenant, cron from report_schedule", (row, n) -> new Row(row.getString(1), row.getString(2)));
         for (Row known : List.copyOf(open.keySet())) {
             if (!rows.contains(known)) {
                 open.remove(known).close(); // lets a run finish
+                removed.add(known.tenant());
             }
         }
         for (Row row : rows) {
+            removed.remove(row.tenant()); // a job with a new schedule keeps its history
             try {
                 open.computeIfAbsent(row, this::schedule);
             } catch (IllegalArgumentException e) {
                 LOG.log(Level.ERROR, "The tenant " + row.tenant() + " gets no report.", e);
+            }
+        }
+        for (String tenant : List.copyOf(removed)) {
+            // This is refused while another instance still has the job, so the next round asks again.
+            if (highlander.request(Request.forget("report-" + tenant)).outcome() != Outcome.NOT_DONE) {
+                removed.remove(tenant);
             }
         }
     }

@@ -97,6 +97,8 @@ class JobsAtRunTimeTest extends ScheduledFixture {
                     database.execute(
                             "insert into report_schedule values ('a', '0 1 * * *'), ('b', '0 2 * * *'), ('c', '0 3 * * *')");
                     reports.follow();
+                    await().atMost(PATIENCE)
+                            .until(() -> locks.jobRecords().readAll().size() == 3);
                     database.execute("delete from report_schedule where tenant = 'a'");
                     database.execute("update report_schedule set cron = '0 4 * * *' where tenant = 'b'");
                     database.execute("insert into report_schedule values ('a2', 'wrong')");
@@ -107,6 +109,12 @@ class JobsAtRunTimeTest extends ScheduledFixture {
                             .untilAsserted(() -> assertThat(jobs(context))
                                     .extracting(job -> job.name() + " " + job.schedule())
                                     .containsExactly("report-b 0 4 * * * UTC", "report-c 0 3 * * * UTC"));
+                    await().atMost(PATIENCE).untilAsserted(() -> {
+                        reports.follow();
+                        assertThat(locks.jobRecords().readAll().values())
+                                .hasSize(2)
+                                .noneMatch(record -> record.contains("report-a"));
+                    });
                 });
         database.execute("shutdown");
     }
