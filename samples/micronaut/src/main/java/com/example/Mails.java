@@ -1,6 +1,7 @@
 package com.example;
 
 import dev.highlander.Term;
+import dev.highlander.jdbc.datasource.TermDataSource;
 import jakarta.inject.Singleton;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -13,8 +14,10 @@ import javax.sql.DataSource;
 public class Mails {
     private final DataSource dataSource;
 
-    Mails(DataSource dataSource) {
-        this.dataSource = dataSource;
+    Mails(DataSource pool) {
+        // Ends each wait for the database when the key is lost. Otherwise a frozen database would halt the JVM.
+        // If transactions bind connections to threads, as in Micronaut Data, use "of" instead.
+        this.dataSource = TermDataSource.ofPool(pool);
     }
 
     void sendNext(Term term) throws SQLException {

@@ -11,15 +11,18 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.OS;
 
 /** Starts the packaged application twice, on a real Postgres. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class MailRelayIT {
     @Test
-    void the_other_instance_takes_over_when_the_first_is_stopped() throws Exception {
+    void the_other_instance_takes_over_when_the_first_is_stopped_and_outlasts_a_frozen_database() throws Exception {
         try (EmbeddedPostgres postgres = EmbeddedPostgres.builder()
                         .setPGStartupWait(Duration.ofMinutes(2))
                         .start();
@@ -50,8 +53,47 @@ class MailRelayIT {
                         """));
                 second.awaitLog("mail-relay: running here");
                 await(database, "select count(distinct node) = 2 from sent");
+
+                if (!OS.WINDOWS.isCurrentOs()) {
+                    freezeDuringCommit(database, second);
+                }
             }
         }
+    }
+
+    /** The relay has to stop without a halt. It then needs the pool's only connection again, so that must not have leaked. */
+    private static void freezeDuringCommit(Statement database, Instance holder) throws Exception {
+        database.execute("""
+                select pg_advisory_lock(1);
+                create function hold_up() returns trigger language plpgsql
+                    as 'begin perform pg_advisory_xact_lock(1); return null; end';
+                create constraint trigger at_commit after insert on sent initially deferred
+                    for each row execute function hold_up();
+                create temp table frozen as select max(token) as token from sent
+                """);
+        await(database, "select count(*) > 0 from pg_locks where classid = 0 and objid = 1 and not granted");
+        ProcessHandle server;
+        try (ResultSet row = database.executeQuery("select pg_backend_pid()")) {
+            row.next();
+            server = ProcessHandle.of(row.getLong(1))
+                    .flatMap(ProcessHandle::parent)
+                    .orElseThrow();
+        }
+        holder.skipLog();
+        signal("-STOP", server);
+        try {
+            holder.awaitLog("mail-relay: stopped");
+        } finally {
+            signal("-CONT", server);
+        }
+        database.execute("select pg_advisory_unlock(1)");
+        await(database, "select max(token) > (select token from frozen) from sent");
+    }
+
+    private static void signal(String signal, ProcessHandle server) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of("kill", signal, Long.toString(server.pid())));
+        server.children().forEach(child -> command.add(Long.toString(child.pid())));
+        new ProcessBuilder(command).start().waitFor();
     }
 
     private static void await(Statement database, String condition) throws SQLException, InterruptedException {
@@ -69,6 +111,7 @@ class MailRelayIT {
     private static class Instance implements AutoCloseable {
         private final Path log;
         private final Process process;
+        private int skipped;
 
         Instance(String name, EmbeddedPostgres postgres) throws IOException {
             log = Path.of("target", name + ".log");
@@ -81,13 +124,18 @@ class MailRelayIT {
             application.environment().put("DATASOURCES_DEFAULT_URL", postgres.getJdbcUrl("postgres", "postgres"));
             application.environment().put("DATASOURCES_DEFAULT_MAXIMUM_POOL_SIZE", "1");
             application.environment().put("MICRONAUT_SERVER_PORT", "-1");
+            application.environment().put("MICRONAUT_SERVER_HOST", "127.0.0.1");
             process = application.start();
+        }
+
+        void skipLog() throws IOException {
+            skipped = Files.readString(log).length();
         }
 
         void awaitLog(String line) throws IOException, InterruptedException {
             while (true) {
                 boolean alive = process.isAlive();
-                if (Files.readString(log).contains(line)) {
+                if (Files.readString(log).indexOf(line, skipped) >= 0) {
                     return;
                 }
                 assertTrue(alive, () -> "ended, see " + log);

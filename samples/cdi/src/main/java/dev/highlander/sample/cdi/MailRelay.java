@@ -34,7 +34,7 @@ public class MailRelay {
     void loop(Term term) throws InterruptedException {
         while (true) {
             term.ensureHeld();
-            // send the next mail
+            // send the next mail, and take any connection from a TermDataSource
             Thread.sleep(1000);
         }
     }
