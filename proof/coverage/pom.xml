@@ -186,7 +186,7 @@
                 <include>dev/highlander/lock/Node.class</include>
                 <!-- Talk to a server: some branches are for servers and poolers that are not among those of the tests. -->
                 <include>dev/highlander/postgres/internal/session/Admission*.class</include>
-                <include>dev/highlander/postgres/internal/session/Conversation*.class</include>
+                <include>dev/highlander/postgres/internal/session/ProtocolRunner*.class</include>
                 <include>dev/highlander/postgres/internal/session/SessionConnection*.class</include>
                 <include>dev/highlander/postgres/internal/session/PostgresSession*.class</include>
                 <include>dev/highlander/postgres/PostgresLocks*.class</include>

@@ -75,7 +75,7 @@ class ArchitectureTest {
             + "internal\\.singleton\\.(SingletonMachine|ProgressWatch|HaltReprieve|LeaseDisturbances|WindDown|LastHolder)"
             + "|internal\\.\\w+\\.((Location|Move|Placement|Request|Standstill)Machine|StandstillRecords|PauseCopy|RollCall|Balance|Mobility|FailingKeys|Failures)"
             + "|internal\\.shared\\.Gossip" + "|internal\\.reservation\\.Reservation(Machine|Wait|Action|Status)?"
-            + "|internal\\.job\\.\\w+\\.(Job(Machine|Term|Record|Action)|Outlast|Takeover|Backlog|Turn|ByHand|Ticks|Entries|FailedRuns|Notices?|RunId|Stall|Acknowledgement|BackgroundWork)"
+            + "|internal\\.job\\.\\w+\\.(Job(Machine|Term|Record|Action)|Outlast|ResumePoint|Backlog|Turn|ByHand|Ticks|Entries|FailedRuns|Notices?|RunId|Stall|Acknowledgement|BackgroundWork)"
             + "|supervisor\\.(SupervisorMachine|ChildStates?|RestartWindow|Refusals)"
             + ")(\\$.*)?";
 

@@ -53,7 +53,7 @@ public final class Agent {
     private JobFile accepted;
 
     // Guarded by this.
-    private final SharedKeys sharedKeys;
+    private final SameMachineKeys sharedKeys;
     private final Map<Key, Slot> slots = new LinkedHashMap<>();
     private final Map<Key, String> unfit = new LinkedHashMap<>();
     private Map<Key, JobDefinition> applied = Map.of();
@@ -110,7 +110,7 @@ public final class Agent {
     Agent(Parts parts, Highlander highlander, Account account, JobFile first) {
         this.accepted = first;
         this.highlander = highlander.listener(new SettleNarrator(parts.narrator(), highlander));
-        this.sharedKeys = new SharedKeys(parts, this.highlander);
+        this.sharedKeys = new SameMachineKeys(parts, this.highlander);
         this.parts = parts;
 
         this.account = account;

@@ -12,7 +12,7 @@
  *       part.
  *   <li>Once the outcome is recorded, {@code JobNotices} gives its mail and its {@code on-failure} to the {@code NoticeSender}.
  *   <li>If a reload changes the entry, the old version stops before the new one claims the key. {@code Changes} compares
- *       the versions, and {@code SharedKeys} claims the key of each {@code same-machine}.
+ *       the versions, and {@code SameMachineKeys} claims the key of each {@code same-machine}.
  * </ol>
  *
  * <p>Commands are started and stopped on the threads of their singletons. Reloads run one at a time on a separate

@@ -4,7 +4,7 @@ import dev.highlander.Term;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.JobRecord.Ending;
 import dev.highlander.internal.job.schedule.JobAction;
-import dev.highlander.internal.job.schedule.Takeover.Found;
+import dev.highlander.internal.job.schedule.ResumePoint.Found;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.Stamp;
 import dev.highlander.job.RunRecord;

@@ -9,7 +9,7 @@ import dev.highlander.internal.job.record.RunId;
 import dev.highlander.internal.job.schedule.ByHand;
 import dev.highlander.internal.job.schedule.JobAction;
 import dev.highlander.internal.job.schedule.JobMachine;
-import dev.highlander.internal.job.schedule.Takeover.Found;
+import dev.highlander.internal.job.schedule.ResumePoint.Found;
 import dev.highlander.internal.job.schedule.Turn;
 import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.job.RunRecord;

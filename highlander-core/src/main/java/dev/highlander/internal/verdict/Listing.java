@@ -1,7 +1,7 @@
 package dev.highlander.internal.verdict;
 
+import dev.highlander.internal.shared.KeyCollisionWatch;
 import dev.highlander.internal.shared.MessageCodec;
-import dev.highlander.internal.shared.SharedKeys;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Messages;
 import java.io.ByteArrayInputStream;
@@ -82,10 +82,10 @@ public record Listing(String node, boolean refused, List<Job> jobs, boolean noti
                 : Optional.empty();
     }
 
-    /** Answers {@link SharedKeys#WHO_IS_IDLE} if the agent runs none of its jobs, because it then misses the roll call. */
+    /** Answers {@link KeyCollisionWatch#WHO_IS_IDLE} if the agent runs none of its jobs, because it then misses the roll call. */
     public Optional<String> signOfLife(String text) {
-        return text.equals(SharedKeys.WHO_IS_IDLE) && jobs.stream().noneMatch(job -> job.kind == Kind.READY)
-                ? Optional.of(SharedKeys.idle(node))
+        return text.equals(KeyCollisionWatch.WHO_IS_IDLE) && jobs.stream().noneMatch(job -> job.kind == Kind.READY)
+                ? Optional.of(KeyCollisionWatch.idle(node))
                 : Optional.empty();
     }
 

@@ -8,7 +8,7 @@ import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.LivingNodes;
 import dev.highlander.internal.request.Requester;
 import dev.highlander.internal.request.Sentences;
-import dev.highlander.internal.shared.SharedKeys;
+import dev.highlander.internal.shared.KeyCollisionWatch;
 import dev.highlander.internal.status.Reservations;
 import dev.highlander.internal.status.StatusReader;
 import dev.highlander.internal.verdict.Reading.Gap;
@@ -158,8 +158,8 @@ public final class NamespaceReader {
     private LivingNodes poll(Requester requester, int tries) throws InterruptedException {
         String call = UUID.randomUUID().toString();
         List<String> questions = new ArrayList<>(jobs.questions(snapshot));
-        questions.addAll(
-                List.of(Listing.question(call), ClaimsMessage.QUESTION, StatusReader.QUESTION, SharedKeys.WHO_IS_IDLE));
+        questions.addAll(List.of(
+                Listing.question(call), ClaimsMessage.QUESTION, StatusReader.QUESTION, KeyCollisionWatch.WHO_IS_IDLE));
         Requester.Poll poll = requester.poll(questions, snapshot, Optional.empty());
         Listing.Answers answers = Listing.answersTo(call, poll.texts());
         if (!answers.isWhole() && tries > 1) {
@@ -182,7 +182,7 @@ public final class NamespaceReader {
     private LivingNodes withIdle(Requester.Poll poll) {
         List<String> agents = listings.stream().map(Listing::node).toList();
         List<String> silent = new ArrayList<>(poll.nodes().silent());
-        silent.removeIf(node -> agents.contains(node) || poll.texts().contains(SharedKeys.idle(node)));
+        silent.removeIf(node -> agents.contains(node) || poll.texts().contains(KeyCollisionWatch.idle(node)));
         Stream<String> living = Stream.concat(poll.nodes().living().stream(), agents.stream());
         return new LivingNodes(living.distinct().toList(), silent, poll.nodes().hindered());
     }

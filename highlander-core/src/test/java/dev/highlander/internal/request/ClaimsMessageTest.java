@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.internal.request.ClaimsMessage.Claim;
 import dev.highlander.internal.request.MoveMessage.Share;
-import dev.highlander.internal.shared.SharedKeys;
+import dev.highlander.internal.shared.KeyCollisionWatch;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Messages;
@@ -52,7 +52,7 @@ class ClaimsMessageTest {
 
     @Test
     void the_sign_of_life_of_a_node_without_claims_keeps_its_form() {
-        assertThat(List.of(SharedKeys.WHO_IS_IDLE, SharedKeys.idle("web 1")))
+        assertThat(List.of(KeyCollisionWatch.WHO_IS_IDLE, KeyCollisionWatch.idle("web 1")))
                 .containsExactly("list-idle", "node-idle web+1");
     }
 

@@ -1,7 +1,7 @@
 package dev.highlander.jdbc;
 
 import dev.highlander.internal.shared.ApplicationName;
-import dev.highlander.internal.shared.SharedKeys;
+import dev.highlander.internal.shared.KeyCollisionWatch;
 import dev.highlander.jdbc.internal.connection.Connector;
 import dev.highlander.jdbc.internal.connection.DataSourceConnector;
 import dev.highlander.jdbc.internal.connection.UrlConnector;
@@ -61,7 +61,7 @@ public final class JdbcLocks implements Locks {
     private final Time time;
     private final TableDirectory directory;
     private final JdbcSession session;
-    private final SharedKeys sharedKeys;
+    private final KeyCollisionWatch collisions;
     private volatile boolean closed;
 
     private JdbcLocks(Builder builder, Connector connector) {
@@ -83,8 +83,8 @@ public final class JdbcLocks implements Locks {
                         builder.listen.isOn(),
                         builder.schema),
                 builder.listen);
-        this.sharedKeys = new SharedKeys(namespace, session.conditions, System.getLogger("dev.highlander.jdbc"));
-        sharedKeys.watch(this, builder.application);
+        this.collisions = new KeyCollisionWatch(namespace, session.conditions, System.getLogger("dev.highlander.jdbc"));
+        collisions.watch(this, builder.application);
     }
 
     /**
@@ -116,7 +116,7 @@ public final class JdbcLocks implements Locks {
         if (closed) {
             throw new IllegalStateException("These locks are closed. Open new ones to claim " + key + ".");
         }
-        return sharedKeys.add(key, session.claim(key, KeyId.of(key, namespace), claimant));
+        return collisions.add(key, session.claim(key, KeyId.of(key, namespace), claimant));
     }
 
     @Override

@@ -2,7 +2,7 @@ package dev.highlander.postgres;
 
 import dev.highlander.internal.lifeline.ProcessLifelines;
 import dev.highlander.internal.shared.ApplicationName;
-import dev.highlander.internal.shared.SharedKeys;
+import dev.highlander.internal.shared.KeyCollisionWatch;
 import dev.highlander.lock.Check;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
@@ -66,7 +66,7 @@ public final class PostgresLocks implements Locks {
     private final Time time;
     private final Connector connector;
     private final PostgresSession session;
-    private final SharedKeys sharedKeys;
+    private final KeyCollisionWatch collisions;
     private final JobRecords jobRecords;
 
     private final LookAlikes lookAlikes = new LookAlikes();
@@ -87,8 +87,8 @@ public final class PostgresLocks implements Locks {
                 new PoolRights(connector.pool(), builder.namespace));
         this.time = builder.time;
         this.session = new PostgresSession(connector, settings, time, builder.listen);
-        this.sharedKeys = new SharedKeys(builder.namespace, session.conditions, LOG);
-        sharedKeys.watch(this, builder.application);
+        this.collisions = new KeyCollisionWatch(builder.namespace, session.conditions, LOG);
+        collisions.watch(this, builder.application);
         boolean isAskedFor = builder.keepsLedger || Boolean.TRUE.equals(builder.storesJobs);
         this.jobRecords = isAskedFor || builder.storesJobs == null
                 ? new PostgresJobRecords(connector, settings, time, session, isAskedFor)
@@ -119,7 +119,7 @@ public final class PostgresLocks implements Locks {
 
     @Override
     public Claim claim(Key key, Claimant claimant) {
-        return sharedKeys.add(key, lookAlikes.claim(key, claimant, this::claimAsWritten));
+        return collisions.add(key, lookAlikes.claim(key, claimant, this::claimAsWritten));
     }
 
     private Claim claimAsWritten(Key key, Claimant claimant) {

@@ -15,7 +15,7 @@ import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.Requester;
 import dev.highlander.internal.request.Sentences;
 import dev.highlander.internal.reservation.Reservation;
-import dev.highlander.internal.shared.SharedKeys;
+import dev.highlander.internal.shared.KeyCollisionWatch;
 import dev.highlander.internal.status.StatusReader;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
@@ -51,10 +51,10 @@ public final class ForgetNode {
         Optional<KeyRecords> records = access.withJobRecords(KeyRecords::read);
         DirectorySnapshot snapshot = DirectorySnapshot.of(access);
         Requester.Poll poll = Requester.with(
-                access, asker, nodes -> nodes.poll(List.of(SharedKeys.WHO_IS_IDLE), snapshot, Optional.empty()));
+                access, asker, nodes -> nodes.poll(List.of(KeyCollisionWatch.WHO_IS_IDLE), snapshot, Optional.empty()));
         List<String> living = poll.nodes().living();
         if (living.stream().anyMatch(this::isMeant)
-                || SharedKeys.idleIn(poll.texts()).anyMatch(this::isMeant)) {
+                || KeyCollisionWatch.idleIn(poll.texts()).anyMatch(this::isMeant)) {
             return failure(
                     Outcome.NOT_DONE,
                     name

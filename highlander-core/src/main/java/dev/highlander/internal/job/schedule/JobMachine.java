@@ -8,7 +8,7 @@ import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.JobRecord.Ending;
 import dev.highlander.internal.job.record.RunId;
 import dev.highlander.internal.job.record.Ticks;
-import dev.highlander.internal.job.schedule.Takeover.Found;
+import dev.highlander.internal.job.schedule.ResumePoint.Found;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.job.Schedule.Kind;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when one job runs during one term. Events and the wall clock go in, actions come out. Call {@link #held} before each event,
- * and {@link #step} after it and at {@link #wakeAt}. {@link Takeover} decides where the term begins, and {@link Backlog} which ticks do
+ * and {@link #step} after it and at {@link #wakeAt}. {@link ResumePoint} decides where the term begins, and {@link Backlog} which ticks do
  * not run.
  *
  * <ul>
@@ -42,7 +42,7 @@ public class JobMachine {
     private static final long SLOW_WRITE_MILLIS = 5000;
 
     private final JobTerm term;
-    private final Takeover takeover;
+    private final ResumePoint resumePoint;
     private final Backlog backlog;
     private final boolean isDelay;
     private final List<JobAction> actions = new ArrayList<>();
@@ -92,12 +92,12 @@ public class JobMachine {
     private record Beginning(RunRecord run, JobRecord before, long time) {}
 
     public JobMachine(JobTerm term) {
-        this(term, new Takeover(term), new Backlog(term));
+        this(term, new ResumePoint(term), new Backlog(term));
     }
 
-    JobMachine(JobTerm term, Takeover takeover, Backlog backlog) {
+    JobMachine(JobTerm term, ResumePoint resumePoint, Backlog backlog) {
         this.term = term;
-        this.takeover = takeover;
+        this.resumePoint = resumePoint;
         this.backlog = backlog;
         this.isDelay = term.spec().schedule().kind() == Kind.DELAY;
     }
@@ -144,7 +144,7 @@ public class JobMachine {
         if (what.stored()) {
             return what.record().filter(this::isOfLaterTerm).isPresent() ? term.lease() : 0;
         }
-        return takeover.isComplete(what) || term.spec().schedule().isAnewEachTerm() ? 0 : term.answer();
+        return resumePoint.isComplete(what) || term.spec().schedule().isAnewEachTerm() ? 0 : term.answer();
     }
 
     boolean isOfLaterTerm(JobRecord other) {
@@ -154,7 +154,7 @@ public class JobMachine {
     private void adopt(Found what, long now) {
         found = what;
         unconfirmed.clear();
-        change(takeover.adopt(what, now, unconfirmed));
+        change(resumePoint.adopt(what, now, unconfirmed));
         change(BackgroundWork.KILLED.notedIn(present(), BackgroundWork::goesOnAfter)); // by the earlier holder's guard
         backlog.restart(present(), now);
     }
@@ -398,7 +398,7 @@ public class JobMachine {
     private void plan(Turn turn, long now) {
         if (hasClockGoneBack) {
             hasClockGoneBack = false;
-            update(takeover.byThisClock(present(), now, actions));
+            update(resumePoint.byThisClock(present(), now, actions));
             backlog.restart(present(), now);
         }
         boolean isReady = isReady(turn) && !awaitsHold();

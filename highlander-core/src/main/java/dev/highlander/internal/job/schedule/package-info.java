@@ -5,7 +5,7 @@
  * <p>One {@code JobMachine} serves one job during one term:
  *
  * <ol>
- *   <li>It asks for the job's record. {@code Takeover} decides from that record which ticks have certainly not begun.
+ *   <li>It asks for the job's record. {@code ResumePoint} decides from that record which ticks have certainly not begun.
  *   <li>It writes the record at once, so that no write of an earlier term can succeed afterwards.
  *   <li>When ticks are due, {@code Backlog} decides whether each one waits, is skipped or is missed. If several jobs
  *       share a key, {@code Turn} says whether this one may begin.

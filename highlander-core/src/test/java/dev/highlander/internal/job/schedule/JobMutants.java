@@ -6,7 +6,7 @@ import dev.highlander.internal.job.record.JobRecord.Ending;
 import dev.highlander.internal.job.record.RunId;
 import dev.highlander.internal.job.record.Ticks;
 import dev.highlander.internal.job.schedule.JobSim.Mode;
-import dev.highlander.internal.job.schedule.Takeover.Found;
+import dev.highlander.internal.job.schedule.ResumePoint.Found;
 import dev.highlander.internal.shared.Stamp;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
@@ -184,7 +184,7 @@ enum JobMutants implements JobSim.Parts {
         }
     }
 
-    private static final class WrongTakeover extends Takeover {
+    private static final class WrongTakeover extends ResumePoint {
         private final JobMutants mistake;
         private final JobTerm term;
 

@@ -6,7 +6,7 @@ import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.Notices;
 import dev.highlander.internal.job.record.RunId;
 import dev.highlander.internal.job.record.Ticks;
-import dev.highlander.internal.job.schedule.Takeover.Found;
+import dev.highlander.internal.job.schedule.ResumePoint.Found;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;

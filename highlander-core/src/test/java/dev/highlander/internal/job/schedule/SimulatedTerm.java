@@ -9,7 +9,7 @@ import dev.highlander.internal.job.schedule.JobSim.Job;
 import dev.highlander.internal.job.schedule.JobSim.Mode;
 import dev.highlander.internal.job.schedule.JobSim.Node;
 import dev.highlander.internal.job.schedule.JobSim.Text;
-import dev.highlander.internal.job.schedule.Takeover.Found;
+import dev.highlander.internal.job.schedule.ResumePoint.Found;
 import dev.highlander.internal.shared.Stamp;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;

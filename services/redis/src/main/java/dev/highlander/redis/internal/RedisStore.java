@@ -17,7 +17,7 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.LinkedBlockingQueue;
 import redis.clients.jedis.exceptions.JedisException;
 
-/** Records in hashes of Redis. A view reads only what has changed, when a write has published a {@linkplain Hints hint}. */
+/** Records in hashes of Redis. A view reads only what has changed, when a write has published a {@linkplain HeartbeatFeed hint}. */
 final class RedisStore implements Store, ReservingStore {
     /** A node has one life at a time. The reserve is for late writes of earlier ones. */
     private static final int REMEMBERED_LIVES = 64;
@@ -34,7 +34,7 @@ final class RedisStore implements Store, ReservingStore {
     @Override
     public Optional<Item> create(String shelf, String name, Content content) {
         Optional<Item> created = only(primary.ask(shelf, "write", Reply.arguments(name, "", content)));
-        created.map(Item::name).filter(Hints::isLife).ifPresent(this::rememberLife);
+        created.map(Item::name).filter(HeartbeatFeed::isLife).ifPresent(this::rememberLife);
         return created;
     }
 
@@ -47,7 +47,7 @@ final class RedisStore implements Store, ReservingStore {
 
     @Override
     public Optional<Item> replace(String shelf, Item old, Content content) {
-        String request = Hints.isPlainHeartbeat(old, content) ? "heartbeat" : "write";
+        String request = HeartbeatFeed.isPlainHeartbeat(old, content) ? "heartbeat" : "write";
         return only(primary.ask(shelf, request, Reply.arguments(old.name(), old.version(), content)));
     }
 
@@ -81,23 +81,23 @@ final class RedisStore implements Store, ReservingStore {
         long deadline = primary.deadline();
         try (Link channel = primary.subscribe(deadline)) {
             BlockingQueue<String> news = new LinkedBlockingQueue<>();
-            time.fork("highlander-redis-hints", () -> listen(channel, news));
-            Hints hints = new Hints(ownLives);
+            time.fork("highlander-redis-heartbeats", () -> listen(channel, news));
+            HeartbeatFeed heartbeats = new HeartbeatFeed(ownLives);
             List<String> position = List.of("", "0");
             do {
                 Reply view = primary.ask(LOCKS, "view", position, deadline);
                 List<Item> items = view.items();
                 if (view.is("all")) {
-                    hints = new Hints(ownLives);
-                    hints.read(items, List.of());
+                    heartbeats = new HeartbeatFeed(ownLives);
+                    heartbeats.read(items, List.of());
                     viewer.all(items);
                 } else {
                     List<String> deleted = Link.texts(view.parts().get(4));
-                    hints.read(items, deleted);
+                    heartbeats.read(items, deleted);
                     viewer.changed(items, deleted);
                 }
                 position = List.of(view.text(2), view.text(3));
-                showHeartbeats(news, hints, viewer);
+                showHeartbeats(news, heartbeats, viewer);
                 news.clear(); // the next read covers them
                 deadline = primary.deadline();
             } while (!channel.closed.isDone());
@@ -105,9 +105,11 @@ final class RedisStore implements Store, ReservingStore {
     }
 
     /** Returns at the first hint that needs a read. */
-    private static void showHeartbeats(BlockingQueue<String> news, Hints hints, Viewer viewer)
+    private static void showHeartbeats(BlockingQueue<String> news, HeartbeatFeed heartbeats, Viewer viewer)
             throws InterruptedException {
-        for (Optional<Item> life = hints.apply(news.take()); life.isPresent(); life = hints.apply(news.take())) {
+        for (Optional<Item> life = heartbeats.apply(news.take());
+                life.isPresent();
+                life = heartbeats.apply(news.take())) {
             viewer.changed(List.of(life.get()), List.of());
         }
     }

@@ -177,7 +177,7 @@ else
   value = redis.sha1hex(name .. json) .. ' ' .. json
   redis.call('HSET', shelf, name, value)
 end
-if request == 'heartbeat' then -- the class Hints reads this message, and nodes of 0.3.0 ignore its text
+if request == 'heartbeat' then -- the class HeartbeatFeed reads this message, and nodes of 0.3.0 ignore its text
   local written, seal = ARGV[10], ''
   for i = 12, #ARGV, 2 do
     seal = ARGV[i] == 'seal' and ARGV[i + 1] or seal

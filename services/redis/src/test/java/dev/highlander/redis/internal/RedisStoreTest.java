@@ -169,13 +169,14 @@ class RedisStoreTest {
     void a_view_follows_the_plain_heartbeats_of_another_node_without_a_request() throws Exception {
         RedisServer server = fixture.server();
         Store store = fixture.store(server.url());
-        Item life = store.create(LOCKS, HintsTest.LIFE, HintsTest.heartbeat(0)).orElseThrow();
+        Item life = store.create(LOCKS, HeartbeatFeedTest.LIFE, HeartbeatFeedTest.heartbeat(0))
+                .orElseThrow();
         follow(fixture.store(server.url()));
         assertThat(next(seen)).isEqualTo("all 1");
         long before = Fixture.scripts(server);
 
         for (int beat = 1; beat <= 20; beat++) {
-            life = store.replace(LOCKS, life, HintsTest.heartbeat(beat)).orElseThrow();
+            life = store.replace(LOCKS, life, HeartbeatFeedTest.heartbeat(beat)).orElseThrow();
             assertThat(next(changed)).isEqualTo(life);
         }
 

@@ -23,7 +23,7 @@ final class LedgerRequests {
     private final SessionConnection connection;
     private final LedgerAccess access;
     private final LedgerSql sql;
-    private final Conversation notes;
+    private final ProtocolRunner notes;
     private final SessionSettings settings;
     private boolean wasLocked;
 
@@ -31,7 +31,7 @@ final class LedgerRequests {
             SessionConnection connection,
             LedgerAccess access,
             Timeline timeline,
-            Conversation notes,
+            ProtocolRunner notes,
             SessionSettings settings) {
         this.connection = connection;
         this.access = access;

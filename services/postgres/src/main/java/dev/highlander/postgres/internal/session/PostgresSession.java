@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The thread of a session. It connects, executes the requests of the protocol, and passes the replies to the {@link
- * Conversation}.
+ * ProtocolRunner}.
  *
  * <p>It may be stuck in a network call for any time. Safety does not depend on it, because other threads watch the
  * deadlines.
@@ -80,7 +80,7 @@ public final class PostgresSession implements Runnable {
     public final MessageBoard messages = new MessageBoard(this::send, () -> {}, Intervals.ANSWER_TIME);
     public final NoteBoard notes = new NoteBoard(new NoteStore(), this::recall);
     private final NodeNotes nodeNotes;
-    private final Conversation conversation;
+    private final ProtocolRunner runner;
     private final Lifelines lifelines;
     private final boolean listens;
     private final JdbcNeighbours neighbours;
@@ -174,15 +174,15 @@ public final class PostgresSession implements Runnable {
         if (settings.announcesBeats()) {
             protocol.announcingBeats();
         }
-        this.conversation = new Conversation(lease, time, protocol, this::post, this::confirmed);
+        this.runner = new ProtocolRunner(lease, time, protocol, this::post, this::confirmed);
         if (settings.stopsOnOutage()) {
-            conversation.stopOnOutage();
+            runner.stopOnOutage();
         }
-        conversation.whenSettlingAfterFailure(lifelines::settles);
-        this.neighbours = new JdbcNeighbours(settings, time, conversation::keyOf);
+        runner.whenSettlingAfterFailure(lifelines::settles);
+        this.neighbours = new JdbcNeighbours(settings, time, runner::keyOf);
         this.mark = new ReservationMark(settings, time, this::longestLease, protocol::sharing);
         this.nodeNotes = new NodeNotes(settings, time, notes::read);
-        conversation.exchangeTexts(this::send, (text, sender) -> messages.arrived(text, () -> roleOf(sender)));
+        runner.exchangeTexts(this::send, (text, sender) -> messages.arrived(text, () -> roleOf(sender)));
         // This is a platform thread, because interrupting a virtual one inside a driver's call closes the connection.
         // Its class loader lets the driver find WakeableSocketFactory, and keeps no class loader of an application
         // alive.
@@ -219,7 +219,7 @@ public final class PostgresSession implements Runnable {
     }
 
     public Claim claim(Key key, LockId lock, Claimant claimant) {
-        return conversation.claim(key, lock, claimant, lifelines.covers(claimant));
+        return runner.claim(key, lock, claimant, lifelines.covers(claimant));
     }
 
     private @Nullable Announcement announcement() {
@@ -231,13 +231,12 @@ public final class PostgresSession implements Runnable {
     private final class Deaths implements Lifelines.Watcher {
         @Override
         public void dead(String announcement) {
-            conversation.certified(
-                    AnnouncementFormat.parseAll(announcement).get(0).run());
+            runner.certified(AnnouncementFormat.parseAll(announcement).get(0).run());
         }
 
         @Override
         public void hungUp(String run) {
-            conversation.hungUp(RunId.parse(run));
+            runner.hungUp(RunId.parse(run));
         }
 
         @Override
@@ -247,7 +246,7 @@ public final class PostgresSession implements Runnable {
     }
 
     public CompletableFuture<Optional<Holder>> holder(LockId lock) {
-        return ask(present -> present.holder(lock, backend -> conversation.tokenHeard(lock, backend)));
+        return ask(present -> present.holder(lock, backend -> runner.tokenHeard(lock, backend)));
     }
 
     /** Statements that only read. They may wait for a lock only for a moment, because they delay the next check. */
@@ -378,7 +377,7 @@ public final class PostgresSession implements Runnable {
     }
 
     private boolean isUrgent() {
-        return conversation.takesBack() || (hasReservedRun && !closing);
+        return runner.takesBack() || (hasReservedRun && !closing);
     }
 
     private <T> CompletableFuture<T> ask(Errand<T> errand) {
@@ -405,7 +404,7 @@ public final class PostgresSession implements Runnable {
     private boolean sendTexts(SessionConnection present) throws SQLException {
         boolean any = say(present);
         if (any) {
-            conversation.heard(present.notifications());
+            runner.heard(present.notifications());
         }
         return any;
     }
@@ -429,7 +428,7 @@ public final class PostgresSession implements Runnable {
             return false;
         }
         question.ask(present);
-        conversation.heard(present.notifications());
+        runner.heard(present.notifications());
         return true;
     }
 
@@ -448,7 +447,7 @@ public final class PostgresSession implements Runnable {
      * claimants have not released yet.
      */
     public CompletableFuture<Void> close(Consumer<List<Key>> unreleased) {
-        conversation.close(unreleased);
+        runner.close(unreleased);
         closing = true;
         connector.cancel(); // without a connection there is nothing to give back
         return finished;
@@ -473,7 +472,7 @@ public final class PostgresSession implements Runnable {
 
     @Override
     public void run() {
-        while (!conversation.isFinished()) {
+        while (!runner.isFinished()) {
             try {
                 become(lastProblem == null ? Condition.connecting() : Condition.connecting(lastProblem));
                 converse(connect());
@@ -499,7 +498,7 @@ public final class PostgresSession implements Runnable {
         long timeoutMillis = logIns.limitMillis();
         Connector.Link link = logIns.urgently(() -> {
             doInbox();
-            if (hasReservedRun && !conversation.takesBack()) {
+            if (hasReservedRun && !runner.takesBack()) {
                 refuseQuestions(notConnected()); // these attempts may go on for minutes
             }
             return isUrgent();
@@ -508,16 +507,16 @@ public final class PostgresSession implements Runnable {
             link.connection().setNetworkTimeout(Runnable::run, (int) (lease.replyLimit() / 1_000_000));
             PoolerCheck poolerCheck = new PoolerCheck(link.connection(), connector, timeoutMillis, room);
             Admission.Admitted admitted =
-                    new Admission(link.connection(), settings, poolerCheck).admit(mark, conversation::sawOtherLease);
+                    new Admission(link.connection(), settings, poolerCheck).admit(mark, runner::sawOtherLease);
             SessionConnection made =
-                    new SessionConnection(link, settings, admitted.timeline(), admitted.ledger(), conversation);
+                    new SessionConnection(link, settings, admitted.timeline(), admitted.ledger(), runner);
             String url =
                     Objects.requireNonNullElse(link.connection().getMetaData().getURL(), "");
             jdbcUrl = Optional.of(url);
             if (listens) {
                 lifelines.connected(url);
             }
-            if (!conversation.takesBack()) {
+            if (!runner.takesBack()) {
                 made.requests().warmUp();
             }
             made.requests().readPlaces();
@@ -525,7 +524,7 @@ public final class PostgresSession implements Runnable {
             if (admitted.ledger() != null) {
                 longestLease = admitted.ledger().ceiling();
             }
-            conversation.connected(admitted.backend(), admitted.ledger());
+            runner.connected(admitted.backend(), admitted.ledger());
             nodeNotes.connected();
             mark.admitted();
             readsToWarmUp = LockRequests.WARM_UPS;
@@ -551,7 +550,7 @@ public final class PostgresSession implements Runnable {
     /** Loads the code of a takeover. The reported hang-up has no effect, because no process has that random run id. */
     private void rehearse() {
         if (listens) {
-            post(() -> conversation.hungUp(RunId.random()));
+            post(() -> runner.hungUp(RunId.random()));
         }
         TakeoverRehearsal.once(time, listens);
     }
@@ -563,18 +562,18 @@ public final class PostgresSession implements Runnable {
         while (true) {
             doInbox();
             readNotes(present);
-            Request request = conversation.next();
+            Request request = runner.next();
             if (request != null) {
                 if (request instanceof Request.Clean || request instanceof Request.Unlock) {
                     say(present); // a text may name the node that is to get the key
                 }
                 Sent sent = Sent.now(time); // before anything is sent: trust counts from here
                 Reply reply = execute(present, request);
-                conversation.replied(request, reply, sent, present.notifications());
+                runner.replied(request, reply, sent, present.notifications());
                 if (request instanceof Request.Beat && reply instanceof Reply.Checked checked && checked.good()) {
                     tellOf(sent);
-                    if (conversation.starting() <= neighbours.keepOnly(conversation::settles)) {
-                        obstacle.idle(time.nanos(), conversation.round());
+                    if (runner.starting() <= neighbours.keepOnly(runner::settles)) {
+                        obstacle.idle(time.nanos(), runner.round());
                     }
                     showCondition();
                 }
@@ -587,29 +586,29 @@ public final class PostgresSession implements Runnable {
                 continue; // a check may be due
             }
             showCondition();
-            OptionalLong question = conversation.takeQuestion();
+            OptionalLong question = runner.takeQuestion();
             if (question.isPresent()) {
-                present.answer(question.getAsLong(), conversation.presences());
-            } else if (conversation.isFinished()) {
+                present.answer(question.getAsLong(), runner.presences());
+            } else if (runner.isFinished()) {
                 sendTexts(present); // a last text may announce that this node has no singletons left
                 connection = null;
                 present.close();
                 return;
             } else if (!sendTexts(present) && !answerOne(present) && inbox.isEmpty() && !getReady(present)) {
-                long notesIn = conversation.takesBack() ? Intervals.takeBackRetry(lease) : nodeNotes.dueIn();
-                conversation.heard(present.await(Math.min(conversation.wakeAt() - time.nanos(), notesIn)));
+                long notesIn = runner.takesBack() ? Intervals.takeBackRetry(lease) : nodeNotes.dueIn();
+                runner.heard(present.await(Math.min(runner.wakeAt() - time.nanos(), notesIn)));
             }
         }
     }
 
     private void readNotes(SessionConnection present) throws SQLException {
-        if (!conversation.takesBack() && nodeNotes.readIfDue(present.notes())) {
+        if (!runner.takesBack() && nodeNotes.readIfDue(present.notes())) {
             showCondition();
         }
     }
 
     private Reply execute(SessionConnection present, Request request) throws SQLException, RefusedException {
-        List<LockId> interrupted = conversation.interruptedOf(request);
+        List<LockId> interrupted = runner.interruptedOf(request);
         if (request instanceof Request.Try && interrupted.isEmpty() && nodeNotes.forbidsNewKeys()) {
             return new Reply.Got(Set.of(), true, 0); // these locks count as held by another session
         }
@@ -621,11 +620,11 @@ public final class PostgresSession implements Runnable {
             }
         }
         try {
-            Reply reply = present.requests().execute(request, conversation.runsKeys());
+            Reply reply = present.requests().execute(request, runner.runsKeys());
             Optional<Problem> met = present.requests().takeObstacle();
             if (met.isPresent()) {
                 obstacle.met(met.get(), time.nanos());
-            } else if (request instanceof Request.Run && interrupted.isEmpty() && conversation.isAnnouncing()) {
+            } else if (request instanceof Request.Run && interrupted.isEmpty() && runner.isAnnouncing()) {
                 obstacle.overcome();
                 showCondition();
             }
@@ -640,10 +639,10 @@ public final class PostgresSession implements Runnable {
 
     /** Takes one step that makes a later takeover faster. Returns false if there is nothing left to do. */
     private boolean getReady(SessionConnection present) throws SQLException, RefusedException {
-        if (conversation.takesBack()) {
+        if (runner.takesBack()) {
             return false;
         }
-        OptionalLong last = conversation.tokenToExceed();
+        OptionalLong last = runner.tokenToExceed();
         return (last.isPresent() && present.requests().makeToken(last.getAsLong()))
                 || warmUpRead(present)
                 || present.requests().warmUpFurther();
@@ -665,7 +664,7 @@ public final class PostgresSession implements Runnable {
 
     /** Publishes the condition of a connected node. */
     private void showCondition() {
-        boolean runsKeys = conversation.runsKeys();
+        boolean runsKeys = runner.runsKeys();
         become(obstacle.condition(runsKeys)
                 .or(() -> nodeNotes.condition(runsKeys))
                 .orElse(new Condition(Condition.Phase.READY, neighbours.problem())));
@@ -678,7 +677,7 @@ public final class PostgresSession implements Runnable {
     /** Reports a check before it extends the holds, so listeners see how much of the earlier lease was left. */
     private void tellOf(Sent check) {
         long now = time.nanos();
-        OptionalLong deadBy = conversation.earliestDeadBy();
+        OptionalLong deadBy = runner.earliestDeadBy();
         OptionalLong left = deadBy.isPresent() ? OptionalLong.of(deadBy.getAsLong() - now) : deadBy;
         checks.tell(new Check(now - check.at(), left));
     }
@@ -690,7 +689,7 @@ public final class PostgresSession implements Runnable {
 
     /** Watches the processes that run keys wanted here. */
     private void watch() {
-        Optional<Set<Announcement>> runners = conversation.takeRunners();
+        Optional<Set<Announcement>> runners = runner.takeRunners();
         if (runners.isPresent()) {
             lifelines.watch(runners.get().stream().map(AnnouncementFormat::wire).collect(Collectors.toSet()));
         }
@@ -730,7 +729,7 @@ public final class PostgresSession implements Runnable {
         }
         lastProblem = problem;
         outageSince = outageSince.isPresent() ? outageSince : OptionalLong.of(time.nanos());
-        conversation.disconnected(Problems.endsHolds(problem) ? Loss.REVOKED : Loss.DISCONNECTED);
+        runner.disconnected(Problems.endsHolds(problem) ? Loss.REVOKED : Loss.DISCONNECTED);
         watch();
         boolean refused = Problems.isRefusal(problem);
         if (!closing && !problem.code().equals(lastLogged)) {
@@ -750,7 +749,7 @@ public final class PostgresSession implements Runnable {
     private void pause(long nanos) {
         long until = time.nanos()
                 + Intervals.jittered(nanos, ThreadLocalRandom.current().nextDouble());
-        while (!conversation.isFinished()) {
+        while (!runner.isFinished()) {
             doInbox();
             refuseQuestions(notConnected());
             long left = until - time.nanos();

@@ -61,7 +61,7 @@ public final class SessionConnection {
             SessionSettings settings,
             Timeline timeline,
             @Nullable LedgerAccess access,
-            Conversation conversation)
+            ProtocolRunner runner)
             throws SQLException {
         this.link = link;
         this.connection = link.connection();
@@ -69,8 +69,7 @@ public final class SessionConnection {
         this.waker = link.waker();
         this.text = DatabaseEncoding.of(connection);
         this.channel = settings.channel();
-        LedgerRequests ledger =
-                access == null ? null : new LedgerRequests(this, access, timeline, conversation, settings);
+        LedgerRequests ledger = access == null ? null : new LedgerRequests(this, access, timeline, runner, settings);
         this.requests = new LockRequests(this, settings, timeline, ledger);
         this.notes = access == null
                 ? null

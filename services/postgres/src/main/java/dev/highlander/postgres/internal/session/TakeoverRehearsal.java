@@ -59,7 +59,7 @@ final class TakeoverRehearsal implements Claimant {
     private final @Nullable Announcement other;
 
     private final Time time;
-    private final Conversation conversation;
+    private final ProtocolRunner runner;
     private int started;
 
     /** @param listens whether this node asks others whether they live */
@@ -67,7 +67,7 @@ final class TakeoverRehearsal implements Claimant {
         this.time = time;
         this.other = listens ? new Announcement(RunId.random(), ListenAddress.of(HERE)) : null;
         PostgresProtocol protocol = new PostgresProtocol(Lease.DEFAULT, LockId.of(0), () -> 0);
-        this.conversation = new Conversation(Lease.DEFAULT, time, protocol, Runnable::run, () -> {});
+        this.runner = new ProtocolRunner(Lease.DEFAULT, time, protocol, Runnable::run, () -> {});
     }
 
     /** Runs once in a JVM, on a thread of its own, and not with the clocks of a test. */
@@ -90,20 +90,20 @@ final class TakeoverRehearsal implements Claimant {
 
     /** Returns the number of starts. */
     int run() throws RefusedException {
-        conversation.connected(OURS, null);
-        Claim claim = conversation.claim(Key.number(1), lock, this, true);
+        runner.connected(OURS, null);
+        Claim claim = runner.claim(Key.number(1), lock, this, true);
         String run = "run " + lock.wire() + " 1 " + Lease.DEFAULT.length().toMillis();
         if (other == null) {
             hear(THEIRS, run + " beats");
         } else {
             hear(THEIRS, run + " " + AnnouncementFormat.wire(other));
-            conversation.hungUp(other.run());
-            conversation.certified(other.run());
+            runner.hungUp(other.run());
+            runner.certified(other.run());
         }
         hear(THEIRS, "clean " + lock.wire() + " 1");
-        for (Request request = conversation.next(); request != null && started < TIMES; request = conversation.next()) {
+        for (Request request = runner.next(); request != null && started < TIMES; request = runner.next()) {
             Sent sent = Sent.now(time);
-            conversation.replied(request, answer(request), sent, saidBy(request));
+            runner.replied(request, answer(request), sent, saidBy(request));
         }
         claim.withdraw();
         return started;
@@ -159,7 +159,7 @@ final class TakeoverRehearsal implements Claimant {
     }
 
     private void hear(int sender, String payload) {
-        conversation.heard(messages(sender, payload));
+        runner.heard(messages(sender, payload));
     }
 
     private static List<SessionConnection.Notification> messages(int sender, String... payloads) {

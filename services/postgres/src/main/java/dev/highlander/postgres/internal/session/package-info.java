@@ -10,7 +10,7 @@
  *
  * <ol>
  *   <li>A {@code Connector} opens the connection, and {@code Admission} checks that it may hold locks.
- *   <li>The thread asks {@code Conversation}, which runs the protocol without I/O, for the next request.
+ *   <li>The thread asks {@code ProtocolRunner}, which runs the protocol without I/O, for the next request.
  *   <li>{@code LockRequests} executes it with the statements of {@code Sql}. With a ledger, {@code LedgerRequests} and
  *       {@code LedgerSql} replace some of them.
  *   <li>The reply and the notifications go back to the conversation, which tells the claimants.

@@ -72,8 +72,8 @@ final class ExploreImage extends Image {
         rule(SKIP, "ExploreNode.claimant", "ExploreNode.latest");
         rule(SKIP, "ExploreSingleton.nanos", "ExploreSingleton.outside", "ExploreSingleton.claim");
         rule(SKIP, "PostgresProtocol.lease", "Tenures.leaseLock", "TrySchedule.lease", "TrySchedule.random");
-        rule(SKIP, "Conversation.lease", "Conversation.time", "Conversation.confirmed");
-        rule(SKIP, "Conversation.texts", "Conversation.say", "Conversation.settlesAfterFailure");
+        rule(SKIP, "ProtocolRunner.lease", "ProtocolRunner.time", "ProtocolRunner.confirmed");
+        rule(SKIP, "ProtocolRunner.texts", "ProtocolRunner.say", "ProtocolRunner.settlesAfterFailure");
         rule(
                 SKIP,
                 "Trust.time",
@@ -89,7 +89,7 @@ final class ExploreImage extends Image {
         rule(NUMBER, "TrySchedule.nextLook");
         rule(SKIP, "Tenures.byPhase", "Tenures.givenUp", "Tenures.digest");
         rule(SKIP, "LastHeard.latest", "LastHeard.runners");
-        rule(SKIP, "TakeBack.lease", "TakeBack.tenures", "TakeBack.former", "Back.former", "Conversation.takenBack");
+        rule(SKIP, "TakeBack.lease", "TakeBack.tenures", "TakeBack.former", "Back.former", "ProtocolRunner.takenBack");
         rule(when(ExploreImage::takesBack, DUE), "TakeBack.roundAt");
         rule(when(ExploreImage::takesBack, PLAIN), "TakeBack.tried", "TakeBack.untried");
         rule(SKIP, "PostgresProtocol.claimsThatStopOnOutage", "Granted.isInterrupted");
@@ -100,7 +100,7 @@ final class ExploreImage extends Image {
         // Only reservations use it.
         rule(SKIP, "Tenure.ended", "Granted.endedToken", "Tenures.shared");
         // What the ledger tells people.
-        rule(SKIP, "Conversation.keysByLock", "Conversation.endings");
+        rule(SKIP, "ProtocolRunner.keysByLock", "ProtocolRunner.endings");
         rule(when(ExploreImage::isTimed, PLAIN), "ExploreNode.sent");
         // Counters: the next number is one that nobody has.
         rule(SKIP, "PostgresProtocol.lastHold", "ExploreNode.lastClaim", "Claimants.lastClaim");
@@ -113,7 +113,7 @@ final class ExploreImage extends Image {
         rule(when(held -> phaseOf(held).equals("SETTLING"), DUE), "Tenure.startNotBefore");
         rule(DUE, "PostgresProtocol.openAt", "PostgresProtocol.beginsAt");
         rule(HOLD, "Tenure.id", "Granted.number");
-        rule(VALUES, "Tenures.tenures", "Conversation.grantsByHold", "Claimants.holds");
+        rule(VALUES, "Tenures.tenures", "ProtocolRunner.grantsByHold", "Claimants.holds");
         rule(when(post -> get(post, "hold") == null, PLAIN), "Post.number");
         rule(NUMBER, "Tenure.token", "Term.token", "ServiceHold.token");
         rule(when(said -> !(Boolean) get(said, "clean"), NUMBER), "Said.token");
@@ -121,7 +121,7 @@ final class ExploreImage extends Image {
         // The end of a hold's lease is all that becomes of its grant and the session's checks, once it is made.
         rule((image, owner, value) -> END_OF_LEASE.write(image, owner, ((Hold) owner).deadBy()), "Granted.trust");
         rule(SKIP, "Granted.startNotBefore");
-        rule(when(ExploreImage::hasNewHolds, PLAIN), "Conversation.trust");
+        rule(when(ExploreImage::hasNewHolds, PLAIN), "ProtocolRunner.trust");
         rule(
                 SKIP,
                 "SingletonMachine.startedAt",

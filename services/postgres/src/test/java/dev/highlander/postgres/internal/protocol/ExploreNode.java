@@ -13,9 +13,9 @@ import dev.highlander.lock.Loss;
 import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.internal.protocol.ExploreConfig.Promise;
 import dev.highlander.postgres.internal.protocol.SimOptions.Mistake;
-import dev.highlander.postgres.internal.session.Conversation;
 import dev.highlander.postgres.internal.session.LedgerAccess;
 import dev.highlander.postgres.internal.session.LedgerTable;
+import dev.highlander.postgres.internal.session.ProtocolRunner;
 import dev.highlander.postgres.internal.session.RefusedException;
 import dev.highlander.postgres.internal.session.SessionConnection;
 import dev.highlander.spi.Sent;
@@ -94,7 +94,7 @@ final class ExploreNode implements ExploreSingleton.Outside {
     private final Lease lease;
     private final ExploreTime time = new ExploreTime();
     private final PostgresProtocol protocol;
-    private final Conversation conversation;
+    private final ProtocolRunner conversation;
     private final ExploreSingleton singleton;
     private final ArrayDeque<Post> inbox = new ArrayDeque<>();
     private final Map<Long, Claim> claims = new HashMap<>();
@@ -132,7 +132,7 @@ final class ExploreNode implements ExploreSingleton.Outside {
         if (config.ways().contains(ExploreConfig.Way.ANNOUNCED_CHECKS)) {
             protocol.announcingBeats();
         }
-        this.conversation = new Conversation(lease, time, protocol, this::execute, () -> {});
+        this.conversation = new ProtocolRunner(lease, time, protocol, this::execute, () -> {});
         this.singleton = new ExploreSingleton(lease, lease.nanos() / 10, 1, time::nanos, this);
         singleton.tick();
         doInbox();

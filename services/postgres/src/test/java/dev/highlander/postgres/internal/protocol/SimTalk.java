@@ -5,8 +5,8 @@ import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
 import dev.highlander.postgres.internal.protocol.SimOptions.Mistake;
-import dev.highlander.postgres.internal.session.Conversation;
 import dev.highlander.postgres.internal.session.Problems;
+import dev.highlander.postgres.internal.session.ProtocolRunner;
 import dev.highlander.postgres.internal.session.RefusedException;
 import dev.highlander.postgres.internal.session.SessionConnection;
 import dev.highlander.spi.Sent;
@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * What {@code PostgresSession} is to a real process: connects, executes what the real {@link Conversation} asks for, one
+ * What {@code PostgresSession} is to a real process: connects, executes what the real {@link ProtocolRunner} asks for, one
  * request at a time, and brings it what comes. Where that thread would block, this one's state says what it waits for.
  */
 final class SimTalk {
@@ -74,7 +74,7 @@ final class SimTalk {
     private final Time time;
     private final SimMember member;
     private final Lease lease;
-    private final Conversation conversation;
+    private final ProtocolRunner conversation;
     private final Consumer<Request> asking;
     private Consumer<Set<Announcement>> names = all -> {};
     private final ArrayDeque<Runnable> inbox = new ArrayDeque<>();
@@ -115,7 +115,7 @@ final class SimTalk {
         this.member = member;
         this.lease = member.lease();
         this.asking = asking;
-        this.conversation = new Conversation(lease, time, protocol, this::execute, this::confirmed);
+        this.conversation = new ProtocolRunner(lease, time, protocol, this::execute, this::confirmed);
     }
 
     /** {@code who} is told whom to ask whether it lives. */
@@ -181,11 +181,11 @@ final class SimTalk {
     }
 
     /** Does {@code work} on the session's thread as soon as that does not block. */
-    void post(Consumer<Conversation> work) {
+    void post(Consumer<ProtocolRunner> work) {
         execute(() -> work.accept(conversation));
     }
 
-    Conversation conversation() {
+    ProtocolRunner conversation() {
         return conversation;
     }
 

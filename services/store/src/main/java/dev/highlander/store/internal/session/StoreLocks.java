@@ -1,7 +1,7 @@
 package dev.highlander.store.internal.session;
 
+import dev.highlander.internal.shared.KeyCollisionWatch;
 import dev.highlander.internal.shared.ReservingStore;
-import dev.highlander.internal.shared.SharedKeys;
 import dev.highlander.lock.Check;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
@@ -47,7 +47,7 @@ public final class StoreLocks implements Locks {
     private final String where;
     private final StoreSession session;
     private final JobRecords jobRecords;
-    private final SharedKeys sharedKeys;
+    private final KeyCollisionWatch collisions;
     private volatile boolean closed;
 
     public StoreLocks(
@@ -76,8 +76,8 @@ public final class StoreLocks implements Locks {
                         time,
                         new StoreReservations(reserving, session, rules, sharedNames, namespace, time))
                 : Shelf.jobs(session::store, namespace, time);
-        this.sharedKeys = new SharedKeys(namespace, session.conditions, Troubles.LOG);
-        sharedKeys.watch(this, application);
+        this.collisions = new KeyCollisionWatch(namespace, session.conditions, Troubles.LOG);
+        collisions.watch(this, application);
     }
 
     @Override
@@ -86,7 +86,7 @@ public final class StoreLocks implements Locks {
         if (closed) {
             throw new IllegalStateException("These locks are closed. Open new ones to claim " + key + ".");
         }
-        return sharedKeys.add(
+        return collisions.add(
                 key,
                 session.claim(key, nameOf(key), sharedNames.apply(key.normal()).isPresent(), claimant));
     }

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  * <p>Each write publishes a hint. That of a plain heartbeat has all that has changed, and any other makes the view read. A hint can only
  * show that another node still lives, so a false one delays a takeover at worst.
  */
-final class Hints {
+final class HeartbeatFeed {
     private static final String LIFE = "highlander-run-";
     private static final String SEAL = "seal";
     private static final Pattern HEARTBEAT =
@@ -26,7 +26,7 @@ final class Hints {
     private final Map<String, Item> lives = new HashMap<>();
 
     /** The heartbeats of {@code ownLives} must be read, because their hints arrive before a majority has acknowledged them. */
-    Hints(Set<String> ownLives) {
+    HeartbeatFeed(Set<String> ownLives) {
         this.ownLives = ownLives;
     }
 

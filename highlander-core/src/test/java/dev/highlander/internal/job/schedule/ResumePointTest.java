@@ -23,7 +23,7 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /** The rules for going on in another term, step by step. */
-class TakeoverTest {
+class ResumePointTest {
     @Test
     void the_latest_tick_of_a_takeover_runs_late() {
         OneJob job = new OneJob(EACH_MINUTE).termAt(205);

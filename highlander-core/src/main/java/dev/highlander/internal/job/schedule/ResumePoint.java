@@ -21,7 +21,7 @@ import java.util.OptionalLong;
  *
  * <p>This class is not final, so that tests can drop each rule.
  */
-public class Takeover {
+public class ResumePoint {
     private static final long MINUTE = 60_000;
     private static final long HOUR = 60 * MINUTE;
 
@@ -43,7 +43,7 @@ public class Takeover {
      */
     public record Found(boolean stored, Optional<JobRecord> record, OptionalLong former, boolean restored) {}
 
-    Takeover(JobTerm term) {
+    ResumePoint(JobTerm term) {
         this.term = term;
         this.ticks = term.ticks();
         this.schedule = term.spec().schedule();

@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * <p>That thread asks {@link #next} for a request, executes it, and passes the reply to {@link #replied}. Without a
  * request, it waits until {@link #wakeAt}, and passes notifications to {@link #heard}.
  */
-public final class Conversation {
+public final class ProtocolRunner {
     /** The most questions that wait for an answer. The asker of a further one asks again. */
     private static final int MOST_QUESTIONS = 8;
     /** The most locks that are remembered as refused. A sample is enough for a hint in the log. */
@@ -91,7 +91,7 @@ public final class Conversation {
      * @param inbox brings work from any thread to the session's thread
      * @param confirmed runs after each good check
      */
-    public Conversation(Lease lease, Time time, PostgresProtocol protocol, Executor inbox, Runnable confirmed) {
+    public ProtocolRunner(Lease lease, Time time, PostgresProtocol protocol, Executor inbox, Runnable confirmed) {
         this.lease = lease;
         this.time = time;
         this.protocol = protocol;

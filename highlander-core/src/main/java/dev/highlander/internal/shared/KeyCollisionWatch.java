@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Runs {@link Applications} for one node, and reports {@code SHARED_KEY}. It needs no thread, because it acts when the lock service
  * reports a text or a confirmed check.
  */
-public final class SharedKeys {
+public final class KeyCollisionWatch {
     /** Asks for the nodes that claim no key. Nothing else listens in a node without a singleton, so it would seem frozen. */
     public static final String WHO_IS_IDLE = "list-idle";
 
@@ -40,7 +40,7 @@ public final class SharedKeys {
     // Used on the thread of the lock service's listeners.
     private Optional<Problem> shown = Optional.empty();
 
-    public SharedKeys(Namespace namespace, Conditions conditions, System.Logger log) {
+    public KeyCollisionWatch(Namespace namespace, Conditions conditions, System.Logger log) {
         this.namespace = namespace;
         this.conditions = conditions;
         this.log = log;

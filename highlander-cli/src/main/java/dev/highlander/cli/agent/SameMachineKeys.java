@@ -14,13 +14,13 @@ import java.util.Map;
 import java.util.Set;
 
 /** Claims the key of each {@code same-machine} for as long as this agent has one of its jobs. Used under the agent's lock. */
-final class SharedKeys {
+final class SameMachineKeys {
     private final Agent.Parts parts;
     private final Highlander highlander;
     private final Map<Key, SameMachineGroup> machines = new HashMap<>();
     private final Map<Key, Singleton> claimed = new HashMap<>();
 
-    SharedKeys(Agent.Parts parts, Highlander highlander) {
+    SameMachineKeys(Agent.Parts parts, Highlander highlander) {
         this.parts = parts;
         this.highlander = highlander;
     }

@@ -11,12 +11,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class HintsTest {
+class HeartbeatFeedTest {
     static final String LIFE = "highlander-run-other";
     private static final String OWN = "highlander-run-own";
     private static final String KEY = "highlander-key-relay";
 
-    private final Hints hints = new Hints(Set.of(OWN));
+    private final HeartbeatFeed hints = new HeartbeatFeed(Set.of(OWN));
 
     static Content heartbeat(long number) {
         return new Content("node", 1, number, 13, Map.of("lease", "10000", "seal", "s" + number));
@@ -52,6 +52,6 @@ class HintsTest {
     @Test
     void a_heartbeat_with_a_text_is_not_plain() {
         Content said = new Content("node", 1, 3, 13, Map.of("lease", "10000", "seal", "s3", "said", "0\na text"));
-        assertThat(Hints.isPlainHeartbeat(item(LIFE, 2), said)).isFalse();
+        assertThat(HeartbeatFeed.isPlainHeartbeat(item(LIFE, 2), said)).isFalse();
     }
 }
