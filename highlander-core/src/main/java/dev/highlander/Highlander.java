@@ -16,16 +16,14 @@ import dev.highlander.internal.request.Requester;
 import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.singleton.JvmHalt;
 import dev.highlander.internal.singleton.NodeRuntime;
-import dev.highlander.internal.singleton.OfAgent;
 import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.internal.singleton.OpenSingletons;
 import dev.highlander.internal.singleton.OpenSingletons.Closer;
 import dev.highlander.internal.singleton.RestartPolicy;
 import dev.highlander.internal.singleton.RestartPolicy.Intensity;
 import dev.highlander.internal.singleton.SingletonHints;
-import dev.highlander.internal.singleton.SingletonMachine.Policy;
 import dev.highlander.internal.singleton.SingletonMachine.Restarts;
-import dev.highlander.internal.singleton.SingletonRunner;
+import dev.highlander.internal.singleton.SingletonOpener;
 import dev.highlander.internal.singleton.SpecFromTerm;
 import dev.highlander.internal.singleton.StartWithTerm;
 import dev.highlander.internal.status.StatusReader;
@@ -72,9 +70,22 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * try (Highlander highlander = Highlander.connect(url)) {
+ *     highlander.schedule("report", Schedule.cron("30 2 * * *"), run -> report(run.tick()));
  *     highlander.run("mail-relay", term -> mailRelay.loop(term)).await();
  * }
  * }</pre>
+ *
+ * <ul>
+ *   <li><b>Connect</b> by {@link #connect(String)}, or use your own locks by {@link #with(Locks)}. {@link #close} stops everything.
+ *   <li><b>Run</b> a loop by {@link #run}, and a job by {@link #schedule(String, Schedule, JobTask) schedule}. For more control, make a spec
+ *       by {@link #task}, {@link #child}, {@link #tree} or {@link #jobs(String, JobSpec, JobSpec...) jobs}. These four start nothing: give
+ *       the spec to {@link #start(ChildSpec) start}, or to {@link #wrap(ChildSpec) wrap} for a supervisor of yours.
+ *   <li><b>Configure</b> the singletons before you start them, for example by {@link #backoff}, {@link #outlast}, {@link #listener} or
+ *       {@link #preferredNodes}.
+ *   <li><b>Inspect</b> this node by {@link #singletons} and {@link #jobs()}, and all nodes by {@link #status}, {@link #history} and
+ *       {@link #locate(String) locate}.
+ *   <li><b>Operate</b> by {@link #request}, which drains a node, pauses or moves a key, and starts or stops a run.
+ * </ul>
  *
  * <p>Immutable and safe for use by many threads; make one for each lock service. Methods that change a setting, such as
  * {@link #backoff}, return a changed copy.
@@ -110,7 +121,6 @@ public final class Highlander implements AutoCloseable {
         boolean closedByShutdownHook = true;
         boolean ownsLocks;
         boolean storedRequestsOnly;
-        Optional<OfAgent> ofAgent = Optional.empty();
         Optional<Duration> outlast = Optional.empty();
         JvmHalt halt = JvmHalt.real();
         DoubleSupplier random = () -> ThreadLocalRandom.current().nextDouble();
@@ -130,6 +140,8 @@ public final class Highlander implements AutoCloseable {
         this.runtime = runtime;
     }
 
+    // Connect.
+
     /**
      * Connects to the lock service at {@code url}. Returns at once, even if the service is unreachable. {@link #close()}
      * disconnects.
@@ -138,6 +150,7 @@ public final class Highlander implements AutoCloseable {
      *   <li>{@code postgres://user@host/database} or {@code jdbc:postgresql://host/database}: advisory locks, with highlander-postgres
      *   <li>any other JDBC URL, such as {@code jdbc:mysql://host/database}: tables, with highlander-jdbc
      *   <li>{@code kubernetes:}: Leases in the namespace of this pod, with highlander-kubernetes
+     *   <li>{@code redis://host:6379}: Redis or Valkey, with highlander-redis
      *   <li>{@code cluster://name?peers=host:7800}: a peer cluster, with highlander-cluster
      *   <li>{@code file:///directory}: lock files of this machine
      * </ul>
@@ -170,6 +183,202 @@ public final class Highlander implements AutoCloseable {
         change.accept(changed);
         return new Highlander(locks, changed, runtime);
     }
+
+    /**
+     * Closes all {@link #singletons()} and waits for their children. Then closes the locks, if {@link #connect} has opened them.
+     * Idempotent. If a child or a listener calls this, the method starts closing and does not wait. Close a supervisor with
+     * {@linkplain #wrap wrapped} children first, or the supervisor will try to restart them.
+     *
+     * @throws StuckChildException if a child ignores its kill: its key is not released
+     */
+    @Override
+    public void close() {
+        List<OpenSingleton> open =
+                runtime.open().stream().map(OpenSingleton::new).toList();
+        open.forEach(OpenSingleton::beginToClose);
+        StuckChildException stuck = null;
+        CompletableFuture<?> closed = CompletableFuture.completedFuture(null);
+        for (OpenSingleton singleton : open) {
+            try {
+                singleton.close();
+                if (singleton.state() != State.CLOSED) { // The caller is the singleton's child or a listener.
+                    closed = CompletableFuture.allOf(closed, singleton.closed().toCompletableFuture());
+                }
+            } catch (StuckChildException e) {
+                stuck = e;
+            }
+        }
+        if (settings.ownsLocks && closed.isDone()) {
+            locks.close();
+        } else if (settings.ownsLocks) {
+            var unused = closed.thenRun(locks::close);
+        }
+        if (stuck != null) {
+            throw stuck;
+        }
+    }
+
+    // Run.
+
+    /**
+     * Runs {@code task} on one node at a time, under {@code key}. Returns at once. The task runs here when this node is granted the
+     * key, and should end when it is interrupted.
+     *
+     * <p>This is short for {@code start(task(key, task))}, so the task is restarted whether it fails or returns. Use
+     * {@link #start} for a child with settings of its own.
+     *
+     * @throws IllegalStateException if the lock service is closed
+     */
+    public Singleton run(String key, TermTask task) {
+        return start(task(key, task));
+    }
+
+    /**
+     * Runs {@code task} at each tick of {@code schedule}, on one node at a time. Returns at once. The key is {@code name}.
+     *
+     * <pre>{@code
+     * highlander.schedule("report", Schedule.cron("30 2 * * *", zone), run -> report(run.tick()));
+     * }</pre>
+     *
+     * <p>Each tick is recorded before it begins, so it begins at most once. The latest tick that was due during a handover or a
+     * takeover runs late, if there is proof that it never began. {@link #jobs()} tells what has run.
+     *
+     * @throws IllegalStateException if the lock service is closed
+     */
+    public Singleton schedule(String name, Schedule schedule, JobTask task) {
+        return schedule(JobSpec.of(name, schedule, task));
+    }
+
+    /** Like {@link #schedule(String, Schedule, JobTask)}, for a job with settings. This is short for {@code start(jobs(name, job))}. */
+    public Singleton schedule(JobSpec job) {
+        return start(jobs(Objects.requireNonNull(job, "job").name(), job));
+    }
+
+    /** Runs {@code child} on one node at a time, under the key that is its id. */
+    public Singleton start(ChildSpec child) {
+        return start(keyOf(child), child);
+    }
+
+    /**
+     * Runs {@code child} on one node at a time, under {@code key}. Returns at once, even if the lock service is
+     * unreachable. The child runs here when this node is granted the key.
+     *
+     * <p>A child that ends by itself is restarted as its spec says, after a wait in which any node may take over.
+     * Losses and outages do not count as failures, and never end the singleton.
+     *
+     * @throws IllegalArgumentException if the lease is too short for {@link WhenStuck#HALT}
+     * @throws IllegalStateException if the lock service is closed
+     */
+    public Singleton start(Key key, ChildSpec child) {
+        Objects.requireNonNull(key, "key");
+        Objects.requireNonNull(child, "child");
+        if (locks.condition().phase() == Condition.Phase.CLOSED) {
+            throw new IllegalStateException(
+                    "The lock service is closed, so " + key + " can't be claimed. Open a new one.");
+        }
+        Restarts restarts =
+                RestartPolicy.started(child.restart(), settings.intensity, settings.backoff, settings.random);
+        return opener(Closer.HOOK).open(key, child, restarts);
+    }
+
+    /** Wraps {@code child} for a supervisor of yours, so that it runs on one node at a time. The child's id is the key. */
+    @CheckReturnValue
+    public ChildSpec wrap(ChildSpec child) {
+        return wrap(keyOf(child), child);
+    }
+
+    /**
+     * Wraps {@code child} as a child for a supervisor of yours. The supervisor starts the wrapper on every node, and
+     * {@code child} runs on the node that holds {@code key}.
+     *
+     * <p>The wrapper ends when the child ends by itself, and the supervisor decides what follows.
+     * {@link #restartInPlace} and {@link #standAside} describe the exceptions.
+     *
+     * @throws IllegalArgumentException if the lease is too short for {@link WhenStuck#HALT}
+     */
+    @CheckReturnValue
+    public ChildSpec wrap(Key key, ChildSpec child) {
+        Objects.requireNonNull(key, "key");
+        Objects.requireNonNull(child, "child");
+        Restarts restarts = RestartPolicy.wrapped(child.restart(), settings.intensity);
+        SingletonOpener opener = opener(Closer.SUPERVISOR);
+        return child.type(ChildType.SUPERVISOR)
+                .start(() -> opener.open(key, child, restarts).runner());
+    }
+
+    private static Key keyOf(ChildSpec child) {
+        return Key.of(Objects.requireNonNull(child, "child").id());
+    }
+
+    private SingletonOpener opener(Closer closer) {
+        Lease lease = locks.guarantee().lease().orElse(Lease.DEFAULT);
+        if (settings.whenStuck == WhenStuck.HALT && lease.length().compareTo(SHORTEST_LEASE_TO_HALT) < 0) {
+            throw new IllegalArgumentException("A lease of " + lease.length().toMillis()
+                    + " ms is too short for whenStuck(HALT), because halting a JVM can take seconds. Use a lease of at least "
+                    + SHORTEST_LEASE_TO_HALT.toSeconds()
+                    + " s, or whenStuck(REPORT) if every child surely ends when it is interrupted.");
+        }
+        var hints = new SingletonHints.Settings(
+                settings.address,
+                settings.placement,
+                Mobility.NONE,
+                settings.storedRequestsOnly,
+                settings.podLabel,
+                Optional.empty());
+        return new SingletonOpener(
+                locks,
+                runtime,
+                settings.whenStuck,
+                settings.halt,
+                settings.outlast,
+                hints,
+                settings.listeners,
+                settings.closedByShutdownHook ? closer : Closer.SOMEBODY_ELSE,
+                NoProgressException::new);
+    }
+
+    /** Makes the spec of a loop or a job that is handed its term. */
+    @CheckReturnValue
+    public ChildSpec task(String id, TermTask body) {
+        Objects.requireNonNull(body, "body");
+        return child(id, SpecFromTerm.task(id, body));
+    }
+
+    /** Makes the spec of a child from a recipe of your own, which is handed the term. */
+    @CheckReturnValue
+    public ChildSpec child(String id, TermStart recipe) {
+        Objects.requireNonNull(recipe, "recipe");
+        return ChildSpec.of(id, new StartWithTerm(id, recipe));
+    }
+
+    /**
+     * Makes the spec of a supervision tree that is built from its term. The tree's stop has no time limit, unless the
+     * key is lost.
+     */
+    @CheckReturnValue
+    public ChildSpec tree(String id, Function<? super Term, SupervisorSpec> tree) {
+        Objects.requireNonNull(tree, "tree");
+        return child(id, new SpecFromTerm(term -> ChildSpec.tree(id, tree.apply(term)), false))
+                .type(ChildType.SUPERVISOR)
+                .shutdown(Shutdown.forEver());
+    }
+
+    /**
+     * Makes the spec of a child that runs jobs, for jobs that share a key. Give it to {@link #start} or {@link #wrap}. Its grace is
+     * 30 seconds: an orderly stop waits that long before it interrupts a run.
+     *
+     * @throws IllegalArgumentException if two jobs have the same name
+     */
+    @CheckReturnValue
+    public ChildSpec jobs(String id, JobSpec first, JobSpec... more) {
+        return child(
+                        id,
+                        JobsStart.of(
+                                Stream.concat(Stream.of(first), Stream.of(more)).toList()))
+                .shutdown(OpenJob.DEFAULT_GRACE);
+    }
+
+    // Configure.
 
     /** Sets what happens to a child that ignores its kill while its key is lost. */
     @CheckReturnValue
@@ -363,6 +572,27 @@ public final class Highlander implements AutoCloseable {
         return with(changed -> changed.random = numbers);
     }
 
+    // Inspect.
+
+    /**
+     * Returns the status of the jobs of all open {@link #singletons()}, sorted by key and name. Returns at once. A standby reports
+     * them too, a few seconds behind the holder.
+     */
+    public List<JobStatus> jobs() {
+        return runtime.jobs().statuses();
+    }
+
+    /**
+     * Returns the open singletons of this {@code Highlander} and of all its copies, in no particular order. A
+     * {@linkplain #wrap wrapped} child is open once its supervisor has started it.
+     */
+    public List<Singleton> singletons() {
+        return runtime.open().stream()
+                .filter(runner -> runner.state() != State.CLOSED) // a closed runner is listed a moment longer
+                .<Singleton>map(OpenSingleton::new)
+                .toList();
+    }
+
     /**
      * Finds the singleton of {@code key} that is open in this JVM, started or wrapped, on any lock service. If there
      * are several, returns the one whose child is here, or else the one that was opened first.
@@ -393,6 +623,45 @@ public final class Highlander implements AutoCloseable {
     public Locator locate(String key) {
         return locate(Key.of(key));
     }
+
+    /**
+     * Asks the lock service which node holds each key of the namespace, and what is drained or paused. Blocks for this node's first
+     * attempt to connect, and for the answers of other nodes. On a database, this takes a second connection for a moment.
+     *
+     * @throws LocksUnavailableException if the lock service can't be asked
+     * @throws UnsupportedOperationException if it has no {@linkplain Locks#keyDirectory() directory of keys}
+     * @throws IllegalStateException if it is closed
+     */
+    public Status status() throws InterruptedException {
+        refuseIfClosed();
+        try (Access access = NodeAccess.of(locks)) {
+            return StatusReader.read(access);
+        }
+    }
+
+    /**
+     * Reads the status and the latest runs of all jobs of the namespace, also of those that this node does not have. The jobs are
+     * sorted by key and name. Blocks for the store, and for the answers of the nodes that store nothing.
+     *
+     * <p>A record that can't be read is listed with its {@linkplain JobStatus#problem() problem}, under its id if its job is unknown.
+     * Nodes that did not answer are logged as a warning. A program that is not a node uses {@link JobStatus#allOf(String)}.
+     *
+     * @throws LocksUnavailableException if the lock service can't be asked
+     * @throws IllegalStateException if it is closed
+     */
+    public List<JobStatus> history() throws InterruptedException {
+        refuseIfClosed();
+        try (Access access = NodeAccess.of(locks)) {
+            return History.read(access, jobs()).jobsWithGapsLogged();
+        }
+    }
+
+    /** The locks that this {@code Highlander} uses. */
+    public Locks locks() {
+        return locks;
+    }
+
+    // Operate.
 
     /**
      * Sends an operator's request to the nodes, and waits for its effect, for about a minute at most.
@@ -426,12 +695,18 @@ public final class Highlander implements AutoCloseable {
         }
     }
 
-    private Compliance comply(Request request) throws InterruptedException {
-        refuseIfClosed();
-        try (Access access = NodeAccess.of(locks)) {
-            return Requester.with(access, asker(), requester -> requester.comply(request, Optional.of(access.keys())));
+    private void refuseIfClosed() {
+        if (locks.condition().phase() == Condition.Phase.CLOSED) {
+            throw new IllegalStateException(
+                    "The lock service is closed, so other nodes can't be asked. Open a new one.");
         }
     }
+
+    private String asker() {
+        return "node " + locks.node().name();
+    }
+
+    // Deprecated requests.
 
     /**
      * Asks the holder of {@code key} to stop the child and to leave the key to others for a minute. Waits until that node
@@ -551,300 +826,15 @@ public final class Highlander implements AutoCloseable {
         return resume(Key.of(key));
     }
 
+    private Compliance comply(Request request) throws InterruptedException {
+        refuseIfClosed();
+        try (Access access = NodeAccess.of(locks)) {
+            return Requester.with(access, asker(), requester -> requester.comply(request, Optional.of(access.keys())));
+        }
+    }
+
     private Messages messages() {
         refuseIfClosed();
         return Visitors.messages(locks);
-    }
-
-    private void refuseIfClosed() {
-        if (locks.condition().phase() == Condition.Phase.CLOSED) {
-            throw new IllegalStateException(
-                    "The lock service is closed, so other nodes can't be asked. Open a new one.");
-        }
-    }
-
-    private String asker() {
-        return "node " + locks.node().name();
-    }
-
-    /**
-     * Runs {@code task} on one node at a time, under {@code key}. Returns at once. The task runs here when this node is granted the
-     * key, and should end when it is interrupted.
-     *
-     * <p>This is short for {@code start(task(key, task))}, so the task is restarted whether it fails or returns. Use
-     * {@link #start} for a child with settings of its own.
-     *
-     * @throws IllegalStateException if the lock service is closed
-     */
-    public Singleton run(String key, TermTask task) {
-        return start(task(key, task));
-    }
-
-    /**
-     * Runs {@code task} at each tick of {@code schedule}, on one node at a time. Returns at once. The key is {@code name}.
-     *
-     * <pre>{@code
-     * highlander.schedule("report", Schedule.cron("30 2 * * *", zone), run -> report(run.tick()));
-     * }</pre>
-     *
-     * <p>Each tick is recorded before it begins, so it begins at most once. The latest tick that was due during a handover or a
-     * takeover runs late, if there is proof that it never began. {@link #jobs()} tells what has run.
-     *
-     * @throws IllegalStateException if the lock service is closed
-     */
-    public Singleton schedule(String name, Schedule schedule, JobTask task) {
-        return schedule(JobSpec.of(name, schedule, task));
-    }
-
-    /** Like {@link #schedule(String, Schedule, JobTask)}, for a job with settings. This is short for {@code start(jobs(name, job))}. */
-    public Singleton schedule(JobSpec job) {
-        return start(jobs(Objects.requireNonNull(job, "job").name(), job));
-    }
-
-    /**
-     * Makes the spec of a child that runs jobs, for jobs that share a key. Give it to {@link #start} or {@link #wrap}. Its grace is
-     * 30 seconds: an orderly stop waits that long before it interrupts a run.
-     *
-     * @throws IllegalArgumentException if two jobs have the same name
-     */
-    @CheckReturnValue
-    public ChildSpec jobs(String id, JobSpec first, JobSpec... more) {
-        return child(
-                        id,
-                        JobsStart.of(
-                                Stream.concat(Stream.of(first), Stream.of(more)).toList()))
-                .shutdown(OpenJob.DEFAULT_GRACE);
-    }
-
-    /**
-     * Returns the status of the jobs of all open {@link #singletons()}, sorted by key and name. Returns at once. A standby reports
-     * them too, a few seconds behind the holder.
-     */
-    public List<JobStatus> jobs() {
-        return runtime.jobs().statuses();
-    }
-
-    /**
-     * Reads the status and the latest runs of all jobs of the namespace, also of those that this node does not have. The jobs are
-     * sorted by key and name. Blocks for the store, and for the answers of the nodes that store nothing.
-     *
-     * <p>A record that can't be read is listed with its {@linkplain JobStatus#problem() problem}, under its id if its job is unknown.
-     * Nodes that did not answer are logged as a warning. A program that is not a node uses {@link JobStatus#allOf(String)}.
-     *
-     * @throws LocksUnavailableException if the lock service can't be asked
-     * @throws IllegalStateException if it is closed
-     */
-    public List<JobStatus> history() throws InterruptedException {
-        refuseIfClosed();
-        try (Access access = NodeAccess.of(locks)) {
-            return History.read(access, jobs()).jobsWithGapsLogged();
-        }
-    }
-
-    /** Runs {@code child} on one node at a time, under the key that is its id. */
-    public Singleton start(ChildSpec child) {
-        return start(keyOf(child), child);
-    }
-
-    /**
-     * Runs {@code child} on one node at a time, under {@code key}. Returns at once, even if the lock service is
-     * unreachable. The child runs here when this node is granted the key.
-     *
-     * <p>A child that ends by itself is restarted as its spec says, after a wait in which any node may take over.
-     * Losses and outages do not count as failures, and never end the singleton.
-     *
-     * @throws IllegalArgumentException if the lease is too short for {@link WhenStuck#HALT}
-     * @throws IllegalStateException if the lock service is closed
-     */
-    public Singleton start(Key key, ChildSpec child) {
-        Objects.requireNonNull(key, "key");
-        Objects.requireNonNull(child, "child");
-        if (locks.condition().phase() == Condition.Phase.CLOSED) {
-            throw new IllegalStateException(
-                    "The lock service is closed, so " + key + " can't be claimed. Open a new one.");
-        }
-        Restarts restarts =
-                RestartPolicy.started(child.restart(), settings.intensity, settings.backoff, settings.random);
-        return open(key, child, restarts, Closer.HOOK);
-    }
-
-    /** Wraps {@code child} for a supervisor of yours, so that it runs on one node at a time. The child's id is the key. */
-    @CheckReturnValue
-    public ChildSpec wrap(ChildSpec child) {
-        return wrap(keyOf(child), child);
-    }
-
-    /**
-     * Wraps {@code child} as a child for a supervisor of yours. The supervisor starts the wrapper on every node, and
-     * {@code child} runs on the node that holds {@code key}.
-     *
-     * <p>The wrapper ends when the child ends by itself, and the supervisor decides what follows.
-     * {@link #restartInPlace} and {@link #standAside} describe the exceptions.
-     *
-     * @throws IllegalArgumentException if the lease is too short for {@link WhenStuck#HALT}
-     */
-    @CheckReturnValue
-    public ChildSpec wrap(Key key, ChildSpec child) {
-        Objects.requireNonNull(key, "key");
-        Objects.requireNonNull(child, "child");
-        Restarts restarts = RestartPolicy.wrapped(child.restart(), settings.intensity);
-        policy(child, restarts);
-        return child.type(ChildType.SUPERVISOR)
-                .start(() -> open(key, child, restarts, Closer.SUPERVISOR).runner());
-    }
-
-    /**
-     * Returns the open singletons of this {@code Highlander} and of all its copies, in no particular order. A
-     * {@linkplain #wrap wrapped} child is open once its supervisor has started it.
-     */
-    public List<Singleton> singletons() {
-        return runtime.open().stream()
-                .filter(runner -> runner.state() != State.CLOSED) // a closed runner is listed a moment longer
-                .<Singleton>map(OpenSingleton::new)
-                .toList();
-    }
-
-    /** The locks that this {@code Highlander} uses. */
-    public Locks locks() {
-        return locks;
-    }
-
-    /**
-     * Asks the lock service which node holds each key of the namespace, and what is drained or paused. Blocks for this node's first
-     * attempt to connect, and for the answers of other nodes. On a database, this takes a second connection for a moment.
-     *
-     * @throws LocksUnavailableException if the lock service can't be asked
-     * @throws UnsupportedOperationException if it has no {@linkplain Locks#keyDirectory() directory of keys}
-     * @throws IllegalStateException if it is closed
-     */
-    public Status status() throws InterruptedException {
-        refuseIfClosed();
-        try (Access access = NodeAccess.of(locks)) {
-            return StatusReader.read(access);
-        }
-    }
-
-    /**
-     * Closes all {@link #singletons()} and waits for their children. Then closes the locks, if {@link #connect} has opened them.
-     * Idempotent. If a child or a listener calls this, the method starts closing and does not wait. Close a supervisor with
-     * {@linkplain #wrap wrapped} children first, or the supervisor will try to restart them.
-     *
-     * @throws StuckChildException if a child ignores its kill: its key is not released
-     */
-    @Override
-    public void close() {
-        List<OpenSingleton> open =
-                runtime.open().stream().map(OpenSingleton::new).toList();
-        open.forEach(OpenSingleton::beginToClose);
-        StuckChildException stuck = null;
-        CompletableFuture<?> closed = CompletableFuture.completedFuture(null);
-        for (OpenSingleton singleton : open) {
-            try {
-                singleton.close();
-                if (singleton.state() != State.CLOSED) { // The caller is the singleton's child or a listener.
-                    closed = CompletableFuture.allOf(closed, singleton.closed().toCompletableFuture());
-                }
-            } catch (StuckChildException e) {
-                stuck = e;
-            }
-        }
-        if (settings.ownsLocks && closed.isDone()) {
-            locks.close();
-        } else if (settings.ownsLocks) {
-            var unused = closed.thenRun(locks::close);
-        }
-        if (stuck != null) {
-            throw stuck;
-        }
-    }
-
-    /** Makes the spec of a loop or a job that is handed its term. */
-    @CheckReturnValue
-    public ChildSpec task(String id, TermTask body) {
-        Objects.requireNonNull(body, "body");
-        return child(id, SpecFromTerm.task(id, body));
-    }
-
-    /** Makes the spec of a child from a recipe of your own, which is handed the term. */
-    @CheckReturnValue
-    public ChildSpec child(String id, TermStart recipe) {
-        Objects.requireNonNull(recipe, "recipe");
-        return ChildSpec.of(id, new StartWithTerm(id, recipe));
-    }
-
-    /**
-     * Makes the spec of a supervision tree that is built from its term. The tree's stop has no time limit, unless the
-     * key is lost.
-     */
-    @CheckReturnValue
-    public ChildSpec tree(String id, Function<? super Term, SupervisorSpec> tree) {
-        Objects.requireNonNull(tree, "tree");
-        return child(id, new SpecFromTerm(term -> ChildSpec.tree(id, tree.apply(term)), false))
-                .type(ChildType.SUPERVISOR)
-                .shutdown(Shutdown.forEver());
-    }
-
-    private static Key keyOf(ChildSpec child) {
-        return Key.of(Objects.requireNonNull(child, "child").id());
-    }
-
-    private OpenSingleton open(Key key, ChildSpec child, Restarts restarts, Closer closer) {
-        if (child.start() instanceof StartWithTerm start && start.recipe() instanceof OfAgent job) {
-            runtime.copyPauses();
-            return with(changed -> changed.ofAgent = Optional.of(job))
-                    .open(key, child.start(new StartWithTerm(child.id(), job.recipe())), restarts, closer);
-        }
-        Policy policy = policy(child, restarts);
-        if (settings.podLabel != null) {
-            runtime.refuseSharedLabel(settings.podLabel.name(), key);
-        }
-        if (child.start() instanceof StartWithTerm start && start.recipe() instanceof JobsStart recipe) {
-            JobsStart jobs = runtime.openJobs(
-                    key,
-                    recipe,
-                    child.shutdown().nanos(),
-                    settings.storedRequestsOnly,
-                    settings.ofAgent,
-                    settings.outlast);
-            OpenSingleton singleton = open(key, child.start(new StartWithTerm(child.id(), jobs)), policy, closer);
-            var unused = singleton.runner().ended().thenRun(() -> runtime.jobs().close(jobs));
-            return singleton;
-        }
-        return open(key, child, policy, closer);
-    }
-
-    private OpenSingleton open(Key key, ChildSpec child, Policy policy, Closer closer) {
-        var hints = new SingletonHints.Settings(
-                settings.address,
-                settings.placement,
-                settings.ofAgent.map(OfAgent::mobility).orElse(Mobility.NONE),
-                settings.storedRequestsOnly,
-                settings.podLabel,
-                settings.ofAgent.flatMap(OfAgent::machine));
-        SingletonRunner runner = runtime.enter(
-                threads -> new SingletonRunner(key, child, locks, policy, runtime, threads, settings.halt, hints));
-        OpenSingleton singleton = new OpenSingleton(runner);
-        OpenSingletons.add(singleton, settings.closedByShutdownHook ? closer : Closer.SOMEBODY_ELSE);
-        runner.open(singleton, settings.listeners);
-        return singleton;
-    }
-
-    private Policy policy(ChildSpec child, Restarts restarts) {
-        Lease lease = locks.guarantee().lease().orElse(Lease.DEFAULT);
-        if (settings.whenStuck == WhenStuck.HALT && lease.length().compareTo(SHORTEST_LEASE_TO_HALT) < 0) {
-            throw new IllegalArgumentException("A lease of " + lease.length().toMillis()
-                    + " ms is too short for whenStuck(HALT), because halting a JVM can take seconds. Use a lease of at least "
-                    + SHORTEST_LEASE_TO_HALT.toSeconds()
-                    + " s, or whenStuck(REPORT) if every child surely ends when it is interrupted.");
-        }
-        Optional<Duration> progress = child.expectedProgress();
-        return new Policy(
-                child.shutdown().nanos(),
-                lease.stopBudget(),
-                lease.margin(),
-                settings.whenStuck == WhenStuck.HALT,
-                restarts,
-                progress.isPresent() ? progress.get().toNanos() : Long.MAX_VALUE,
-                progress.isPresent() ? NoProgressException::new : null);
     }
 }

@@ -108,7 +108,7 @@ public final class NodeRuntime {
     }
 
     /** Opens the jobs of a singleton, and returns the recipe that runs them. */
-    public JobsStart openJobs(
+    JobsStart openJobs(
             Key key,
             JobsStart recipe,
             long graceNanos,
@@ -137,7 +137,7 @@ public final class NodeRuntime {
     }
 
     /** Makes pauses outlast a restart, if the lock service keeps no notes but can store the records of jobs. */
-    public void copyPauses() {
+    void copyPauses() {
         if (locks.notes().isEmpty()) {
             OptionalRecords.of(locks).ifPresent(standstills::copyPausesTo);
         }
@@ -189,7 +189,7 @@ public final class NodeRuntime {
     }
 
     /** Throws {@link IllegalArgumentException} if the singleton of another key sets a pod label called {@code name}. */
-    public void refuseSharedLabel(String name, Key key) {
+    void refuseSharedLabel(String name, Key key) {
         for (SingletonRunner other : open()) {
             if (other.hints().hasLabel(name)
                     && other.state() != State.CLOSED

@@ -61,6 +61,10 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
             Optional<SameMachineGroup> machine) {
         static final Settings NONE =
                 new Settings(null, Placement.ANYWHERE, Mobility.NONE, false, null, Optional.empty());
+
+        Settings with(OfAgent job) {
+            return new Settings(address, placement, job.mobility(), obeysOnlyStored, label, job.machine());
+        }
     }
 
     private final SingletonRunner runner;

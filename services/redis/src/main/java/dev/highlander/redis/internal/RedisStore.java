@@ -81,7 +81,7 @@ final class RedisStore implements Store, ReservingStore {
         long deadline = primary.deadline();
         try (Link channel = primary.subscribe(deadline)) {
             BlockingQueue<String> news = new LinkedBlockingQueue<>();
-            time.fork("highlander-redis-heartbeats", () -> listen(channel, news));
+            time.fork("highlander-redis-hints", () -> listen(channel, news));
             HeartbeatFeed heartbeats = new HeartbeatFeed(ownLives);
             List<String> position = List.of("", "0");
             do {

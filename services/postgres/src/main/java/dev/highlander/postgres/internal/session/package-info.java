@@ -13,7 +13,7 @@
  *   <li>The thread asks {@code ProtocolRunner}, which runs the protocol without I/O, for the next request.
  *   <li>{@code LockRequests} executes it with the statements of {@code Sql}. With a ledger, {@code LedgerRequests} and
  *       {@code LedgerSql} replace some of them.
- *   <li>The reply and the notifications go back to the conversation, which tells the claimants.
+ *   <li>The reply and the notifications go back to the runner, which tells the claimants.
  *   <li>If the connection fails, its locks are lost. {@code Problems} explains why, and the thread connects again.
  * </ol>
  *

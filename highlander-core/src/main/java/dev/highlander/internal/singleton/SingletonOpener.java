@@ -1,0 +1,84 @@
+package dev.highlander.internal.singleton;
+
+import dev.highlander.SingletonListener;
+import dev.highlander.TermStart;
+import dev.highlander.WhenStuck;
+import dev.highlander.internal.job.JobsStart;
+import dev.highlander.internal.singleton.OpenSingletons.Closer;
+import dev.highlander.internal.singleton.SingletonMachine.Policy;
+import dev.highlander.internal.singleton.SingletonMachine.Restarts;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Locks;
+import dev.highlander.supervisor.ChildSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongFunction;
+
+/**
+ * Makes an open singleton of a child's spec, with the settings of one {@code Highlander}.
+ *
+ * @param hints without the parts that only the job of an agent has
+ * @param noProgress makes a {@code NoProgressException}, because its constructor is package-private
+ */
+public record SingletonOpener(
+        Locks locks,
+        NodeRuntime runtime,
+        WhenStuck whenStuck,
+        JvmHalt halt,
+        Optional<Duration> outlast,
+        SingletonHints.Settings hints,
+        List<SingletonListener> listeners,
+        Closer closer,
+        LongFunction<Throwable> noProgress) {
+
+    public OpenSingleton open(Key key, ChildSpec given, Restarts restarts) {
+        Optional<OfAgent> ofAgent = recipeOf(given, OfAgent.class);
+        ofAgent.ifPresent(any -> runtime.copyPauses());
+        if (hints.label() != null) {
+            runtime.refuseSharedLabel(hints.label().name(), key);
+        }
+        ChildSpec unwrapped =
+                ofAgent.isPresent() ? startedBy(given, ofAgent.get().recipe()) : given;
+        Optional<JobsStart> jobs = recipeOf(unwrapped, JobsStart.class)
+                .map(recipe -> runtime.openJobs(
+                        key, recipe, given.shutdown().nanos(), hints.obeysOnlyStored(), ofAgent, outlast));
+        ChildSpec child = jobs.isPresent() ? startedBy(given, jobs.get()) : unwrapped;
+
+        Policy policy = policy(child, restarts);
+        SingletonHints.Settings allHints = ofAgent.isPresent() ? hints.with(ofAgent.get()) : hints;
+        SingletonRunner runner = runtime.enter(
+                threads -> new SingletonRunner(key, child, locks, policy, runtime, threads, halt, allHints));
+        OpenSingleton singleton = new OpenSingleton(runner);
+        OpenSingletons.add(singleton, closer);
+        runner.open(singleton, listeners);
+        if (jobs.isPresent()) {
+            var unused = runner.ended().thenRun(() -> runtime.jobs().close(jobs.get()));
+        }
+        return singleton;
+    }
+
+    private static <T> Optional<T> recipeOf(ChildSpec child, Class<T> kind) {
+        return child.start() instanceof StartWithTerm start && kind.isInstance(start.recipe())
+                ? Optional.of(kind.cast(start.recipe()))
+                : Optional.empty();
+    }
+
+    private static ChildSpec startedBy(ChildSpec child, TermStart recipe) {
+        return child.start(new StartWithTerm(child.id(), recipe));
+    }
+
+    private Policy policy(ChildSpec child, Restarts restarts) {
+        Lease lease = locks.guarantee().lease().orElse(Lease.DEFAULT);
+        Optional<Duration> progress = child.expectedProgress();
+        return new Policy(
+                child.shutdown().nanos(),
+                lease.stopBudget(),
+                lease.margin(),
+                whenStuck == WhenStuck.HALT,
+                restarts,
+                progress.isPresent() ? progress.get().toNanos() : Long.MAX_VALUE,
+                progress.isPresent() ? noProgress : null);
+    }
+}
