@@ -17,6 +17,7 @@ public sealed interface Action {
     /** Tells a claimant that its child may start. */
     record Start(long hold, long token) implements Action {}
 
+    /** The claimant must stop any child now, within the stop budget of the lease, and then release the hold. */
     record Lose(long hold, Loss why) implements Action {}
 
     /** A hold has lost its session. It keeps its deadline, and no check extends it until {@link Confirm}. */

@@ -29,10 +29,12 @@ package dev.highlander.postgres.internal.protocol;
  *
  * <ul>
  *   <li>It is <em>given up</em>, because its claimant releases it or no longer wants the key. Once no request is under way for it, it goes
- *       to UNLOCKING: by {@code Clean} if its term has begun, and otherwise by {@code Unlock}. Without a lock it simply ends.
+ *       to UNLOCKING: by {@code Clean} from BEGUN or STARTABLE, and otherwise by {@code Unlock}. Without a lock it simply ends.
  *   <li>It is <em>lost</em>, for example because a take-back is too late. It goes to FORFEITED if the session has the lock, and otherwise
  *       to GONE. It stays there until its claimant has stopped any child and releases it. A late grant turns GONE into FORFEITED.
- *   <li>Its session ends. A hold whose child runs goes to INTERRUPTED, even in the middle of a take-back. Any other hold is lost.
+ *       A lost hold never sends {@code clean}, because a later term may have begun meanwhile.
+ *   <li>Its session ends. A hold whose child runs goes to INTERRUPTED, even in the middle of a take-back. Any other hold is lost. So are
+ *       all holds if this node distrusts the session, and those whose claim takes no key back.
  *   <li>The server refuses a request for now. READING, BEGINNING and ANNOUNCING then go back one step.
  * </ul>
  *
@@ -56,14 +58,14 @@ public enum Phase {
     /** The child may run. */
     STARTABLE,
     /**
-     * The lock is being released, and any child has stopped. If a term has begun, the unlock statement also sends {@code clean}.
+     * The lock is being released, and any child has stopped.
      */
     UNLOCKING,
     /** The hold is lost, but this session has the lock. It unlocks when the claimant has released the hold. */
     FORFEITED,
     /** The session has ended, and the child goes on. The next session tries the lock. */
     INTERRUPTED,
-    /** The session has ended. The hold only waits for its claimant to release it. */
+    /** The hold is lost, and has no lock. It only waits for its claimant to release it. */
     GONE;
 
     boolean hasLock() {

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * down before the lock was given back. The ledger can prove the same. If the old holder announced its checks, the settle counts
  * from the last one. {@link PostgresRules} has the rules that safety rests on.
  *
- * <p>A running hold outlasts its session until its stop is due. The next session {@linkplain TakeBack takes its lock back}.
+ * <p>A running hold outlasts a broken connection until its stop is due. The next session {@linkplain TakeBack takes its lock back}.
  *
  * <p>This class starts and stops no child. It reports how long a hold is trusted: for a lease after the last confirmed check was sent. The
  * claimant begins a stop 0.4 leases before that time. So with the default lease of 10 s, checks are 2 s apart, a stop begins 6 s after the
@@ -71,8 +71,9 @@ public class PostgresProtocol {
 
     private static final long NEVER = Long.MAX_VALUE;
 
-    /** The phases without a term in which no request is under way for the lock. */
-    private static final Set<Phase> WITHOUT_TERM = Set.of(Phase.GRANTED, Phase.HEARD, Phase.SETTLING, Phase.FORFEITED);
+    /** The phases that prove nothing about other terms, and in which no request is under way for the lock. */
+    private static final Set<Phase> UNLOCKS_WITHOUT_CLEAN =
+            Set.of(Phase.GRANTED, Phase.HEARD, Phase.SETTLING, Phase.FORFEITED);
 
     /** This node's claims for one lock, in the order in which they are served, and the current hold, if any. */
     private static final class Contest {
@@ -362,9 +363,7 @@ public class PostgresProtocol {
         if (held == null) {
             return 0;
         }
-        return isCertified(held)
-                ? held.previous
-                : held.ended; // one message has named the process and the previous token
+        return isCertified(held) ? held.previous : held.ended; // the certified process has run the previous term
     }
 
     private long previous(Tenure held) {
@@ -671,9 +670,10 @@ public class PostgresProtocol {
             }
             return new Request.Clean(termsOf(clean));
         }
-        // Rule 3: these holds send no "clean". An earlier child may still run, and the next holder would start beside
+        // Rule 3: these holds send no "clean". Another term's child may still run, and the next holder would start
+        // beside
         // it.
-        List<Tenure> unlock = tenures.givenUp(batch, held -> WITHOUT_TERM.contains(held.phase()));
+        List<Tenure> unlock = tenures.givenUp(batch, held -> UNLOCKS_WITHOUT_CLEAN.contains(held.phase()));
         if (!unlock.isEmpty()) {
             unlock.forEach(held -> tenures.become(held, Phase.UNLOCKING));
             return new Request.Unlock(locksOf(unlock));
@@ -773,7 +773,7 @@ public class PostgresProtocol {
         return locks.isEmpty() ? null : new Request.Try(locks);
     }
 
-    /** Whether this node wants the lock and does not hold it. Advisory locks stack, so a second grant would need a second unlock. */
+    /** Whether this node wants the lock and has no hold of it. Advisory locks stack, so a second grant would need a second unlock. */
     private boolean isOpen(LockId lock) {
         Contest contest = contests.get(lock);
         return contest != null && contest.held == null;

@@ -52,7 +52,7 @@ public class PostgresRules {
         return proven ? now : settlesFrom + earlier.settle();
     }
 
-    /** Rule 3: only a term that has begun sends {@code clean}. A hold that is given up earlier is only unlocked. */
+    /** Rule 3: only a term that has begun sends {@code clean}. A hold that is given up earlier, or lost, is only unlocked. */
     boolean saysClean(Phase phase) {
         return phase == Phase.BEGUN || phase == Phase.STARTABLE;
     }

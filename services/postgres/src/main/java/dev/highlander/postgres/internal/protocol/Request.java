@@ -93,7 +93,7 @@ public sealed interface Request {
     /** Writes in the ledger that its namespace is open in the server's history. */
     record Open() implements Request {}
 
-    /** Gives back locks whose terms have not begun, and sends {@code free} for each. */
+    /** Gives back locks without {@code clean}, and sends {@code free} for each. */
     record Unlock(List<LockId> locks) implements Request {}
 
     /**

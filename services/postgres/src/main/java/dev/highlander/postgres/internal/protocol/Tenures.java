@@ -14,9 +14,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** All locks that this session has taken. They are also indexed by phase, because a step must not look at thousands. */
+/** All holds of this node, with or without their locks. They are also indexed by phase, because a step must not look at thousands. */
 final class Tenures {
-    /** A lock that this session has taken for one of its claims. */
+    /** A hold: a lock that a session has taken for one of this node's claims. */
     static final class Tenure {
         final long id;
         final long claim;
