@@ -119,7 +119,11 @@ class ExpressionAsTextTest {
 
     private static void found(ApplicationContextRunner application, Consumer<SingletonBean> check) {
         application.run(context -> assertThat(SingletonBeans.find(
-                        context.getBeanFactory(), context.getBean(Highlander.class), Duration.ofSeconds(30), false))
+                                context.getBeanFactory(),
+                                context.getBean(Highlander.class),
+                                Duration.ofSeconds(30),
+                                false)
+                        .singletons())
                 .singleElement()
                 .satisfies(check));
     }
