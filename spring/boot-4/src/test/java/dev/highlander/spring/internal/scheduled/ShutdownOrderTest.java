@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Scope;
 import org.springframework.context.annotation.ScopedProxyMode;
@@ -60,13 +62,31 @@ class ShutdownOrderTest extends ScheduledFixture {
                 "executor");
     }
 
+    /** Spring 7 pauses a cached test context in this way, but leaves its web server running. */
+    @Test
+    void a_context_that_only_stops_leaves_the_web_server_to_spring() {
+        assertOrder(
+                with(ExportByClient.class),
+                ConfigurableApplicationContext::stop,
+                "run",
+                "client",
+                "listener",
+                "web",
+                "executor");
+    }
+
     private void assertOrder(ApplicationContextRunner application, String... order) {
+        assertOrder(application, ConfigurableApplicationContext::close, order);
+    }
+
+    private void assertOrder(
+            ApplicationContextRunner application, Consumer<ConfigurableApplicationContext> end, String... order) {
         stopped.clear();
         application.run(context -> {
             for (int left = context.getBean(Highlander.class).singletons().size(); left > 0; left--) {
                 assertThat(ran.next()).isEqualTo("began");
             }
-            Thread closing = new Thread(context::close);
+            Thread closing = new Thread(() -> end.accept(context));
             closing.start();
             try {
                 await().atMost(PATIENCE)

@@ -340,7 +340,7 @@ public final class SingletonsLifecycle
         block(
                 () -> {
                     await(loops);
-                    if (early.stream().anyMatch(Closing::hasRun)) {
+                    if (isClosing() && early.stream().anyMatch(Closing::hasRun)) {
                         stopWebServer();
                     }
                     await(early);
@@ -376,7 +376,10 @@ public final class SingletonsLifecycle
                 .flatMap(name -> Stream.of(beans.getDependentBeans(name)));
     }
 
-    /** Does Spring's work ahead of its phase, because that phase comes only after a bean has stopped which a run still needs. */
+    /**
+     * Does Spring's work ahead of its phase, because that phase comes only after a bean has stopped which a run still needs. Call this
+     * only while the context closes: a paused context keeps its server, and would never reopen it.
+     */
     private void stopWebServer() {
         if (beans.getSingleton(WEB_SERVER) instanceof SmartLifecycle server && server.isRunning()) {
             FutureTask<?> idle = new FutureTask<>(() -> null);
