@@ -5,9 +5,12 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.internal.request.MoveMessage;
+import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.job.Schedule;
+import dev.highlander.lock.Key;
 import dev.highlander.testkit.ManualTime;
 import java.time.Duration;
 import java.time.Instant;
@@ -160,6 +163,33 @@ class FailingJobTest {
     void a_placed_key_stays() {
         start(node -> node.preferredNodes("a"), job -> job, "a", "b");
         assertStaysOnItsBrokenNode();
+    }
+
+    @Test
+    void a_move_by_hand_keeps_the_key_only_on_its_target() {
+        start("a", "b", "c");
+        askFormerHolderToLeave(ofSeconds(10), "a");
+        assertStaysOnItsBrokenNode();
+
+        broken.add("b");
+        locks.cutOff("a");
+        time.advance(ofMinutes(5));
+        assertThat(String.join("", runs)).endsWith("abbbcc");
+    }
+
+    @Test
+    void a_step_down_does_not_keep_the_key_on_its_next_holder() {
+        broken.add("a");
+        start("a", "b");
+        askFormerHolderToLeave(ofMinutes(1), "");
+        time.advance(ofMinutes(5));
+
+        assertThat(String.join("", runs)).isEqualTo("aaabb");
+    }
+
+    private void askFormerHolderToLeave(Duration length, String target) {
+        MoveMessage leave = new MoveMessage.Leave("former", Key.of("relay"), length.toNanos(), "anna", target);
+        MessageCodec.send(locks.open("operator").messages().orElseThrow(), MoveMessage.write(List.of(leave)));
     }
 
     @Test

@@ -46,8 +46,11 @@ public interface LocalSingleton {
     /** Whether only the holder of another key claims this one, so that it never has a standby. */
     boolean followsAnotherKey();
 
-    /** A person is moving the key. If it arrives here, the balance must not move it back. */
-    void movesByHand();
+    /**
+     * A person is moving the key. If it arrives here, the balance must not move it back. If this node {@code isTarget}, failed runs
+     * must not move it either.
+     */
+    void movesByHand(boolean isTarget);
 
     /** Stops the child, and leaves the key to the target of a move for {@code nanos}. Zero ends the wait. */
     void makeWay(long nanos, String target);

@@ -88,6 +88,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
 
     private volatile Mobility mobility = Mobility.NONE;
     private volatile boolean isMovedByHand;
+    private volatile boolean isTargetOfMove;
     private volatile long makesWayUntil = Long.MIN_VALUE;
     private volatile boolean opened;
 
@@ -463,7 +464,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     @Override
     public Failures failures() {
         List<OpenJob> jobs = runner.jobs();
-        boolean isPlaced = isMovedByHand
+        boolean isPlaced = (isMovedByHand && isTargetOfMove)
                 || settings.machine().isPresent()
                 || !settings.placement().isAnywhere();
         if (jobs.isEmpty() || isPlaced || !jobs.stream().allMatch(OpenJob::movesWithoutLoss)) {
@@ -482,7 +483,8 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     }
 
     @Override
-    public void movesByHand() {
+    public void movesByHand(boolean isTarget) {
+        isTargetOfMove = isTarget;
         isMovedByHand = true;
     }
 
