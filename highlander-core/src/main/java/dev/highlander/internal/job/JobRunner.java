@@ -234,8 +234,8 @@ final class JobRunner {
                     }
                     if (work == null) {
                         run.stopAnswers.forEach(Runnable::run);
-                    } else if (run.isStopped()) { // the command has ended just before its stop, which covers all its
-                        // processes
+                    } else if (run.isStopped()) {
+// The command has ended just before its stop, which covers all its processes.
                         work.stop(StopReason.SHUTDOWN, Long.MAX_VALUE);
                     }
                 }));

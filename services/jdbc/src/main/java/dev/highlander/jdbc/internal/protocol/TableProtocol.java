@@ -493,8 +493,7 @@ public final class TableProtocol {
         }
         NodeRow dead = beats.dead(now.at());
         if (dead != null && allows(Request.Fence.class)) {
-            // Rule 6: the statement compares the beat, so it fails if that life has had a heartbeat since the last
-            // poll.
+            // Rule 6: the statement compares the beat, so it fails if that life has had another heartbeat.
             return new Request.Fence(dead.life(), dead.beat());
         }
         Request find = nextFind();
@@ -727,8 +726,7 @@ public final class TableProtocol {
             // Rule 1: the first insert may still arrive, and would bring back a life that others have fenced.
             end(life, Loss.DISCONNECTED);
         } else if (request instanceof Request.Take take && isUnknown) {
-            // The take may have succeeded. No child starts without its reply, and the count finds such keys for a
-            // release.
+            // The take may have succeeded. No child starts without its reply, and the count finds such keys.
             wanted.markTried(take);
             readFreeAt = now.at();
             countAt = now.at();

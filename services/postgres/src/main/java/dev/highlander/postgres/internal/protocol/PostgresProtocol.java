@@ -404,8 +404,7 @@ public class PostgresProtocol {
 
     /** The session has ended. Its socket is closed, or is about to be. */
     private void disconnected(Loss why) {
-        // Rule 1: a whole term may begin unheard before the next session, so the last "clean" or "beat" proves nothing
-        // there.
+        // Rule 1: a whole term may begin unheard before the next session, so the last "clean" or "beat" is void.
         if (connected && !rules.evidenceOutlivesSession()) {
             lastHeard.forget();
             heardBeats.forget();
@@ -419,13 +418,11 @@ public class PostgresProtocol {
                 // No child runs under this hold, and the server frees its lock.
                 remove(held);
             } else if (runs && held.takesBack && why == Loss.DISCONNECTED) {
-                // Rule 11: this term has not sent "clean", so whoever gets the lock must settle beyond the child's
-                // deadline.
+                // Rule 11: this term has not sent "clean", so whoever gets the lock must settle.
                 tenures.become(held, Phase.INTERRUPTED);
                 actions.add(new Action.Interrupt(held.id));
             } else {
-                // This also ends a settle. It starts anew with the next grant, because another term may come in
-                // between.
+                // This also ends a settle. The next grant needs its own, as another term may come first.
                 if (held.phase() != Phase.FORFEITED && held.phase() != Phase.GONE) {
                     actions.add(new Action.Lose(held.id, why));
                 }
@@ -670,9 +667,7 @@ public class PostgresProtocol {
             }
             return new Request.Clean(termsOf(clean));
         }
-        // Rule 3: these holds send no "clean". Another term's child may still run, and the next holder would start
-        // beside
-        // it.
+        // Rule 3: these holds send no "clean". Another term's child may run, and the next holder would not wait.
         List<Tenure> unlock = tenures.givenUp(batch, held -> UNLOCKS_WITHOUT_CLEAN.contains(held.phase()));
         if (!unlock.isEmpty()) {
             unlock.forEach(held -> tenures.become(held, Phase.UNLOCKING));
@@ -897,8 +892,8 @@ public class PostgresProtocol {
             Contest contest = contest(lock);
             Tenure earlier = contest.held;
             if (earlier != null && !earlier.phase().hasLock()) {
-                // A take-back. If the hold was lost while the try was under way, its stop has begun and is never
-                // cancelled.
+                // A take-back. If the hold was lost while the try was under way, its stop goes on.
+                // If it was also released, the grant makes a new hold below.
                 tenures.become(earlier, tenures.isUnconfirmed(earlier) ? Phase.GRANTED : Phase.FORFEITED);
                 continue;
             }
