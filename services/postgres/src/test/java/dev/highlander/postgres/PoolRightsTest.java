@@ -101,6 +101,18 @@ final class PoolRightsTest {
     }
 
     @Test
+    void the_name_of_a_schema_stays_text() throws Exception {
+        String schema = "a$highlander$'\\b";
+        createLogins("inherit");
+        execute("alter schema orders rename to \"" + schema + "\"");
+        HikariDataSource pool = pool(url("LOGIN"));
+        pool.setSchema(schema);
+
+        assertThat(ready(node().dataSource(pool), false).jobRecords().replace(ID, "", "one"))
+                .isTrue();
+    }
+
+    @Test
     void a_table_that_the_login_can_use_comes_before_an_older_one_of_the_pool() throws Exception {
         createLogins("noinherit");
         createRecords("orders", "APP");

@@ -157,9 +157,10 @@ public enum SideTables {
     /** Creates this table without a ledger, unless another node has just created it in any schema. */
     public void createOnly(Connection connection, String schema, PoolRights pool, long lockMillis) throws SQLException {
         Creator creator = pool.creatorIn(connection, schema);
-        String block = "do $highlander$ begin if not exists ("
+        String body = "begin if not exists ("
                 + EVERYWHERE.replace("?", "'" + table + "'") + ") then "
-                + String.join("; ", creation(schema, creator)) + "; end if; end $highlander$";
+                + String.join("; ", creation(schema, creator)) + "; end if; end";
+        String block = "do E'" + body.replace("\\", "\\\\").replace("'", "''") + "'"; // a name could end a dollar quote
         createAlone(connection, creator, lockMillis, List.of(block));
     }
 
