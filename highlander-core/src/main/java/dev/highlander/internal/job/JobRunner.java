@@ -235,7 +235,7 @@ final class JobRunner {
                     if (work == null) {
                         run.stopAnswers.forEach(Runnable::run);
                     } else if (run.isStopped()) {
-// The command has ended just before its stop, which covers all its processes.
+                        // The command has ended just before its stop, which covers all its processes.
                         work.stop(StopReason.SHUTDOWN, Long.MAX_VALUE);
                     }
                 }));

@@ -12,7 +12,6 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -23,7 +22,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
-import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,9 +52,6 @@ public final class SingletonsLifecycle
                 SmartApplicationListener {
     public static final String BEAN = "highlanderSingletons";
 
-    /** The bean of Boot 3 and 4 that refuses new requests, and waits for those in progress. */
-    private static final String WEB_SERVER = "webServerGracefulShutdown";
-
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
 
     private final Highlander highlander;
@@ -65,6 +60,7 @@ public final class SingletonsLifecycle
     private final Optional<String> advice;
     private final Consumer<List<String>> refreshProblems;
     private final int phase;
+    private final StopOrder order;
     private final Optional<RunsLifecycle> runs;
     private final Duration patienceOfSpring;
     private final boolean anewEachTerm;
@@ -115,6 +111,7 @@ public final class SingletonsLifecycle
         this.advice = advice;
         this.refreshProblems = refreshProblems;
         this.phase = phase;
+        this.order = new StopOrder(beans, phase);
         this.runs = runs;
         this.patienceOfSpring = patienceOfSpring;
         this.patience = patienceOfSpring;
@@ -135,7 +132,7 @@ public final class SingletonsLifecycle
         SingletonBeans.Found all = SingletonBeans.find(beans, highlander, patienceOfSpring, anewEachTerm);
         List<SingletonBean> found = all.singletons();
         for (SingletonBean singleton : found) {
-            stopBefore(singleton.bean());
+            order.stopBefore(singleton.bean());
         }
         found.stream().filter(each -> each.scheduled() == null).forEach(this::warnOfLongStop);
         if (!found.isEmpty()) {
@@ -171,8 +168,8 @@ public final class SingletonsLifecycle
                 .flatMap(this::ownersOf)
                 .distinct()
                 .flatMap(owner ->
-                        lifecyclesUsedBy(owner, other -> other == phase).filter(used -> !used.equals(owner)))
-                .forEach(this::dependOn);
+                        order.lifecyclesUsedBy(owner, other -> other == phase).filter(used -> !used.equals(owner)))
+                .forEach(order::dependOn);
     }
 
     /** Checks {@code next}, and then swaps the two scheduled singletons. It waits for a run without the monitor, which a shutdown needs. */
@@ -217,42 +214,6 @@ public final class SingletonsLifecycle
                             + " after the start, and its class was not known before. Let its @Bean method return that class,"
                             + " or register the bean before the start.",
                     annotations.origin());
-        }
-    }
-
-    /**
-     * Makes Spring stop and destroy {@code bean} after the singletons, together with the beans of this phase that {@code bean}
-     * uses. Spring orders a phase by dependencies, but follows them only through lifecycle beans, so this registers the indirect ones.
-     */
-    private void stopBefore(String bean) {
-        dependOn(bean);
-        lifecyclesUsedBy(bean, other -> other == phase).forEach(this::dependOn);
-    }
-
-    /** Returns the lifecycle beans of these phases among {@code bean} and all beans that it uses, even indirectly. */
-    private Stream<String> lifecyclesUsedBy(String bean, IntPredicate phases) {
-        Set<String> used = new LinkedHashSet<>();
-        collectUsed(bean, used);
-        return used.stream()
-                .filter(name -> beans.getSingleton(name) instanceof SmartLifecycle lifecycle
-                        && phases.test(lifecycle.getPhase()));
-    }
-
-    private void collectUsed(String bean, Set<String> used) {
-        if (!bean.equals(BEAN) && used.add(bean)) {
-            Stream.of(bean, ScopedProxyUtils.getTargetBeanName(bean))
-                    .flatMap(name -> Stream.of(beans.getDependenciesForBean(name)))
-                    .forEach(name -> collectUsed(name, used));
-        }
-    }
-
-    /**
-     * Adds no dependency that would make Spring start a lifecycle bean on every instance. Avoiding a second copy matters more
-     * than the order of stops.
-     */
-    private void dependOn(String bean) {
-        if (!new AutoStartups(beans).wouldFollowFrom(bean)) {
-            beans.registerDependentBean(bean, BEAN);
         }
     }
 
@@ -341,7 +302,7 @@ public final class SingletonsLifecycle
                 () -> {
                     await(loops);
                     if (isClosing() && early.stream().anyMatch(Closing::hasRun)) {
-                        stopWebServer();
+                        order.stopWebServer(patienceOfSpring);
                     }
                     await(early);
                 },
@@ -357,7 +318,7 @@ public final class SingletonsLifecycle
     /** Whether the jobs of {@code key} use a bean that Spring stops before {@link RunsLifecycle}. */
     private boolean usesBeanThatStopsEarly(Key key) {
         return ownersOf(key)
-                .flatMap(bean -> lifecyclesUsedBy(bean, other -> other >= RunsLifecycle.PHASE))
+                .flatMap(bean -> order.lifecyclesUsedBy(bean, other -> other >= RunsLifecycle.PHASE))
                 .findAny()
                 .isPresent();
     }
@@ -368,33 +329,7 @@ public final class SingletonsLifecycle
                 .filter(each -> each.key().equals(key))
                 .findAny()
                 .map(each -> Stream.of(each.bean()))
-                .orElseGet(this::usersOfHighlander);
-    }
-
-    private Stream<String> usersOfHighlander() {
-        return Stream.of(beans.getBeanNamesForType(Highlander.class, true, false))
-                .flatMap(name -> Stream.of(beans.getDependentBeans(name)));
-    }
-
-    /**
-     * Does Spring's work ahead of its phase, because that phase comes only after a bean has stopped which a run still needs. Call this
-     * only while the context closes: a paused context keeps its server, and would never reopen it.
-     */
-    private void stopWebServer() {
-        if (beans.getSingleton(WEB_SERVER) instanceof SmartLifecycle server && server.isRunning()) {
-            FutureTask<?> idle = new FutureTask<>(() -> null);
-            try {
-                server.stop(idle);
-                idle.get(patienceOfSpring.toMillis(), TimeUnit.MILLISECONDS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            } catch (ExecutionException | TimeoutException | RuntimeException e) {
-                LOG.log(
-                        Level.WARNING,
-                        "The web server has not finished its requests, so its stop may cut them off.",
-                        e);
-            }
-        }
+                .orElseGet(order::usersOfHighlander);
     }
 
     /**
