@@ -106,8 +106,7 @@ final class JobNotices {
                 "HIGHLANDER_TICK", entry.tick().truncatedTo(ChronoUnit.SECONDS).toString(),
                 "HIGHLANDER_TICKS", Long.toString(entry.ticks()),
                 "HIGHLANDER_ATTEMPT", Integer.toString(entry.attempt()),
-                "HIGHLANDER_OUTCOME",
-                        entry.outcome().name().toLowerCase(Locale.ROOT).replace('_', '-'),
+                "HIGHLANDER_OUTCOME", entry.outcome().name().toLowerCase(Locale.ROOT),
                 "HIGHLANDER_DETAIL", entry.detail());
     }
 }

@@ -44,7 +44,7 @@ class OnFailureTest extends Agents {
         assertThat(second.await()).isZero();
 
         assertThat(Files.readAllLines(told))
-                .containsExactlyInAnyOrder("fails failed 2 a", "hangs timed-out 1 a", "long lost 1 a", "long lost 1 b");
+                .containsExactlyInAnyOrder("fails failed 2 a", "hangs timed_out 1 a", "long lost 1 a", "long lost 1 b");
         assertThat(directory.resolve("fails.in")).hasBinaryContent(output);
         assertThat(directory.resolve("long.in")).hasContent("up");
     }
