@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -26,14 +27,19 @@ import java.util.function.BiConsumer;
 final class NoticeSender {
     static final long LIMIT_SECONDS = 30;
     static final int MOST_WAITING = 20;
+    /** Queues are shorter while this many notices of one setting wait, because each holds up to 64 kB of a small heap. */
+    private static final int CROWDED = 100;
+    /** After an outage, every job may report a lost run, and then its missed ticks and a late run. */
+    private static final int MOST_WAITING_IF_CROWDED = 2;
 
     private final long limitSeconds;
     private final BiConsumer<Key, String> log;
     private final Runnable whenChanged;
-    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
-            16, 16, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Daemons.factory("highlander-notice"));
 
     // Guarded by this.
+    /** Each setting has its own threads, so that a hung sendmail holds up no script. */
+    private final Map<String, Executor> threads = new HashMap<>();
+
     /** The channels that are sending, each with its further notices. */
     private final Map<Channel, Queue<Start>> waiting = new HashMap<>();
 
@@ -60,7 +66,13 @@ final class NoticeSender {
         this.limitSeconds = limitSeconds;
         this.log = log;
         this.whenChanged = whenChanged;
-        threads.allowCoreThreadTimeOut(true);
+    }
+
+    private static Executor newThreads() {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                16, 16, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Daemons.factory("highlander-notice"));
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
     /** Takes the jobs of a new file. Earlier failures are forgotten, because the next notice may be months away. */
@@ -76,7 +88,7 @@ final class NoticeSender {
     void send(Channel channel, Start start) {
         try {
             if (!offer(channel, start)) {
-                failed(channel, MOST_WAITING + " earlier ones are still waiting.");
+                failed(channel, "Too many earlier ones are still waiting.");
             }
         } catch (OutOfMemoryError e) {
             failed(channel, "No thread is available.");
@@ -86,11 +98,15 @@ final class NoticeSender {
     private synchronized boolean offer(Channel channel, Start start) {
         Queue<Start> queue = waiting.get(channel);
         if (queue == null) {
-            threads.execute(() -> sendAll(channel, start));
+            threads.computeIfAbsent(channel.setting, any -> newThreads()).execute(() -> sendAll(channel, start));
             waiting.put(channel, new ArrayDeque<>());
             return true;
         }
-        return queue.size() < MOST_WAITING && queue.add(start);
+        int ofSetting = waiting.entrySet().stream()
+                .filter(each -> each.getKey().setting.equals(channel.setting))
+                .mapToInt(each -> each.getValue().size())
+                .sum();
+        return queue.size() < (ofSetting < CROWDED ? MOST_WAITING : MOST_WAITING_IF_CROWDED) && queue.add(start);
     }
 
     private void sendAll(Channel channel, Start first) {

@@ -2,6 +2,7 @@ package dev.highlander.cli.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import dev.highlander.cli.agent.NoticeSender.Channel;
 import dev.highlander.lock.Key;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -45,5 +47,25 @@ class NoticeSenderTest {
         sender.send(Channel.scriptOf(MAIL.key()), () -> Optional.of(new ProcessBuilder("/no/such/program").start()));
         await().atMost(PATIENCE).until(() -> sender.problems().size() == 2);
         slow.complete(Optional.empty());
+    }
+
+    @Test
+    void a_sendmail_that_hangs_for_all_jobs_neither_holds_up_a_script_nor_fills_the_memory() {
+        CompletableFuture<Optional<Process>> hung = new CompletableFuture<>();
+        for (int i = 0; i < 500; i++) {
+            sender.send(Channel.mailOf(Key.of("job" + i % 50)), hung::join);
+        }
+        CountDownLatch scripts = new CountDownLatch(3);
+        for (int i = 0; i < 3; i++) {
+            sender.send(Channel.scriptOf(MAIL.key()), () -> {
+                scripts.countDown();
+                return Optional.empty();
+            });
+        }
+
+        assertAll(
+                () -> await().atMost(PATIENCE).until(() -> scripts.getCount() == 0),
+                () -> assertThat(log).hasSizeGreaterThan(300));
+        hung.complete(Optional.empty());
     }
 }
