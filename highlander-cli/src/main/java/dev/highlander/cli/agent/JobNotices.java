@@ -96,7 +96,7 @@ final class JobNotices {
         }
         List<String> to = job.audience().mailTo();
         byte[] text = Mail.text(job.key().toString(), to, notice, output);
-        return Optional.of(surroundings.startNotice(Mail.command(to), Map.of(), text));
+        return Optional.of(surroundings.startMail(Mail.command(to), text));
     }
 
     private Map<String, String> facts(RunRecord entry) {

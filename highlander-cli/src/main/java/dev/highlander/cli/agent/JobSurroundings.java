@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +37,22 @@ record JobSurroundings(
 
     /** Starts a program like a script of {@code on-change}, but with an input. No guard watches it. */
     Process startNotice(List<String> words, Map<String, String> facts, byte[] input) throws IOException {
-        StartScript variables = new StartScript(setup.directory(), setup.present(), input);
+        return start(words, facts, new StartScript(setup.directory(), setup.present(), input));
+    }
+
+    /** Needs neither the job's directory nor its file of variables, because their loss may be the failure to report. */
+    Process startMail(List<String> words, byte[] text) throws IOException {
+        Map<String, String> variables;
+        try {
+            variables = setup.present();
+        } catch (IOException e) {
+            narrator.say("sendmail starts without the job's own variables. " + e.getMessage());
+            variables = setup.variables();
+        }
+        return start(words, Map.of(), new StartScript(Path.of("/"), variables, text));
+    }
+
+    private Process start(List<String> words, Map<String, String> facts, StartScript variables) throws IOException {
         ProcessBuilder builder = prepare(words);
         builder.environment().putAll(facts);
         Process process = startLogged(builder);

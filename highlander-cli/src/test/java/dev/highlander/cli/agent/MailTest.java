@@ -50,7 +50,10 @@ class MailTest extends Agents {
         eventually(() -> assertThat(askHere("status")).contains("mail-to"));
 
         Files.copy(dma.get(), directory.resolve("sbin/sendmail"));
+        Files.createDirectory(directory.resolve("volume"));
+        Files.writeString(directory.resolve("volume/env"), "A=1\n");
         write("""
+                unmounted: {shell: 'rm -r DIR/volume; exit 4', working-directory: DIR/volume, environment-file: DIR/volume/env, EACH}
                 report: {shell: 'printf "Bcc: nobody\\n.\\na=\\0\\r \\nend"', user: nobody, environment: {PATH: /none}, EACH}
                 large: {shell: 'printf "%070000d\\n" 7; sleep 600 &', background: keep, keep-output: false, EACH}
                 silent: {shell: 'true', EACH}
@@ -61,7 +64,7 @@ class MailTest extends Agents {
         agent.signal("HUP");
         agent.awaitErr("silent: the run has succeeded");
         agent.awaitErr("chatty: the run has succeeded");
-        eventually(() -> assertThat(mails()).hasSize(5));
+        eventually(() -> assertThat(mails()).hasSize(6));
         eventually(() -> assertThat(askHere("status")).doesNotContain("mail-to"));
         agent.signal("TERM");
         assertThat(agent.await()).isZero();
@@ -77,6 +80,7 @@ class MailTest extends Agents {
                         mail -> assertThat(mail)
                                 .contains("] broken on a: failed\n", "try 2")
                                 .doesNotContain("retry"),
+                        mail -> assertThat(mail).contains("] unmounted on a: failed\n"),
                         mail -> assertThat(mail).contains("Subject: =?UTF-8?B?", "encoded")));
         assertThat(directory.resolve("mail/nobody")).isEmptyFile();
     }
