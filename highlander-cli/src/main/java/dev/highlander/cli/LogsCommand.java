@@ -53,7 +53,7 @@ final class LogsCommand extends PlaceCommand {
     @Option(
             names = "--failed",
             order = 1,
-            description = "Print the output of the last run that failed or reached its time limit.")
+            description = "Print the output of the last run that failed, timed out or was ended by 'highlander stop'.")
     private boolean failed;
 
     @Mixin
@@ -139,7 +139,7 @@ final class LogsCommand extends PlaceCommand {
                 place.history().only(Optional.of(key), Optional.empty()).jobs();
         if (!jobs.isEmpty()) {
             return jobs.get(0).history().stream()
-                    .filter(run -> run.began().isPresent() && (!failed || FailedRuns.hasFailed(run)))
+                    .filter(run -> run.began().isPresent() && (!failed || FailedRuns.hasFailedOrWasStopped(run)))
                     .findFirst()
                     .map(run -> new Start(run.node(), OptionalLong.of(run.token()), run.began()));
         }

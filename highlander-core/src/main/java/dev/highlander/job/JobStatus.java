@@ -29,7 +29,7 @@ import java.util.Optional;
  * @param stored whether the lock service stores this job's record. Otherwise only running nodes know it
  * @param problem why this node can't read or write the record, or that it is ahead of the clock, and what to do
  * @param history the latest runs, and ticks that did not run; the newest first, and at most twenty entries. The last run that
- *     failed or timed out stays among them
+ *     failed, timed out or was stopped by an operator stays among them, and so does the last lost run or missed tick after it
  * @param counts the ticks that this process has accounted for, by their outcomes
  */
 public record JobStatus(

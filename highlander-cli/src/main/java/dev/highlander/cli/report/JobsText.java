@@ -103,8 +103,13 @@ public final class JobsText {
 
     /** The table of runs may end long before this entry. */
     private static String lastFailure(JobStatus job, RunRecord run) {
-        return job.label() + (run.outcome() == RunRecord.Outcome.FAILED ? " last failed on " : " last timed out on ")
-                + run.node() + " at " + time(run.began()) + (run.detail().isEmpty() ? "." : ": " + run.detail() + ".");
+        String how = switch (run.outcome()) {
+            case TIMED_OUT -> " last timed out on ";
+            case LOST -> " was last stopped on ";
+            default -> " last failed on ";
+        };
+        return job.label() + how + run.node() + " at " + time(run.began())
+                + (run.detail().isEmpty() ? "." : ": " + run.detail() + ".");
     }
 
     /** A skip says less than the run that caused it. */

@@ -116,10 +116,14 @@ class AgentTablesTest extends Agents {
         write("""
                 orders: {shell: 'mkdir DIR/o && { echo refused; exit 3; }; echo fine; sleep 600', every: 1s}
                 slow: {shell: 'mkdir DIR/s && { echo stuck; sleep 600; }; echo fine', every: 1s, time-limit: 8s}
+                backup: {shell: 'mkdir DIR/b && { echo hangs; sleep 600; }; echo fine; sleep 600', every: 1s}
                 relay: {shell: 'mkdir DIR/r && { echo crashed; exit 3; }; echo fine; sleep 600', restart: always}
                 """);
-        Map<String, String> causes = Map.of("orders", "refused", "slow", "stuck", "relay", "crashed");
+        Map<String, String> causes =
+                Map.of("orders", "refused", "slow", "stuck", "relay", "crashed", "backup", "hangs");
         Wrapper agent = agent("a");
+        agent.awaitOut("backup: hangs");
+        askHere("stop", "backup");
         for (String key : causes.keySet()) {
             agent.awaitOut(key + ": fine");
         }
@@ -132,7 +136,7 @@ class AgentTablesTest extends Agents {
 
         askHere("forget", "orders", "--output-directory", outputOf("a"));
         askHere("forget", "relay", "--output-directory", outputOf("a"));
-        assertThat(execute("select count(*) from highlander_outputs")).isEqualTo("2");
+        assertThat(execute("select count(*) from highlander_outputs")).isEqualTo("4");
         assertThat(Path.of(outputOf("a"))).isDirectoryNotContaining("glob:**/{orders,relay}*");
 
         execute("revoke all on highlander_outputs from " + role);

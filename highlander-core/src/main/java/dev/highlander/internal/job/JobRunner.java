@@ -225,7 +225,7 @@ final class JobRunner {
                 run,
                 () -> on(() -> {
                     limit.cancel();
-                    if (outcome == Outcome.FAILED || isOverLimit()) {
+                    if (outcome == Outcome.FAILED || isOverLimit() || (outcome == Outcome.LOST && run.isStopped())) {
                         run.whenFailed.run();
                     }
                     machine.ended(outcome, detail, end);

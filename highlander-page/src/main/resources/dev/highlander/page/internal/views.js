@@ -93,8 +93,12 @@ function keyView() {
 
 const factList = facts => h('dl.facts', facts.filter(([, value]) => value).map(([name, value]) => h('div', h('dt', name), h('dd', value))));
 
+// The words of a stop are part of the stored format.
+const hasFailedOrWasStopped = run => ['failed', 'timed_out'].includes(run.outcome)
+  || (run.outcome === 'lost' && run.detail?.startsWith('it was told to stop by '));
+
 function jobCard(key, job) {
-  const failure = job.runs.find(run => ['failed', 'timed_out'].includes(run.outcome));
+  const failure = job.runs.find(hasFailedOrWasStopped);
   return h('section.card', { 'data-id': 'job ' + job.name },
     h('div.heading', h('h2', 'Runs of ', h('bdi', job.name)), h('div.line', jobButtons(key, job))),
     factList([

@@ -14,9 +14,17 @@ public final class FailedRuns {
 
     private FailedRuns() {}
 
-    /** The latest run that has failed or reached its time limit. A record keeps it, however many entries follow. */
+    /** A record keeps this run, however many entries follow. */
     public static Optional<RunRecord> last(List<RunRecord> history) {
-        return history.stream().filter(FailedRuns::hasFailed).findFirst();
+        return history.stream().filter(FailedRuns::hasFailedOrWasStopped).findFirst();
+    }
+
+    /**
+     * Whether {@code run} can be the last failure. An operator's stop counts, because it stands in for a time limit. Other lost runs do
+     * not, or each restart of a node could replace the output of a real failure.
+     */
+    public static boolean hasFailedOrWasStopped(RunRecord run) {
+        return hasFailed(run) || (run.outcome() == Outcome.LOST && Entries.isStopped(run));
     }
 
     /** Whether the job keeps failing in the term with {@code token}. */

@@ -70,7 +70,8 @@ public record JobRecord(
      */
     private static final List<Predicate<RunRecord>> KEPT = List.of(
             RunRecord::isOpen,
-            FailedRuns::hasFailed,
+            FailedRuns::hasFailedOrWasStopped,
+            entry -> Notice.isFailure(entry.outcome()),
             entry -> !entry.isOpen() && entry.outcome() != Outcome.SKIPPED,
             JobRecord::isRunOfATick);
 

@@ -28,20 +28,32 @@ class LastFailureTest {
     }
 
     @Test
-    void only_the_last_failure_stays_in_a_full_history() {
+    void only_the_last_failure_and_the_last_loss_after_it_stay_in_a_full_history() {
         for (String name : List.of("a", "a long name ".repeat(15))) {
             node = name;
             for (Outcome outcome : List.of(Outcome.FAILED, Outcome.TIMED_OUT)) {
                 RunRecord failure = add(2, outcome, false);
-                add(1, Outcome.LOST, false);
+                RunRecord lost = add(2, Outcome.LOST, false);
                 add(50, Outcome.SUCCEEDED, false);
 
                 assertThat(record.history())
                         .hasSizeLessThanOrEqualTo(JobRecord.MOST_ENTRIES)
                         .filteredOn(run -> run.outcome() != Outcome.SUCCEEDED)
-                        .containsExactly(failure);
+                        .containsExactly(lost, failure);
             }
         }
+    }
+
+    @Test
+    void a_stopped_run_is_the_last_failure_but_does_not_count_against_its_node() {
+        add(FailedRuns.IN_A_ROW - 1, Outcome.FAILED, false);
+        RunRecord stopped = Entries.lost(Entries.stopped(Entries.begun(++tick, 1, false, node, 1, tick, ""), "anna"));
+        record = record.with(stopped);
+        assertThat(FailedRuns.inTerm(record, 1)).isFalse();
+
+        add(1, Outcome.LOST, false);
+        add(50, Outcome.SUCCEEDED, false);
+        assertThat(FailedRuns.last(record.history())).contains(stopped);
     }
 
     @Test
