@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.internal.job.record.KeyRecords;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.LockSettings;
@@ -95,6 +96,14 @@ final class JobRecordsTest {
             follow(administrator, records.absence());
             assertThat(records.replace(ID, "", "text")).isTrue();
         }
+    }
+
+    @Test
+    void a_visitor_without_rights_who_has_to_write_gets_the_whole_grant_at_once() throws Exception {
+        Administrator.execute(administrator, "revoke all on highlander_job from " + JdbcContract.USER);
+
+        assertThatThrownBy(() -> visitorOf(ordinary).visitJobRecords(records -> KeyRecords.require(records, "It")))
+                .hasMessageContaining("grant select, insert, update, delete on");
     }
 
     @Test

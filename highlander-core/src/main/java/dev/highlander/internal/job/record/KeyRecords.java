@@ -42,7 +42,7 @@ public record KeyRecords(KeyShelf shelf, Map<String, String> texts) {
         return read(store)
                 .orElseThrow(() -> new LocksUnavailableException(
                         what + " is stored beside the records of jobs. "
-                                + store.absence()
+                                + KeyShelf.absenceForWriter(store)
                                         .map(Problem::toString)
                                         .orElse("This lock service has no place for it."),
                         null));

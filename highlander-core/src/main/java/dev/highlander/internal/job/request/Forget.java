@@ -189,7 +189,7 @@ public final class Forget {
     }
 
     private static Map<String, String> readAll(JobRecords store) {
-        Optional<Problem> absence = store.absence();
+        Optional<Problem> absence = KeyShelf.absenceForWriter(store);
         if (absence.filter(JobLog::isUnwanted).isPresent()) {
             throw new LocksUnavailableException(absence.get().toString(), null);
         }

@@ -21,6 +21,7 @@ import dev.highlander.internal.job.record.RunId;
 import dev.highlander.internal.job.schedule.ByHand;
 import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.Requester;
+import dev.highlander.internal.shared.KeyShelf;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Subscription;
@@ -184,7 +185,7 @@ public final class RunNow {
     private Optional<String> write(Order order) throws InterruptedException {
         String id = order.recordId();
         try {
-            return access.withJobRecords(records -> records.absence()
+            return access.withJobRecords(records -> KeyShelf.absenceForWriter(records)
                     .map(Object::toString)
                     .or(() -> {
                         String earlier = records.read(List.of(id)).getOrDefault(id, "");

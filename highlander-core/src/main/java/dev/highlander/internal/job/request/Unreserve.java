@@ -66,7 +66,7 @@ public final class Unreserve {
     }
 
     private static Optional<KeyRecords> read(JobRecords store) {
-        store.absence().filter(JobLog::isUnwanted).ifPresent(why -> {
+        KeyShelf.absenceForWriter(store).filter(JobLog::isUnwanted).ifPresent(why -> {
             throw new LocksUnavailableException(why.toString(), null);
         });
         return KeyRecords.read(store);

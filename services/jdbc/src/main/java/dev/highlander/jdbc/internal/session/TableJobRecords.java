@@ -32,6 +32,11 @@ public abstract class TableJobRecords implements JobRecords, KeyShelf, OutputSto
             }
 
             @Override
+            public Problem forWriter(Problem absence) {
+                return call(JobTable::refusalOfWrites, any -> true).orElse(absence);
+            }
+
+            @Override
             <T> T call(Work<T> work, Predicate<T> isCertainAfterFailure) {
                 try {
                     return work.on(open);

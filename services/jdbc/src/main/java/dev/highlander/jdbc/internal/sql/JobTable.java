@@ -47,6 +47,11 @@ public final class JobTable {
                 : refusalOf(() -> SideTable.JOBS.createAndUse(statements, SideTable.WRITE, () -> probe(false)));
     }
 
+    /** Says why this user can't both read and write the table. Creates nothing. */
+    public Optional<Problem> refusalOfWrites() throws SQLException, RefusedException {
+        return refusalOf(() -> probe(false));
+    }
+
     private Map<String, String> probe(boolean onlyReads) throws SQLException, RefusedException {
         return explained(onlyReads ? SideTable.READ : SideTable.WRITE, () -> {
             Map<String, String> none = texts.unlessHidden(texts.read(List.of("-")));

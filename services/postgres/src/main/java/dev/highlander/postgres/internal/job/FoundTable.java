@@ -100,7 +100,7 @@ final class FoundTable {
             access = find(connection, ledger);
         }
         if (!isUsable(access)) {
-            return Optional.of(unusable(access));
+            return Optional.of(unusable(access, ledger != null));
         }
         if (ledger == null && !visitor) {
             warnOfStranger(connection, access);
@@ -126,17 +126,46 @@ final class FoundTable {
 
     /** Says why the role can neither use nor create the table. */
     Optional<Problem> lackOfRights(TableAccess access) {
-        return isUsable(access) || mayCreate(access) ? Optional.empty() : Optional.of(unusable(access));
+        return isUsable(access) || mayCreate(access) ? Optional.empty() : Optional.of(unusable(access, needsLedger));
     }
 
     private boolean mayCreate(TableAccess access) {
         return !access.exists() && access.creates() && !visitor;
     }
 
-    private Problem unusable(TableAccess access) {
+    private Problem unusable(TableAccess access, boolean hasLedger) {
         return access.exists()
-                ? access.denied(visitor ? TableAccess.READ : TableAccess.WRITE)
+                ? denied(access, hasLedger)
                 : missing(access, visitor ? "." : ", and the role " + access.role() + " may not create it.");
+    }
+
+    /** Advises no second table of records, because that would prevent the reservations of all nodes without a ledger. */
+    private Problem denied(TableAccess access, boolean hasLedger) {
+        Problem denied = access.denied(visitor ? TableAccess.READ : TableAccess.WRITE);
+        String exposes = "A grant exposes " + content() + " of all applications in that table. ";
+        if (kind == SideTables.JOBS) {
+            return visitor
+                    ? denied
+                    : new Problem(
+                            denied.code(),
+                            denied.what(),
+                            exposes + "If that is not acceptable, use a separate database. Otherwise share the table. "
+                                    + denied.remedy());
+        }
+        String own = hasLedger
+                ? "a ledger in a schema of its own"
+                : "a table of its own, with the SQL from \"highlander schema --job-output --schema SCHEMA --grant-to "
+                        + (visitor ? "AGENT_ROLE" : access.role()) + "\"";
+        return new Problem(
+                denied.code(),
+                denied.what(),
+                exposes + "If another application uses it, give this one " + own
+                        + ". Otherwise use the existing table. " + denied.remedy());
+    }
+
+    /** Names all rights that a writer needs on the table. */
+    Problem deniedToWriter(Connection connection) throws SQLException, RefusedException {
+        return find(connection, LedgerAdmission.only(connection, namespace)).denied(TableAccess.WRITE);
     }
 
     /** Whether the table exists. This creates none. */

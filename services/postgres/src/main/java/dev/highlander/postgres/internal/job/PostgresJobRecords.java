@@ -172,6 +172,13 @@ public final class PostgresJobRecords
     }
 
     @Override
+    public Problem forWriter(Problem absence) {
+        return session == null && absence.code().equals("PRIVILEGE")
+                ? ask((on, again) -> jobs.deniedToWriter(on))
+                : absence;
+    }
+
+    @Override
     public Map<String, String> read(Collection<String> ids) {
         List<String> copy = List.copyOf(ids);
         return ask((on, again) -> jobs.useTexts(on, suffix, READ, rows -> rows.read(copy)));
