@@ -58,6 +58,9 @@ public interface LocalSingleton {
     /** Drops a move or step-down that still waits for runs, unless it was asked for after {@code askedBy}. */
     void cancelHandover(Instant askedBy);
 
+    /** Whether there is a move or step-down that {@link #cancelHandover} would cancel. */
+    boolean hasWaitingHandover();
+
     /** The jobs whose open runs hold up a request to leave the key. */
     List<String> awaitedJobs();
 

@@ -120,7 +120,9 @@ public record Requester(
         AwaitedRuns runs = new AwaitedRuns(RequestFindings.subjectOf(request));
         Subscription subscription = nodes.listen(runs::hear);
         try (subscription) {
-            return runs.namedIn(work.with(this));
+            Receipt receipt = runs.namedIn(work.with(this));
+            boolean cancels = request.action() == Request.Action.UNDRAIN || request.action() == Request.Action.RESUME;
+            return cancels ? runs.cancelledIn(receipt) : receipt;
         }
     }
 

@@ -29,6 +29,10 @@ public final class Sentences {
                 + run.key() + " --force\".";
     }
 
+    public static String awaits(String node, String jobs) {
+        return node + " waits for these runs to end: " + jobs + ".";
+    }
+
     public static String list(Collection<String> names) {
         List<String> all = names.stream().distinct().sorted().toList();
         return all.size() <= MOST_NAMED

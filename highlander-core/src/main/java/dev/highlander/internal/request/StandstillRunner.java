@@ -311,6 +311,7 @@ public final class StandstillRunner {
         if (stand(subject) == Stand.BUSY) {
             say(MoveMessage.write(AwaitedRuns.of(subject, locks.node().name(), concerned(subject))));
         }
+        say(MoveMessage.write(AwaitedRuns.ofHandovers(subject, locks.node().name(), concerned(subject))));
     }
 
     private boolean needsReservations(Roll roll) {
@@ -460,7 +461,10 @@ public final class StandstillRunner {
     }
 
     private static String describe(Standstill what) {
-        return what + (what.kind() == Kind.NODE ? "; nothing runs here" : "; no node runs it")
+        return what
+                + (what.kind() == Kind.NODE
+                        ? "; this node gives up its keys as their work ends, and takes none"
+                        : "; no node starts it")
                 + " until somebody ends that";
     }
 }

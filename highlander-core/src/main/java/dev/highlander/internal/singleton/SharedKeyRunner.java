@@ -29,7 +29,7 @@ final class SharedKeyRunner {
     private final LastHolder lastHolder;
 
     private Request standstill = Request.NONE;
-    private @Nullable Handover handover;
+    private volatile @Nullable Handover handover;
     private Agenda.Timer timer = () -> {};
     private volatile Plan plan = Plan.STAY;
 
@@ -65,6 +65,11 @@ final class SharedKeyRunner {
     void handOver(Runnable action) {
         handover = new Handover(locks.time().instant(), action);
         step();
+    }
+
+    /** May be called on any thread. */
+    boolean hasWaitingHandover() {
+        return handover != null;
     }
 
     void cancelHandover(Instant askedBy) {

@@ -297,6 +297,12 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     }
 
     @Override
+    public boolean hasWaitingHandover() {
+        SharedKeyRunner shared = sharedKey;
+        return shared != null && shared.hasWaitingHandover();
+    }
+
+    @Override
     public void cancelHandover(Instant askedBy) {
         SharedKeyRunner shared = sharedKey;
         if (shared != null) {

@@ -97,7 +97,7 @@ public final class StatusReader {
                             .silent())
                     .ifPresent(silence -> gaps.add(silence + " It may obey a request that is not shown."));
             gaps.addAll(Sentences.troubles(answers.nodes()));
-            gaps.addAll(hear(answers, snapshot));
+            hear(answers, snapshot).forEach(holder -> gaps.add(hasNotObeyed(holder)));
         } catch (UnsupportedOperationException e) {
             // Without messages, no node can have received a request.
         } catch (LocksUnavailableException e) {
@@ -105,20 +105,23 @@ public final class StatusReader {
         }
     }
 
-    /** Takes the answers to the {@link #QUESTION}. Returns a sentence for each holder that has not obeyed one of these requests. */
+    /** Takes the answers to the {@link #QUESTION}. Returns each holder that has not obeyed one of these requests. */
     public List<String> hear(Answers answers, DirectorySnapshot snapshot) {
-        List<String> doubts = answers.standstills().stream()
+        List<String> holders = answers.standstills().stream()
                 .filter(what -> !what.lasting())
                 .map(Subject::of)
                 .filter(subject -> !standstills.containsKey(subject.id()))
                 .flatMap(subject -> snapshot.holders(subject).stream())
                 .distinct()
-                .map(holder -> holder + " holds a key in spite of a request that is not stored."
-                        + " It is still stopping, has started after its drain, or obeys only stored requests.")
                 .toList();
         answers.standstills()
                 .forEach(what -> standstills.putIfAbsent(Subject.of(what).id(), what));
-        return doubts;
+        return holders;
+    }
+
+    public static String hasNotObeyed(String holder) {
+        return holder + " holds a key in spite of a request that is not stored."
+                + " It is still stopping, has started after its drain, or obeys only stored requests.";
     }
 
     private static Answers question(Requester requester, DirectorySnapshot snapshot) throws InterruptedException {

@@ -21,6 +21,7 @@ import java.util.Optional;
 /** Decides the state and the concerns of one job. */
 final class JobRules {
     private static final String IF_NEEDED = "Check whether its work is done. If not, run the job now.";
+    private static final String RUNS_AGAIN = "A new run is under way, so wait for its outcome.";
     private static final String AT_REST = "The job is paused, so this can wait until it should run again.";
 
     private JobRules() {}
@@ -42,14 +43,16 @@ final class JobRules {
                 .map(known -> "Acknowledged by " + known.asker() + ".")
                 .or(() -> Optional.of(AT_REST).filter(any -> rests))
                 .or(() -> Optional.of("A retry is pending or running.").filter(any -> isRetried));
-        last.flatMap(run -> ofRun(run, of, isNew(job)))
+        boolean runsAgain = ofKey == KeyState.RUNNING
+                && job.running().filter(run -> !Entries.isToldToEnd(run)).isPresent();
+        last.flatMap(run -> ofRun(run, of, isNew(job), runsAgain))
                 .map(found -> excuse.map(why -> NOTE.of(found.what(), why)).orElse(found))
                 .ifPresent(concerns::add);
         boolean hasFailed = last.filter(JobRules::isFailure).isPresent();
         if (!rests) {
             Optional<Concern> unattended = hasNode ? Optional.empty() : withoutNode(job, of, reading.at());
             unattended
-                    .or(() -> lateness(job, of, hasFailed && !isRetried, reading))
+                    .or(() -> lateness(job, of, hasFailed && !isRetried, runsAgain, reading))
                     .ifPresent(concerns::add);
         }
         KeyState own = job.running().isPresent() ? KeyState.RUNNING : hasFailed ? KeyState.FAILED : KeyState.IDLE;
@@ -89,7 +92,8 @@ final class JobRules {
         return hasTryLeft && before.filter(JobRules::isFailure).isEmpty();
     }
 
-    private static Optional<Concern> lateness(JobStatus job, String of, boolean hasFailed, Reading reading) {
+    private static Optional<Concern> lateness(
+            JobStatus job, String of, boolean hasFailed, boolean runsAgain, Reading reading) {
         Optional<RunRecord> toldToEnd = job.running().filter(Entries::isToldToEnd);
         if (toldToEnd.isPresent()) {
             return toldToEnd.map(run -> PROBLEM.of(
@@ -113,7 +117,8 @@ final class JobRules {
             return Optional.of(PROBLEM.of("The next run" + of + " is overdue.", remedy));
         }
         return stall.filter(any -> !hasFailed)
-                .map(any -> PROBLEM.of("No run" + of + " has succeeded for over an hour.", IF_NEEDED));
+                .map(any -> PROBLEM.of(
+                        "No run" + of + " has succeeded for over an hour.", runsAgain ? RUNS_AGAIN : IF_NEEDED));
     }
 
     /** A tick in the wait of a very first start is unknown, because the node can't tell that it is the first. */
@@ -122,25 +127,25 @@ final class JobRules {
                 && job.history().stream().filter(Entries::isResult).count() == 1;
     }
 
-    private static Optional<Concern> ofRun(RunRecord run, String of, boolean isNew) {
+    private static Optional<Concern> ofRun(RunRecord run, String of, boolean isNew, boolean runsAgain) {
         String detail = run.detail().isEmpty() ? "." : ": " + run.detail() + ".";
         String last = "The last run" + of;
+        String ifNeeded = runsAgain ? RUNS_AGAIN : IF_NEEDED;
+        String fix = runsAgain ? RUNS_AGAIN : "Fix the cause and run the job now, or acknowledge the failure.";
         return Optional.ofNullable(
                 switch (run.outcome()) {
                     case RUNNING, SUCCEEDED, SKIPPED -> null;
                     case FAILED ->
-                        PROBLEM.of(
-                                last + " failed" + detail,
-                                "Read its output or the log of its node. Fix the cause and run the job now, or acknowledge the failure.");
+                        PROBLEM.of(last + " failed" + detail, "Read its output or the log of its node. " + fix);
                     case TIMED_OUT ->
                         PROBLEM.of(
                                 last + " reached its time limit.", "Find out why it took so long, or raise the limit.");
-                    case MISSED -> PROBLEM.of("The last tick" + of + " was missed" + detail, IF_NEEDED);
-                    case LOST -> WARNING.of(last + " was cut short" + detail, IF_NEEDED);
+                    case MISSED -> PROBLEM.of("The last tick" + of + " was missed" + detail, ifNeeded);
+                    case LOST -> WARNING.of(last + " was cut short" + detail, ifNeeded);
                     case UNKNOWN ->
                         isNew
-                                ? NOTE.of("A tick" + of + " was due before the job had started.", IF_NEEDED)
-                                : WARNING.of("Nothing shows whether the last tick" + of + " ran.", IF_NEEDED);
+                                ? NOTE.of("A tick" + of + " was due before the job had started.", ifNeeded)
+                                : WARNING.of("Nothing shows whether the last tick" + of + " ran.", ifNeeded);
                 });
     }
 }

@@ -43,6 +43,9 @@ final class KeyFacts {
     /** The key that this job's {@code same-machine} names. */
     Optional<KeyFacts> shared = Optional.empty();
 
+    /** The jobs whose {@code same-machine} names this key. */
+    private final List<KeyFacts> followers = new ArrayList<>();
+
     private KeyFacts(Key key) {
         this.key = key;
     }
@@ -93,6 +96,7 @@ final class KeyFacts {
             facts.shared = facts.file
                     .flatMap(JobFiles.Job::sameMachine)
                     .map(name -> all.get(Key.parse(name).normal()));
+            facts.shared.ifPresent(shared -> shared.followers.add(facts));
         }
         return all.values();
     }
@@ -209,6 +213,15 @@ final class KeyFacts {
 
     LastTerm.End end() {
         return last.map(LastTerm::end).orElse(LastTerm.End.UNKNOWN);
+    }
+
+    /** The jobs whose runs must end before the holder releases this key. */
+    List<String> awaitedRuns() {
+        List<JobStatus> all = new ArrayList<>(jobs);
+        followers.forEach(each -> all.addAll(each.jobs));
+        return holders().stream()
+                .flatMap(node -> Reading.runsOn(node, all).stream())
+                .toList();
     }
 
     /** Whether the holder is in the middle of a run. A drain or a pause waits for its end. */

@@ -171,8 +171,11 @@ final class KeyRules {
             case RUNNING, IDLE, HELD -> {
                 if (facts.isPaused()) {
                     String what = "It is paused, but " + holder + " still holds it.";
-                    String remedy = "A stop may take a while. If this lasts, read the log of that node.";
-                    add(!facts.isAtWork() && isLate() ? WARNING : NOTE, what, remedy);
+                    List<String> runs = facts.awaitedRuns();
+                    String remedy = runs.isEmpty()
+                            ? "A stop may take a while. If this lasts, read the log of that node."
+                            : Sentences.awaits(holder, Sentences.list(runs));
+                    add(runs.isEmpty() && isLate() ? WARNING : NOTE, what, remedy);
                 } else if (state == KeyState.HELD && !facts.hasBrokenHolder()) {
                     takeover(true, noCopy);
                 }
@@ -284,7 +287,8 @@ final class KeyRules {
             add(
                     WARNING,
                     "Its last standby has died.",
-                    "Restart " + Sentences.list(dead) + ", or accept the loss with highlander forget --node NAME.");
+                    "Restart " + Sentences.list(dead) + ", or accept the loss with highlander forget --node "
+                            + dead.get(0) + (dead.size() > 1 ? ", and likewise for the others." : "."));
         }
         long losses = facts.terms.stream()
                 .filter(term -> term.lost() && !isOver(term.ended().orElse(Instant.EPOCH), LATELY))

@@ -48,6 +48,7 @@ public final class NamespaceReader {
     private List<Listing> listings = List.of();
     private Departures departures = Departures.NONE;
     private List<String> heard = List.of();
+    private List<String> yetToObey = List.of();
     private Map<String, String> keyRecords = Map.of();
 
     private interface Step {
@@ -103,6 +104,11 @@ public final class NamespaceReader {
         Reservations reservations = new Reservations(keyRecords, now(access), heard);
         List<Entry> keys = reservations.correct(snapshot.keys(), access.keys()::isListedAs);
         History history = jobs.history(ownJobs);
+        for (String holder : yetToObey) {
+            if (Reading.runsOn(holder, history.jobs()).isEmpty()) { // otherwise the verdict names the awaited runs
+                gaps.add(new Gap(Gap.Part.OBEDIENCE, StatusReader.hasNotObeyed(holder)));
+            }
+        }
         add(Gap.Part.JOBS, history.gaps());
         add(Gap.Part.REQUESTS, status.status().gaps());
         Set<Key> held = keys.stream()
@@ -172,7 +178,7 @@ public final class NamespaceReader {
         listings = answers.listings();
         heard = poll.texts();
         add(Gap.Part.REQUESTS, Sentences.troubles(poll.answers().nodes()));
-        add(Gap.Part.OBEDIENCE, status.hear(poll.answers(), snapshot));
+        yetToObey = status.hear(poll.answers(), snapshot);
         LivingNodes all = withIdle(poll);
         jobs.hear(new Requester.Poll(poll.texts(), all, poll.answers()), requester, snapshot);
         return all;

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -89,7 +90,19 @@ final class NodeRules {
                     "Drained: " + drained + ".",
                     "A drained node takes no keys. Undrain it when the work on it is done."));
         }
+        keys.stream()
+                .filter(key -> key.state() == KeyState.RUNNING)
+                .flatMap(key -> key.holder().map(Holder::node).stream())
+                .distinct()
+                .forEach(node -> waitingDrain(node, reading).ifPresent(all::add));
         return all;
+    }
+
+    private static Optional<Concern> waitingDrain(String holder, Reading reading) {
+        return reading.drainOf(holder)
+                .map(any -> Reading.runsOn(holder, reading.jobs()))
+                .filter(runs -> !runs.isEmpty())
+                .map(runs -> NOTE.of("A drain is not complete yet.", Sentences.awaits(holder, Sentences.list(runs))));
     }
 
     static List<Concern> ofOwn(Reading.Own own) {

@@ -1,6 +1,7 @@
 package dev.highlander.internal.verdict;
 
 import dev.highlander.Standstill;
+import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.request.Departures;
 import dev.highlander.internal.request.ClaimsMessage;
 import dev.highlander.internal.request.DirectorySnapshot;
@@ -77,6 +78,15 @@ public record Reading(
         return later.stream()
                 .filter(entry -> entry.state() != State.SILENT && entry.holder().isPresent())
                 .anyMatch(entry -> keys.stream().map(Entry::holder).noneMatch(entry.holder()::equals));
+    }
+
+    /** Names those of {@code jobs} that have an open run on {@code node}. */
+    static List<String> runsOn(String node, List<JobStatus> jobs) {
+        return jobs.stream()
+                .filter(job ->
+                        job.running().filter(run -> run.node().equals(node)).isPresent())
+                .map(job -> JobRecord.label(job.key(), job.name()))
+                .toList();
     }
 
     public boolean lacks(Gap.Part part) {

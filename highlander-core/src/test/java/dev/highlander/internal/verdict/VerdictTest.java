@@ -249,7 +249,34 @@ class VerdictTest {
 
     @Test
     void the_remedy_for_a_dead_standby_says_how_to_retire_it() {
-        assertThat(running().deadAgent().verdict().concerns().get(0).remedy()).contains("forget --node");
+        assertThat(running().deadAgent().verdict().concerns().get(0).remedy()).contains("forget --node b");
+    }
+
+    @Test
+    void a_job_that_runs_again_is_not_told_to_run_now() {
+        for (var outcome : List.of(FAILED, MISSED, UNKNOWN)) {
+            Verdict idle = running().job(outcome).verdict();
+            Verdict rerun = running().job(RUNNING, outcome).verdict();
+
+            assertThat(idle.concerns().toString()).contains("run the job now");
+            assertThat(rerun.concerns().toString()).doesNotContain("run the job now");
+            assertThat(rerun.overall()).isEqualTo(idle.overall());
+        }
+    }
+
+    @Test
+    void a_paused_shared_key_that_waits_for_a_run_has_a_note_that_names_it() {
+        Situation paused = running()
+                .agent("a", "1", READY)
+                .sharedKeyOn("a")
+                .paused("shared")
+                .lasting(600);
+        assertThat(paused.verdict().overall()).isEqualTo(Verdict.Overall.WARNING);
+
+        Verdict waiting = paused.job(RUNNING).verdict().only(Key.of("shared")::equals);
+        assertThat(waiting.overall()).isEqualTo(Verdict.Overall.WELL);
+        assertThat(waiting.pendingSince()).isEmpty();
+        assertThat(waiting.concerns()).anyMatch(each -> each.remedy().contains("relay"));
     }
 
     @Test
