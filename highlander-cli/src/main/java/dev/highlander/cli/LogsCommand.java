@@ -7,6 +7,7 @@ import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.input.PrintableText;
 import dev.highlander.cli.log.Terminal;
 import dev.highlander.cli.place.Place;
+import dev.highlander.cli.report.Looks;
 import dev.highlander.internal.job.record.FailedRuns;
 import dev.highlander.internal.job.record.LastOutput;
 import dev.highlander.job.JobStatus;
@@ -60,9 +61,15 @@ final class LogsCommand extends PlaceCommand {
     private final OutputFiles outputs = new OutputFiles();
 
     /** The latest start that the lock service knows of. Only a scheduled run has a time, by the clock of its node. */
-    private record Start(String node, OptionalLong token, Optional<Instant> began) {
+    private record Start(String node, OptionalLong token, Optional<Instant> began, Optional<Instant> ended) {
         boolean isOfTermOf(LastOutput output) {
             return token.isPresent() ? token.getAsLong() == output.token() : node.equals(output.node());
+        }
+
+        boolean hasPrinted(LastOutput output) {
+            return isOfTermOf(output)
+                    && !isLaterThan(output)
+                    && ended.map(output.began()::isBefore).orElse(true);
         }
 
         boolean isLaterThan(LastOutput output) {
@@ -93,7 +100,8 @@ final class LogsCommand extends PlaceCommand {
                 .max(Comparator.comparing((LastOutput output) ->
                                 latest.filter(start -> start.isOfTermOf(output)).isPresent())
                         .thenComparingLong(LastOutput::token)
-                        .thenComparing(LastOutput::saved));
+                        .thenComparing(LastOutput::saved))
+                .or(() -> latest.filter(any -> failed).flatMap(run -> latestOutputOf(run, wanted, place, folder)));
         failures.stream()
                 .map(failure -> String.valueOf(failure.getMessage()))
                 .distinct()
@@ -106,12 +114,13 @@ final class LogsCommand extends PlaceCommand {
                                 + latest.get().node
                                 + ", and that output is not available here or in " + folder.directory()
                                 + ". Unless the job has keep-output: false, run this command on that machine,"
-                                + " as the agent's user or as root.");
+                                + " as the agent's user or as root."
+                                + (failed ? " An agent before 0.5.0 keeps only the output of the latest run." : ""));
             } else if (failures.isEmpty()) {
                 tell(
                         "ERROR",
                         (failed ? "No failure of " : "No run of ") + wanted + " is known, and " + folder.directory()
-                                + " has no output of it. 'highlander status' lists the jobs.");
+                                + " has no output of it. 'highlander status' lists the jobs." + similar(place, wanted));
             }
             return failures.isEmpty() ? ExitStatus.NOT_HELD : failures.get(0).status();
         }
@@ -120,6 +129,24 @@ final class LogsCommand extends PlaceCommand {
         }
         print(wanted, last.get());
         return ExitStatus.OK;
+    }
+
+    /** An agent of 0.4.0 keeps no copy for a failure, but the job's latest output may still be that of the failed run. */
+    private static Optional<LastOutput> latestOutputOf(Start run, Key key, Place place, OutputFolder folder) {
+        return Stream.of(ifAvailable(() -> place.output(key)), ifAvailable(() -> LastOutput.read(folder, key)))
+                .flatMap(Optional::stream)
+                .filter(run::hasPrinted)
+                .max(Comparator.comparing(LastOutput::saved));
+    }
+
+    private static String similar(Place place, Key key) {
+        return ifAvailable(() -> Optional.of(place.ask(access -> Looks.similar(key, Place.reading(access, false)))))
+                .orElse("");
+    }
+
+    /** For a further attempt, whose failure must not replace the error of the first. */
+    private static <T> Optional<T> ifAvailable(Supplier<Optional<T>> question) {
+        return tried(question, new ArrayList<>());
     }
 
     private static <T> Optional<T> tried(Supplier<Optional<T>> question, List<FailedException> failures) {
@@ -141,13 +168,13 @@ final class LogsCommand extends PlaceCommand {
             return jobs.get(0).history().stream()
                     .filter(run -> run.began().isPresent() && (!failed || FailedRuns.hasFailedOrWasStopped(run)))
                     .findFirst()
-                    .map(run -> new Start(run.node(), OptionalLong.of(run.token()), run.began()));
+                    .map(run -> new Start(run.node(), OptionalLong.of(run.token()), run.began(), run.ended()));
         }
         return failed
                 ? Optional.empty()
                 : place.held(key, gap -> tell("WARN", gap))
                         .flatMap(KeyDirectory.Entry::holder)
-                        .map(holder -> new Start(holder.node(), holder.token(), Optional.empty()));
+                        .map(holder -> new Start(holder.node(), holder.token(), Optional.empty(), Optional.empty()));
     }
 
     /** A terminal would obey the escape sequences in a job's output. */

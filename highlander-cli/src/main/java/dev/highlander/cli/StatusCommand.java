@@ -83,6 +83,8 @@ final class StatusCommand extends PlaceCommand {
                     "Show only the concerns. End with 1 if something needs a person, or with 69 if that is unknown.")
     private boolean check;
 
+    private record Answer(Look look, String similar) {}
+
     @Override
     public Integer call() throws InterruptedException {
         key = key == null ? keyOfOption : key;
@@ -102,17 +104,18 @@ final class StatusCommand extends PlaceCommand {
             }
             return ExitStatus.OK;
         }
-        Look look = place.ask(access -> settled(looks(access)));
+        Answer answer = place.ask(access -> settled(looks(access)));
+        Look look = answer.look;
         List<Row> rows = look.rows();
         out.println(
                 json
                         ? StatusText.json(where.namespace(), look)
                         : check ? StatusText.verdict(look) : StatusText.table(look));
         if (rows.isEmpty()
-                && look.standstills().isEmpty()
+                && (look.standstills().isEmpty() || !answer.similar.isEmpty())
                 && look.jobs().isEmpty()
                 && !json) { // An empty table usually means a wrong key or namespace.
-            tell("INFO", nobody() + ". Asked: " + place);
+            tell("INFO", nobody() + "." + answer.similar + " Asked: " + place);
         }
         if (check) {
             return switch (look.verdict()) {
@@ -131,14 +134,14 @@ final class StatusCommand extends PlaceCommand {
     }
 
     /** One reading can't show how long a takeover has lasted, so a check reads on until the takeover has ended or is late. */
-    private Look settled(Looks looks) throws InterruptedException {
+    private Answer settled(Looks looks) throws InterruptedException {
         Look look = looks.look();
         Optional<Instant> first = looks.pendingSince();
         while (check && first.isPresent() && looks.pendingSince().equals(first)) {
             Thread.sleep(INTERVAL.toMillis());
             look = looks.look();
         }
-        return look;
+        return new Answer(look, looks.similar());
     }
 
     private String nobody() {

@@ -55,6 +55,7 @@ import tools.jackson.databind.json.JsonMapper;
 class StartAndHistoryTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final String NO_HOLDER = "so nothing was started";
+    private static final String WHOLE_GRANT = "grant select, insert, update, delete on";
 
     private final List<Highlander> nodes = new ArrayList<>();
     private boolean asksForRecords;
@@ -152,6 +153,21 @@ class StartAndHistoryTest {
     }
 
     @Test
+    void status_and_logs_suggest_a_key_for_a_mistyped_one(@TempDir Path folder) throws Exception {
+        String url = folder.toUri().toString();
+        holder(url, job("invoices", run -> {}));
+
+        ask(url, "status", "--check", "biling").has(69, "Did you mean billing?");
+        ask(
+                        url,
+                        "logs",
+                        "biling",
+                        "--output-directory",
+                        folder.resolve("output").toString())
+                .has(1, "Did you mean billing?");
+    }
+
+    @Test
     void a_role_that_may_write_records_acknowledges_one_failure() throws Exception {
         PostgresServer server = PostgresServer.shared(18);
         String database = server.newDatabase();
@@ -200,7 +216,9 @@ class StartAndHistoryTest {
         asksForRecords = true;
         Highlander a = holder(url, job("invoices", run -> mayEnd.acquire()));
 
-        ask(stranger, "start", "billing").has(1, "a refuses to run billing/invoices", "highlander_jobs");
+        ask(stranger, "start", "billing").has(1, "a refuses to run billing/invoices", "highlander_jobs", WHOLE_GRANT);
+        ask(stranger, "acknowledge", "billing").has(69, WHOLE_GRANT);
+        ask(stranger, "forget", "billing").has(69, WHOLE_GRANT);
         ask(stranger, "history").has(69, "billing/invoices: a stores the record, and this program can't read it");
         ask(stranger, "status", "--check").has(69, "incomplete", "highlander_jobs");
         execute(server, database, "grant select on highlander_jobs to of_" + database);

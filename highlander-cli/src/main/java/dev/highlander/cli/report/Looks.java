@@ -1,6 +1,7 @@
 package dev.highlander.cli.report;
 
 import dev.highlander.Standstill;
+import dev.highlander.cli.input.PrintableText;
 import dev.highlander.internal.job.request.History;
 import dev.highlander.internal.request.Sentences;
 import dev.highlander.internal.verdict.JobFiles;
@@ -24,6 +25,7 @@ public final class Looks implements StatusSource {
     private final Supplier<Reading> readings;
     private final Optional<Key> only;
     private Verdict verdict = Verdict.NONE;
+    private String similar = "";
 
     /** With {@code only}, all drains are still shown, because each drained node may be a standby of that key. */
     public Looks(Supplier<Reading> readings, Optional<Key> only) {
@@ -38,6 +40,9 @@ public final class Looks implements StatusSource {
                 || only.get().normal().equals(key.normal())
                 || reading.isListedAs().test(only.get(), key);
         verdict = Verdict.of(reading, verdict).only(isWanted);
+        similar = only.filter(any -> verdict.keys().isEmpty())
+                .map(key -> similar(key, reading))
+                .orElse("");
         List<JobFiles.Job> files = reading.files().jobs().stream()
                 .filter(job -> isWanted.test(Key.parse(job.key())))
                 .toList();
@@ -64,6 +69,19 @@ public final class Looks implements StatusSource {
                 verdict.overall(),
                 verdict.headline(),
                 verdict.concerns());
+    }
+
+    /** The suggestion of the latest look, if the wanted key is unknown. */
+    public String similar() {
+        return similar;
+    }
+
+    /** Returns a question that suggests a known key for an unknown one. It begins with a blank, or is empty. */
+    public static String similar(Key key, Reading reading) {
+        List<String> known = Verdict.of(reading, Verdict.NONE).keys().stream()
+                .map(each -> each.key().toString())
+                .toList();
+        return known.contains(key.toString()) ? "" : PrintableText.of(Sentences.similar(key.toString(), known));
     }
 
     /** See {@link Verdict#pendingSince}. */

@@ -5,6 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.cli.Wrapper;
 import dev.highlander.embedded.PostgresServer;
+import dev.highlander.internal.job.record.LastOutput;
+import dev.highlander.internal.shared.SharedRecord;
+import dev.highlander.lock.Key;
 import dev.highlander.postgres.PostgresLedger;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -90,6 +93,47 @@ class AgentTablesTest extends Agents {
         assertThat(execute("select count(*) from highlander_outputs")).isEqualTo("1");
         assertThat(Path.of(outputOf("a"))).isDirectoryNotContaining("glob:**/relay*");
         assertThat(logs(0, "report", "b")).contains("last words");
+    }
+
+    @Test
+    void a_second_application_is_advised_to_get_its_own_table_of_output() throws Exception {
+        execute(String.join(";", PostgresLedger.jobRecords("public", List.of(role))));
+        execute(String.join(";", PostgresLedger.jobOutput("public", List.of())));
+        execute("create schema billing authorization " + role);
+        write("relay: {shell: 'echo words; exec sleep 600', restart: always}");
+        Wrapper agent = agent("a", "--namespace", "billing");
+
+        String warning = agent.awaitErr("can't be stored");
+        assertThat(warning).contains("all applications");
+        String advice = warning.replaceFirst(".*\"highlander (schema .*?)\".*", "$1");
+        execute(ask(advice.replace("SCHEMA", "billing").split(" ", -1)));
+
+        eventually(() -> assertThat(
+                        askHere("logs", "relay", "--namespace", "billing", "--output-directory", outputOf("b")))
+                .contains("words"));
+        assertThat(execute("select count(*) from public.highlander_outputs")).isEqualTo("0");
+    }
+
+    @Test
+    void a_failure_without_a_copy_of_its_output_has_the_latest_output_until_the_next_run() throws Exception {
+        execute("grant create on schema public to " + role);
+        write("invoice: {shell: 'mkdir DIR/i && { echo refused; exit 3; }; echo fine', schedule: '0 0 29 2 *'}");
+        agent("a");
+        startByHand("invoice");
+        awaitHistory("invoice", "failed");
+        eventually(() -> assertThat(logs(0, "invoice", "b")).contains("refused"));
+        String[] failed = {"logs", "invoice", "--failed", "--output-directory", outputOf("b")};
+        String copy =
+                SharedRecord.nameOf(LastOutput.placeOfFailure(Key.of("invoice")).toString());
+        // An agent of 0.4.0 stores no such copy.
+        eventually(() -> assertThat(execute("delete from highlander_outputs where id = '" + copy + "' returning 1"))
+                .isEqualTo("1"));
+
+        assertThat(askHere(failed)).contains("refused");
+
+        startByHand("invoice");
+        eventually(() -> assertThat(logs(0, "invoice", "b")).contains("fine"));
+        askHere(1, failed);
     }
 
     @Test
