@@ -85,7 +85,9 @@ final class JobRules {
     /** A retry is no excuse if the tick before has failed too, or each new tick would hide a lasting failure. */
     private static boolean isRetried(RunRecord last, JobStatus job, Reading reading) {
         boolean hasTryLeft = reading.pendingRetries().contains(JobRecord.idOf(job.key(), job.name()))
-                || job.running().filter(run -> run.attempt() > last.attempt()).isPresent();
+                || job.running()
+                        .filter(run -> run.attempt() > Math.max(1, last.attempt()))
+                        .isPresent();
         Optional<RunRecord> before = job.history().stream()
                 .filter(run -> run.tick().isBefore(last.tick()) && run.outcome() != Outcome.SKIPPED)
                 .findFirst();

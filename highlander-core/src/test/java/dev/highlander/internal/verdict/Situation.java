@@ -275,7 +275,7 @@ final class Situation {
         List<RunRecord> runs = new ArrayList<>();
         for (Outcome outcome : outcomes) {
             Instant due = isOneTick ? tick : tick.minusSeconds(runs.size());
-            int attempt = isOneTick ? outcomes.length - runs.size() : 1;
+            int attempt = isOneTick ? outcomes.length - runs.size() : outcome == Outcome.MISSED ? 0 : 1;
             boolean isOpen = outcome == Outcome.RUNNING || (outcome == Outcome.TIMED_OUT && overdue);
             Optional<Instant> ended = at.filter(any -> !isOpen);
             runs.add(new RunRecord(due, due, 1, outcome, attempt, false, "a", 1, at, ended, ""));

@@ -117,6 +117,7 @@ class VerdictTest {
                 row("the last run failed", running().job(RUNNING, SKIPPED, FAILED), "problem running problem"),
                 row("a run hangs", running().job("daily", false, 5, RUNNING), "problem running problem"),
                 row("a tick is overdue", running().job("daily", true, 0), "problem idle problem"),
+                row("the next tick is no retry", running().job(RUNNING, MISSED), "problem running problem"),
                 row("a tick was missed", running().job(MISSED), "problem idle problem"),
                 row("a crash loop in an agent", nothing().agent("a", "1", FAILING), "problem failing problem"),
                 row("a crash loop on 0.3.0", nothing().trouble("a", LEAVES, false), "problem failing problem"),
