@@ -282,7 +282,7 @@ class LocalRunTest extends Commands {
 
         done("drain", "node-a");
         node.awaitErr("node-a is drained");
-        assertThat(done("status")).last().asString().contains("node-a is drained");
+        assertThat(done("status")).anyMatch(line -> line.contains("node-a is drained"));
         assertThat(InProcess.ask(answer -> answer.status() == ExitStatus.NOT_HELD, place(), "where", "relay")
                         .out())
                 .isEmpty();

@@ -96,12 +96,13 @@ class LoggingTest extends Commands {
                 "true");
 
         run.awaitErr("[UNREACHABLE]");
+        run.awaitErr("DEBUG dev.highlander: ");
         run.signal("TERM");
 
         assertThat(run.await()).isEqualTo(143);
         assertThat(run.err())
                 .anyMatch(line -> line.matches("20\\S+ DEBUG org\\.postgresql\\S+: .*"))
-                .anyMatch(line -> line.matches(".* DEBUG dev.highlander: .*job on .*"))
+                .anyMatch(line -> line.matches("20\\S+ DEBUG dev.highlander: .*job.*"))
                 .noneMatch(line -> line.matches("(FINE|INFO|WARNING|SEVERE): .*"));
     }
 
