@@ -420,7 +420,7 @@ class UnseenAlertsTest {
                 .until(() ->
                         operator.request(Request.runNow("report", "report")).succeeded());
         Scrape failing = agent.await(scrape -> scrape.sum("highlander_agent_output_failing") == 1
-                && scrape.sum("highlander_agent_failed_pings_total") > 0);
+                && scrape.sum("highlander_agent_failed_pings_total") == 2); // the start and the end
         timeline.then(ofMinutes(61), failing)
                 .fires("HighlanderNodeProblem OUTPUT_FAILING", "HighlanderNodeProblem PINGS_FAILING");
         timeline.then(ofMinutes(10), failing).fires("HighlanderNodeProblem OUTPUT_FAILING");

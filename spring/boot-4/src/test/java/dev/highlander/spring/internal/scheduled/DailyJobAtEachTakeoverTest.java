@@ -20,18 +20,26 @@ class DailyJobAtEachTakeoverTest extends ScheduledFixture {
 
     @Test
     void the_annotation_brings_the_new_beginning_back() {
-        assertThat(runsOfSecondTerm("anew=true")).containsExactlyInAnyOrder("rate", "delay");
+        assertAllRunInEachTerm("anew=true");
     }
 
     @Test
     void a_property_does_that_for_the_whole_application() {
-        assertThat(runsOfSecondTerm("highlander.jobs.anew-each-term=true")).containsExactlyInAnyOrder("rate", "delay");
+        assertAllRunInEachTerm("highlander.jobs.anew-each-term=true");
     }
 
     @Test
     void the_annotation_overrules_the_property() {
         assertThat(runsOfSecondTerm("highlander.jobs.anew-each-term=true", "anew=false"))
                 .isEmpty();
+    }
+
+    private void assertAllRunInEachTerm(String property) {
+        ApplicationContextRunner application = application(Daily.class).withPropertyValues(property);
+        for (int term = 1; term <= 2; term++) {
+            application.run(any ->
+                    assertThat(List.of(ran.next(), ran.next(), ran.next())).contains("rate", "delay"));
+        }
     }
 
     private List<String> runsOfSecondTerm(String... properties) {
@@ -47,7 +55,7 @@ class DailyJobAtEachTakeoverTest extends ScheduledFixture {
         return runs;
     }
 
-    /** The methods take turns in the order of their ticks, so the marker comes last. */
+    /** The methods take turns in the order of their ticks, so the marker comes last unless a record is read slowly. */
     @ClusterSingleton(value = "jobs", anewEachTerm = "${anew:}")
     record Daily(Ran ran) {
         @Scheduled(fixedRate = 1, timeUnit = TimeUnit.DAYS)
