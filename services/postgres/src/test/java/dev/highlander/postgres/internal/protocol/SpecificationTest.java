@@ -26,8 +26,11 @@ class SpecificationTest {
             "dev.highlander.");
     private static final Pattern NAME = Pattern.compile("`([A-Z][A-Za-z]+)\\.([A-Za-z_]+)`");
 
+    /** Leaves out the first table, which names classes of other modules. {@code RuleTableTest} checks that one. */
     private static String read() throws IOException {
-        return Files.readString(Path.of(System.getProperty("basedir", "."), "..", "..", "proof", "spec", "README.md"));
+        String page =
+                Files.readString(Path.of(System.getProperty("basedir", "."), "..", "..", "proof", "spec", "README.md"));
+        return page.substring(page.indexOf("## Postgres"));
     }
 
     private static Class<?> find(String simpleName) {

@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -26,6 +25,17 @@ import org.junit.jupiter.api.io.TempDir;
 class TlcTest {
     private static final Path SPEC = Path.of(System.getProperty("basedir", "."), "..", "..", "proof", "spec");
 
+    /** Each other configuration drops a rule, and must be violated. */
+    private static final List<String> HOLDING = List.of(
+            "mended-2",
+            "mended-3",
+            "ledger-3",
+            "cert-3",
+            "q-holds-v3",
+            "mut-MUnlockFirst",
+            "mut-MUnlockFirst-1slot",
+            "mut-MCleanAfterUnlock");
+
     private enum Result {
         HOLDS,
         VIOLATED
@@ -33,22 +43,6 @@ class TlcTest {
 
     @TempDir
     private Path temporary;
-
-    /** What each configuration comes to, as {@code proof/spec} says; nothing for those of which it says nothing. */
-    private static Optional<Result> expected(String config) {
-        if (List.of("mended-2", "mended-3", "ledger-3", "cert-3", "q-holds-v3").contains(config)
-                || List.of("mut-MUnlockFirst", "mut-MUnlockFirst-1slot", "mut-MCleanAfterUnlock")
-                        .contains(config)) {
-            return Optional.of(Result.HOLDS);
-        }
-        boolean mutant = config.startsWith("mut-")
-                || config.startsWith("design-")
-                || config.startsWith("q-M")
-                || config.equals("q-quorum-too-small")
-                || config.endsWith("-nowait")
-                || config.endsWith("-mixed");
-        return mutant ? Optional.of(Result.VIOLATED) : Optional.empty();
-    }
 
     private static List<String> configurations() throws IOException {
         try (Stream<Path> all = Files.list(SPEC.resolve("cfg"))) {
@@ -101,7 +95,7 @@ class TlcTest {
                 .map(config -> dynamicTest(config, () -> {
                     Result result = check(Path.of(jar).toAbsolutePath(), config);
                     System.out.println(config + ": " + result);
-                    expected(config).ifPresent(should -> assertThat(result).isEqualTo(should));
+                    assertThat(result).isEqualTo(HOLDING.contains(config) ? Result.HOLDS : Result.VIOLATED);
                 }));
     }
 }
