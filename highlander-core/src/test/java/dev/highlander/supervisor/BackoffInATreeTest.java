@@ -240,4 +240,17 @@ class BackoffInATreeTest {
     void no_backoff_is_not_given_as_null() {
         assertThatNullPointerException().isThrownBy(() -> Supervisor.oneForOne().backoff(null));
     }
+
+    @Test
+    void rest_for_one_a_shorter_wait_of_an_earlier_child_does_not_shorten_that_of_a_later_one() {
+        SupervisorBench bench = three(REST_FOR_ONE);
+        bench.fails("c");
+        bench.at(1).tick();
+        bench.failsToStart("c");
+        bench.fails("b");
+
+        assertThat(bench.at(2).tick()).isEqualTo("start b");
+        assertThat(bench.started("b")).isEmpty();
+        assertThat(bench.at(3).tick()).isEqualTo("start c");
+    }
 }

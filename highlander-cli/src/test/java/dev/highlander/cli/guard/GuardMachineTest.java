@@ -143,4 +143,12 @@ class GuardMachineTest {
         assertThat(machine.orphaned(4))
                 .startsWith(new Action.Kill(new KillTarget("word", wrapper, null, "123456789123", false, NONE)));
     }
+
+    @Test
+    void only_a_command_in_a_namespace_has_a_process_outside_of_it() {
+        orders(1, "word", "started 42");
+        assertThat(machine.outsideOfNamespace()).isEmpty();
+        orders(1, "namespace yes");
+        assertThat(machine.outsideOfNamespace()).hasValue(42);
+    }
 }

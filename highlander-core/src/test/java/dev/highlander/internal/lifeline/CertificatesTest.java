@@ -487,4 +487,24 @@ class CertificatesTest {
         refusedAfterItsEnd(answered(run), run);
         assertThat(certificates.isCertified(run.run())).isTrue();
     }
+
+    @Test
+    void the_earlier_runs_of_an_address_are_remembered_while_another_one_is_watched() {
+        for (Announcement each : List.of(A, ELSEWHERE, B)) {
+            answered(each);
+            watch();
+            the(Action.HangUp.class);
+        }
+        on(new Event.Refused(hungUpAndDialled(answered(A), A)), now);
+
+        nothing();
+    }
+
+    @Test
+    void an_announcement_is_not_taken_for_the_one_that_was_read_before_it() {
+        for (Announcement each : List.of(A, B, new Announcement(B.run(), ELSEWHERE.at()))) {
+            String[] words = AnnouncementFormat.wire(each).split(" ", -1);
+            assertThat(AnnouncementFormat.parse(words[0], words[1])).isEqualTo(each);
+        }
+    }
 }

@@ -96,7 +96,8 @@ class LocationMachineTest {
     }
 
     private void deliver() {
-        while (!underway.isEmpty()) {
+        for (int steps = 0; !underway.isEmpty(); steps++) {
+            assertThat(steps).as("steps without coming to rest").isLessThan(10_000);
             String text = underway.remove();
             nodes.values().forEach(each -> each.on(new Event.Heard(text)));
         }
@@ -105,7 +106,8 @@ class LocationMachineTest {
     /** Turns the clock, and wakes machines when they want it. */
     private void pass(long nanos) {
         long end = now + nanos;
-        while (true) {
+        for (int steps = 0; ; steps++) {
+            assertThat(steps).as("steps without coming to rest").isLessThan(10_000);
             long next = nodes.values().stream()
                     .mapToLong(each -> each.machine.wakeAt())
                     .min()

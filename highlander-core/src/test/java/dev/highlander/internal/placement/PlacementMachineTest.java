@@ -81,6 +81,7 @@ class PlacementMachineTest {
             }
             heard = next;
             said.addAll(next);
+            assertThat(said.size()).as("messages without coming to rest").isLessThan(1000);
         } while (!heard.isEmpty());
     }
 

@@ -142,7 +142,8 @@ class MoveMachineTest {
         hear(machine);
         hear(machine, says("a", Share.HAS), says("c", Share.WAITS));
         long last = now;
-        while (machine.result().isEmpty()) {
+        for (int steps = 0; machine.result().isEmpty(); steps++) {
+            assertThat(steps).as("steps without coming to rest").isLessThan(10_000);
             if (nextRound(machine, says("a", Share.LEAVES)).contains(leave("a", MoveMachine.MAKE_WAY_NANOS))) {
                 last = now;
             }
@@ -156,7 +157,8 @@ class MoveMachineTest {
     void a_holder_that_takes_long_to_stop_makes_a_move_late() {
         MoveMachine machine = moveTo("c");
         hear(machine);
-        while (machine.result().isEmpty()) {
+        for (int steps = 0; machine.result().isEmpty(); steps++) {
+            assertThat(steps).as("steps without coming to rest").isLessThan(10_000);
             nextRound(machine, says("a", Share.LEAVES), says("c", Share.WAITS));
         }
 

@@ -42,7 +42,8 @@ class StandstillMachineTest {
 
     private void carryOut(List<Action> first) {
         Queue<Action> actions = new ArrayDeque<>(first);
-        while (!actions.isEmpty()) {
+        for (int steps = 0; !actions.isEmpty(); steps++) {
+            assertThat(steps).as("steps without coming to rest").isLessThan(10_000);
             Action action = actions.remove();
             if (action instanceof Action.Say say) {
                 said.add(say.text());

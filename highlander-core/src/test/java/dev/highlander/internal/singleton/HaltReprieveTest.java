@@ -45,4 +45,11 @@ class HaltReprieveTest {
     void a_slow_machine_does_not_move_a_halt_past_a_lease_that_still_lasts() {
         assertThat(haltAt(900 * MS, 100 * MS, 0)).isEqualTo(500 * MS);
     }
+
+    @Test
+    void half_of_the_remaining_lease_counts_from_the_beginning_of_the_reprieve() {
+        HaltReprieve reprieve = new HaltReprieve(100 * SECOND, 101 * SECOND, SECOND);
+        assertThat(reprieve.look(100_490 * MS, NEVER)).isEqualTo(Verdict.WARN);
+        assertThat(reprieve.look(100_500 * MS, NEVER)).isEqualTo(Verdict.HALT);
+    }
 }

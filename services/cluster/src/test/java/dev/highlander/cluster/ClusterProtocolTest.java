@@ -17,6 +17,7 @@ import dev.highlander.cluster.ClusterMessage.Overlapped;
 import dev.highlander.cluster.ClusterMessage.PossibleHolders;
 import dev.highlander.cluster.ClusterMessage.Report;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.Loss;
 import dev.highlander.spi.Moment;
 import java.time.Instant;
 import java.util.List;
@@ -230,5 +231,57 @@ class ClusterProtocolTest {
         steps.at(0, new Event.Heard(C, new Overlapped(view(9, C, B).id(), overlap)));
 
         assertThat(take(0)).containsExactly(new Action.Overlapping(overlap));
+    }
+
+    @Test
+    void a_node_that_has_left_its_cluster_searches_for_others_again() {
+        steps.next(new Event.Claimed(1, KEY));
+        steps.at(0, new Event.Installed(B, view(1, C, B)));
+        steps.at(5, new Event.Left(Loss.DISCONNECTED));
+        steps.at(6, new Event.Installed(B, view(0, B)));
+
+        assertThat(only(take(6), Action.Granted.class)).isEmpty();
+        assertThat(node.wakeAt()).isEqualTo(8 * Cast.SECOND);
+    }
+
+    @Test
+    void a_node_that_names_list_late_searches_twice_as_long() {
+        LoneStart start = new LoneStart(2 * Cast.SECOND, true, 0);
+        start.listed(true, 5 * Cast.SECOND);
+
+        assertThat(start.endsAt()).isEqualTo(9 * Cast.SECOND);
+    }
+
+    @Test
+    void a_node_that_is_closed_stays_in_the_cluster_until_its_child_is_down() {
+        steps.next(new Event.Claimed(1, KEY));
+        steps.at(0, new Event.Installed(B, view(0, B)));
+        steps.at(2, new Event.Tick());
+        steps.at(3, new Event.Closed());
+        assertThat(node.isFinished()).isFalse();
+
+        steps.at(4, new Event.Released(1));
+        assertThat(node.isFinished()).isTrue();
+    }
+
+    @Test
+    void the_registry_handles_each_message_once() {
+        ClusterView view = view(1, B, C);
+        steps.at(0, new Event.Installed(B, view));
+        steps.at(13, new Event.Heard(C, new ClusterMessage.Ask(view.id(), 1, KEY)));
+        steps.at(14, new Event.Tick());
+
+        assertThat(Cast.sent(take(14), C, ClusterMessage.Told.class)).hasSize(1);
+    }
+
+    @Test
+    void a_node_that_joins_again_has_to_be_listed_again() {
+        LoneStart start = new LoneStart(2 * Cast.SECOND, true, 0);
+        start.listed(true, 0);
+        start.left();
+        start.joined(100 * Cast.SECOND);
+        start.listed(false, 101 * Cast.SECOND);
+
+        assertThat(start.endsAt()).isEqualTo(Long.MAX_VALUE);
     }
 }

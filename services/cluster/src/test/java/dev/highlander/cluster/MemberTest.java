@@ -431,6 +431,76 @@ class MemberTest {
         }
 
         @Test
+        void it_wakes_at_the_end_of_a_lease_and_ends_the_hold_whatever_the_event() {
+            running();
+            steps.at(10, new Event.Tick());
+            assertThat(member.wakeAt()).isEqualTo(11 * SECOND);
+
+            take(11);
+            assertThat(lost()).containsExactly(Loss.EXPIRED);
+        }
+
+        @Test
+        void an_acknowledgement_after_the_end_of_the_lease_extends_nothing() {
+            running();
+            steps.at(10, new Event.Tick());
+            take(10);
+
+            acknowledge(11, C);
+            assertThat(lost()).containsExactly(Loss.EXPIRED);
+        }
+
+        @Test
+        void a_grant_that_is_revoked_during_its_first_round_does_not_start() {
+            steps.next(new Event.Claimed(1, KEY));
+            install(0, view);
+            grant(1, KEY, 7);
+            steps.next(new Event.Heard(
+                    A, new Revokes(view.id(), List.of(new Revoked(KEY, 7, Loss.CONFLICT, Optional.empty())))));
+
+            acknowledge(1, C);
+            assertThat(granted()).isEmpty();
+        }
+
+        @Test
+        void a_beat_that_was_sent_before_the_confirmation_extends_nothing() {
+            running();
+            steps.next(new Event.Claimed(2, OTHER));
+            install(2, view(6, A, B, C));
+            grant(2, OTHER, 8);
+            steps.next(new Event.Heard(A, new Confirms(view.id(), 1, List.of(term(KEY, 7)), 0, false)));
+
+            acknowledge(3, C);
+            assertThat(granted()).map(Action.Granted::key).contains(OTHER);
+            assertThat(only(out, Action.Trusted.class)).isEmpty();
+        }
+
+        @Test
+        void it_reports_the_highest_token_of_any_message() {
+            install(0, view);
+            long highest = 0;
+            for (ClusterMessage message : List.of(
+                    new Grants(view.id(), 1, List.of(term(KEY, 1))),
+                    new Confirms(view.id(), 0, List.of(), 2, false),
+                    new Beat(view.id(), 1, 3),
+                    new Ack(view.id(), 1, 4))) {
+                highest++;
+                steps.next(new Event.Heard(A, message));
+                steps.next(new Event.Tick());
+                take(2.0 * highest);
+                assertThat(report().highest()).isEqualTo(highest);
+            }
+        }
+
+        @Test
+        void it_names_the_members_of_a_view_with_just_a_quorum_as_possible_holders() {
+            install(0, view(5, A, B));
+            install(1, view(6, C, B));
+
+            assertThat(report().possibleHolders().members()).containsExactly(A, B);
+        }
+
+        @Test
         void nothing_starts_before_a_round_after_the_grant() {
             steps.next(new Event.Claimed(1, KEY));
             install(0, view);

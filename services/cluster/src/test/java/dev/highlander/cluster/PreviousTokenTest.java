@@ -6,12 +6,15 @@ import static dev.highlander.cluster.Cast.C;
 import static dev.highlander.cluster.Cast.KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.explore.StepLimit;
+import dev.highlander.lock.Loss;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -19,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PreviousTokenTest {
     private static final Peer D = new Peer(0, 4);
 
+    private final StepLimit steps = new StepLimit();
     private final Map<Peer, ClusterProtocol> nodes = new HashMap<>();
     private final Map<Peer, List<Event>> inbox = new HashMap<>();
     private final Set<Peer> earlierVersion = new HashSet<>();
@@ -133,6 +137,31 @@ class PreviousTokenTest {
         assertThat(told).contains(C);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_term_is_left_out_only_if_it_has_started_no_child(boolean isUnused) {
+        holderAmong(0, C, A, B, C);
+        claim(B);
+        leave(C);
+        claim(A);
+        inbox.get(B).addAll(List.of(new Event.Closed(), new Event.Released(1, isUnused)));
+        deliver();
+
+        assertThat(terms.get(2).previous()).hasValue(terms.get(isUnused ? 0 : 1).token());
+    }
+
+    @Test
+    void a_node_that_has_left_the_cluster_forgets_what_its_coordinator_has_told_it() {
+        holderAmong(0, A, A, B);
+        leave(A);
+        deliver();
+        inbox.get(B).add(new Event.Left(Loss.DISCONNECTED));
+        view(B);
+        claim(B);
+
+        assertThat(terms.get(1).previous()).isEmpty();
+    }
+
     private void assertFollows() {
         assertThat(terms).hasSize(2);
         assertThat(terms.get(1).previous()).hasValue(terms.get(0).token());
@@ -187,6 +216,7 @@ class PreviousTokenTest {
 
     private void deliver() {
         while (nodes.keySet().stream().anyMatch(peer -> !inbox.get(peer).isEmpty())) {
+            steps.count();
             nodes.keySet().forEach(this::step);
         }
     }

@@ -118,6 +118,44 @@ class RegistryTest {
         assertThat(granted(B)).extracting(Term::key).containsExactly(OTHER);
     }
 
+    @Test
+    void a_grant_that_its_member_reports_as_starting_is_not_given_to_another() {
+        allReport(KEY);
+        report(1, A, 2, 1, List.of(held(KEY, granted(A).get(0).token(), Stage.STARTING)));
+
+        assertThat(granted(B)).isEmpty();
+    }
+
+    @Test
+    void a_token_exceeds_the_highest_one_of_each_report_and_change() {
+        long high = HighestToken.LAST / 2;
+        allReport();
+        hear(1, B, new Report(view.id(), 2, 0, who(B, settings), high, PossibleHolders.NONE, List.of(), List.of(KEY)));
+        assertThat(granted(B)).containsExactly(term(KEY, high + 1));
+
+        hear(1, C, new Change(view.id(), List.of(), List.of(), List.of(OTHER), high + 5));
+        assertThat(granted(C)).containsExactly(term(OTHER, high + 6));
+    }
+
+    @Test
+    void it_wakes_to_decide_a_conflict_even_if_it_opens_much_later() {
+        registry = registry(100 * SECOND);
+        report(0, A, running(KEY, 7));
+        report(0, B, running(KEY, 8));
+
+        assertThat(registry.wakeAt()).isEqualTo(settings.lease().settle());
+    }
+
+    @Test
+    void a_holder_keeps_its_key_when_the_last_standby_withdraws() {
+        allReport(KEY);
+        change(1, B, List.of(), List.of(KEY), List.of());
+        change(1, C, List.of(), List.of(KEY), List.of());
+        change(2, B, List.of(), List.of(), List.of(KEY));
+
+        assertThat(granted(B)).isEmpty();
+    }
+
     @Nested
     class WithoutAQuorum {
         @Test
@@ -445,6 +483,20 @@ class RegistryTest {
         }
 
         @Test
+        void the_settle_restarts_after_a_gap_in_the_numbers_of_views() {
+            allReport(KEY);
+            Registry previous = registry;
+            view = view(7, A, B, C);
+            registry = registry(0);
+            registry.continueSettleOf(previous);
+            report(5, A, List.of(), KEY);
+            report(5, B, List.of());
+
+            assertThat(registry.wakeAt())
+                    .isEqualTo(5 * SECOND + settings.lease().settle());
+        }
+
+        @Test
         void a_free_key_is_granted_a_settle_after_the_nth_report() {
             report(1, A, List.of(), KEY);
             tick(100);
@@ -561,6 +613,7 @@ class RegistryTest {
 
             tick(1000);
 
+            assertThat(registry.isOpen()).isFalse();
             assertThat(out).isEmpty();
             assertThat(registry.wakeAt()).isEqualTo(Long.MAX_VALUE);
         }

@@ -5,6 +5,7 @@ import static dev.highlander.cluster.Cast.B;
 import static dev.highlander.cluster.Cast.C;
 import static dev.highlander.cluster.Cast.TWO_OF_THREE;
 
+import dev.highlander.explore.StepLimit;
 import dev.highlander.lock.Condition.Problem;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,6 +33,7 @@ abstract class SteppedCluster {
     BiPredicate<Peer, Peer> loses = (from, to) -> false;
 
     Rules rules = Rules.REAL;
+    private final StepLimit steps = new StepLimit();
     private long lastView;
     private long lastClaim;
 
@@ -67,6 +69,7 @@ abstract class SteppedCluster {
     /** Delivers all messages, and the answers to them. */
     private void deliver() {
         while (nodes.keySet().stream().anyMatch(peer -> !inbox.get(peer).isEmpty())) {
+            steps.count();
             for (Peer peer : List.copyOf(nodes.keySet())) {
                 List<Event> together = List.copyOf(inbox.get(peer));
                 inbox.get(peer).clear();

@@ -15,6 +15,7 @@ import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.job.JobSpec.Overlap;
 import dev.highlander.job.Schedule;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /** The rules for one term, step by step. */
@@ -241,5 +242,95 @@ class JobMachineTest {
                 after -> EACH_MINUTE.schedule().next(after.minusNanos(5000)).map(tick -> tick.plusNanos(5000)));
         assertThat(new OneJob(every(fine)).until(60).succeed().until(120).started)
                 .containsExactly("60", "120");
+    }
+
+    @Test
+    void a_late_write_of_an_earlier_term_keeps_its_tick_from_beginning_again() {
+        OneJob job = new OneJob(EACH_MINUTE);
+        job.isStoreSlow = true;
+        JobRecord late = job.until(60).unanswered.record();
+
+        job.termAt(61).conflictWith(late).until(119);
+        assertThat(job.started).isEmpty();
+        assertThat(job.history()).containsExactly("60 LOST");
+    }
+
+    @Test
+    void a_term_that_is_lost_during_the_write_of_a_beginning_starts_nothing() {
+        OneJob job = new OneJob(EACH_MINUTE);
+        job.isStoreSlow = true;
+        assertThat(job.until(60).lose().answer().started).isEmpty();
+    }
+
+    @Test
+    void a_term_that_has_met_a_later_one_takes_no_request() {
+        OneJob job = new OneJob(EACH_MINUTE);
+        job.isStoreSlow = true;
+        job.until(60)
+                .conflictWith(
+                        job.record().by(2, JobRecord.Ending.OPEN, job.record().schedule()));
+
+        assertThat(job.runNow()).isEqualTo(ByHand.NOT_HERE);
+        assertThat(job.until(200).started).isEmpty();
+    }
+
+    @Test
+    void a_retry_that_another_term_has_taken_does_not_begin() {
+        OneJob job = new OneJob(HOURLY.retries(1, ofSeconds(10))).until(3600).end(FAILED);
+        JobRecord taken = job.record().withRetryAt(millis(3620));
+        job.termAt(3601).isStoreSlow = true;
+
+        assertThat(job.until(3610).conflictWith(taken).until(7000).started).containsExactly("3600");
+    }
+
+    @Test
+    void a_rate_keeps_its_rhythm_after_a_late_tick() {
+        OneJob job = new OneJob(rate(100)).succeed().leapTo(110).succeed().until(201);
+        assertThat(job.started).containsExactly("1", "101", "201");
+    }
+
+    @Test
+    void a_job_is_between_runs_only_while_none_is_open_or_asked_for() {
+        OneJob job = new OneJob(EACH_MINUTE).until(60);
+        assertThat(job.machine.isBetweenRuns()).isFalse();
+        assertThat(job.succeed().machine.isBetweenRuns()).isTrue();
+
+        job.turn(Turn.TAKEN).runNow();
+        assertThat(job.machine.isBetweenRuns()).isFalse();
+    }
+
+    @Test
+    void a_clock_that_goes_back_does_not_shorten_the_wait_after_the_record_of_a_later_term() {
+        OneJob job = new OneJob(HOURLY).termAt(10, 9, OptionalLong.empty());
+        job.termAt(100, 2, OptionalLong.empty()).leapTo(50);
+
+        assertThat(job.until(57).record().term()).isEqualTo(9);
+        assertThat(job.until(58).record().term()).isEqualTo(2);
+    }
+
+    @Test
+    void a_tick_that_was_due_just_before_the_end_of_a_run_is_skipped() {
+        OneJob job = new OneJob(EACH_MINUTE).until(60);
+        job.machine.ended(FAILED, "", millis(121));
+
+        assertThat(job.leapTo(121).started).containsExactly("60");
+    }
+
+    @Test
+    void a_changed_calendar_does_not_repeat_a_tick_that_a_faster_clock_has_begun() {
+        OneJob job = new OneJob(EACH_MINUTE).until(60).succeed().stop();
+        job.spec = every(Schedule.cron("1,3 * * * *"));
+
+        assertThat(job.termAt(55).until(180).started).containsExactly("60", "180");
+    }
+
+    @Test
+    void a_changed_rate_counts_from_the_last_tick_and_a_delay_from_the_last_end() {
+        OneJob job = new OneJob(rate(100)).until(10).succeed().stop();
+        job.spec = rate(50);
+        job.termAt(20).until(60).succeed().stop();
+        job.spec = every(Schedule.fixedDelay(ofSeconds(30)));
+
+        assertThat(job.termAt(70).until(90).started).containsExactly("1", "51", "90");
     }
 }

@@ -1,6 +1,7 @@
 package dev.highlander.internal.job.schedule;
 
 import static dev.highlander.internal.job.record.JobRecord.NEVER;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.Notices;
@@ -106,7 +107,8 @@ final class OneJob {
 
     /** Lets time pass, and wakes the machine whenever it wants. */
     OneJob until(long second) {
-        while (machine.wakeAt() != NEVER && machine.wakeAt() <= millis(second)) {
+        for (int steps = 0; machine.wakeAt() != NEVER && machine.wakeAt() <= millis(second); steps++) {
+            assertThat(steps).as("steps without coming to rest").isLessThan(10_000);
             now = Math.max(now + 1, machine.wakeAt());
             step();
         }

@@ -26,6 +26,7 @@ final class CertificatesTest {
         final List<String> texts = new ArrayList<>();
         Set<String> watched = Set.of();
         int nudges;
+        String guard = "";
         /** Such a request waits until {@link #reply}. */
         Predicate<Request> stalls = request -> false;
 
@@ -33,8 +34,8 @@ final class CertificatesTest {
         private int runs;
 
         Node(String name, boolean listens) {
-            protocol =
-                    new TableProtocol(new TableRules(Lease.DEFAULT), () -> name + ++runs, listens ? () -> name : null);
+            protocol = new TableProtocol(
+                    new TableRules(Lease.DEFAULT), () -> name + ++runs, listens ? () -> name + guard : null);
             nodes.add(this);
             on(new Event.Claim(1, "key", "key", listens));
         }
@@ -215,5 +216,25 @@ final class CertificatesTest {
         assertThat(standby.requests)
                 .filteredOn(Request.ReadTerms.class::isInstance)
                 .hasSize(5);
+    }
+
+    @Test
+    void a_term_does_not_start_if_its_guard_was_replaced_during_the_announcement() {
+        Node next = announcing(holder());
+        next.guard = " with another guard";
+        next.reply();
+        assertThat(next.grants).isEmpty();
+    }
+
+    @Test
+    void a_certificate_does_not_end_the_first_wait_after_a_failover() {
+        nodes.remove(holder());
+        Node standby = new Node("standby", true);
+        tables.failOver(now, 0);
+        pass(L / 2);
+        assertThat(standby.watched).containsExactly("holder");
+
+        standby.on(new Event.Certified("holder"));
+        assertThat(standby.grants).isEmpty();
     }
 }

@@ -3,6 +3,7 @@ package dev.highlander.jdbc.internal.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.explore.SimJudge;
+import dev.highlander.explore.StepLimit;
 import dev.highlander.jdbc.internal.protocol.Request.Tokens;
 import dev.highlander.jdbc.internal.protocol.SimTables.State;
 import dev.highlander.lock.Lease;
@@ -25,6 +26,7 @@ final class TableProtocolTest {
     private static final long L = Lease.DEFAULT.nanos();
     private static final Reply NOTES = new Reply.Notes(Map.of("id", "a note"));
 
+    private final StepLimit steps = new StepLimit();
     private final SimTables tables = new SimTables(new Mistakes(), false, L, new SimJudge());
     private int runs;
     private TableProtocol protocol = new TableProtocol(new TableRules(Lease.DEFAULT), () -> "run-" + ++runs);
@@ -39,6 +41,7 @@ final class TableProtocolTest {
     private Predicate<Request> strays = request -> false;
 
     private void on(Event event) {
+        steps.count();
         Action.@Nullable Send send = null;
         for (Action action : protocol.on(event, new Moment(now, 0, now / 1000))) {
             actions.add(action);
@@ -442,6 +445,221 @@ final class TableProtocolTest {
         assertThat(all(Action.Grant.class)).hasSize(1);
         pass(L);
         assertThat(all(Action.Grant.class)).hasSize(2);
+    }
+
+    @Test
+    void a_silent_holder_is_fenced_a_settle_after_its_last_beat_was_read_and_that_proves_no_end() {
+        awaitFirstGrants();
+        otherTakes(List.of("a"));
+        on(new Event.Claim(1, "a", "a"));
+        passWhileOtherLives(20);
+        pass(L / 4 * 5 - 1);
+        assertThat(count(Request.Fence.class)).isZero();
+
+        pass(1);
+        assertThat(all(Action.Grant.class)).extracting(Action.Grant::ended).containsExactly(0L);
+        assertThat(all(Action.Grant.class).get(0).token())
+                .as("the clock in milliseconds")
+                .isEqualTo(now / 1_000_000);
+    }
+
+    @Test
+    void a_released_key_proves_the_end_of_its_term_and_a_settled_server_needs_no_wait() {
+        otherTakes(List.of("a"));
+        other(new Request.Release("other", Map.of("a", 7L)));
+        other(new Request.Settle(tables.incarnation()));
+        on(new Event.Claim(1, "a", "a"));
+
+        assertThat(all(Action.Grant.class)).extracting(Action.Grant::ended).containsExactly(7L);
+    }
+
+    @Test
+    void a_life_whose_insert_got_no_reply_is_not_inserted_again() {
+        lost = new Request.Enter("run-1")::equals;
+        awaitFirstGrants();
+
+        assertThat(requests).containsOnlyOnce(new Request.Enter("run-1"), new Request.Enter("run-2"));
+    }
+
+    @Test
+    void a_token_that_a_failover_has_lost_is_not_used_again() {
+        tables.raiseTokens();
+        on(new Event.Claim(1, "kept", "kept"));
+        awaitFirstGrants();
+        on(new Event.Claim(2, "lost", "lost"));
+        Action.Grant first = all(Action.Grant.class).get(1);
+        tables.failOver(now, L / 2);
+        pass(L / 5);
+        on(new Event.Release(first.hold()));
+        pass(2 * L);
+
+        assertThat(all(Action.Grant.class).get(2).token()).isEqualTo(first.token() + 1);
+    }
+
+    @Test
+    void a_holder_stops_within_a_lease_if_its_key_no_longer_names_it() {
+        on(new Event.Claim(1, "a", "a"));
+        awaitFirstGrants();
+        other(new Request.Release("run-1", tables.keysOf("run-1")));
+        pass(L);
+
+        assertThat(all(Action.Lose.class)).extracting(Action.Lose::why).containsExactly(Loss.REVOKED);
+    }
+
+    @Test
+    void a_holder_stops_at_its_next_heartbeat_if_a_dump_was_restored() {
+        on(new Event.Claim(1, "a", "a"));
+        awaitFirstGrants();
+        State dump = tables.state();
+        pass(L / 5);
+        tables.restore(dump);
+        pass(L / 5);
+
+        assertThat(all(Action.Lose.class)).extracting(Action.Lose::why).containsExactly(Loss.REVOKED);
+    }
+
+    @Test
+    void a_look_lists_a_node_without_the_mark_unless_its_beat_has_stood_still() {
+        failure = new Reply.Refused();
+        lost = Request.Fence.class::isInstance;
+        other(new Request.Enter("other"));
+        Reply.NodeRow row = tables.state().nodes().get("other");
+        on(new Event.Tick());
+        pass(L / 4 * 5 - 1);
+        assertThat(isListed(row)).isTrue();
+
+        pass(1);
+        assertThat(isListed(row)).isFalse();
+        assertThat(isListed(new Reply.NodeRow("other", row.beat() + 1, 0, L))).isTrue();
+        assertThat(isListed(new Reply.NodeRow("new", 0, 0, L))).isTrue();
+    }
+
+    private boolean isListed(Reply.NodeRow row) {
+        Reply read = new Reply.Unmarked(Map.of(row, "an older node"));
+        Action.Send sent = (Action.Send) protocol.on(new Event.Ask(new Request.ReadUnmarked(1)), new Moment(now, 0, 0))
+                .get(0);
+        actions.clear();
+        on(new Event.Replied(sent.number(), read));
+        return actions.contains(new Action.Answer(1, read));
+    }
+
+    @Test
+    void the_repair_of_a_lost_take_releases_no_key_whose_child_runs() {
+        on(new Event.Claim(1, "kept", "kept"));
+        awaitFirstGrants();
+        lost = request -> request instanceof Request.Take && count(Request.Take.class) == 2;
+        on(new Event.Claim(2, "b", "b"));
+        pass(L);
+
+        assertThat(tables.keysOf("run-1")).containsOnlyKeys("kept", "b");
+        assertThat(all(Action.Lose.class)).isEmpty();
+    }
+
+    @Test
+    void a_first_wait_ends_when_another_node_has_waited_on_the_same_server() {
+        on(new Event.Claim(1, "a", "a"));
+        other(new Request.Settle(tables.incarnation()));
+        pass(SECOND);
+
+        assertThat(all(Action.Grant.class)).hasSize(1);
+    }
+
+    @Test
+    void a_node_that_closes_still_moves_while_its_child_runs() {
+        on(new Event.Claim(1, "a", "a"));
+        awaitFirstGrants();
+        on(new Event.Close());
+        tables.failOver(now, 0);
+        pass(2 * L);
+
+        assertThat(all(Action.Lose.class)).isEmpty();
+    }
+
+    @Test
+    void a_move_forgets_the_holders_that_the_old_server_has_shown() {
+        otherTakes(List.of("a"));
+        on(new Event.Claim(1, "kept", "kept"));
+        on(new Event.Claim(2, "a", "a"));
+        passWhileOtherLives(20);
+        actions.clear();
+        other(new Request.Leave("other"));
+        tables.failOver(now, 0); // any number of later terms may be lost
+        pass(2 * L);
+
+        assertThat(previousTokens()).containsExactly(OptionalLong.empty());
+    }
+
+    @Test
+    void an_unused_term_passes_on_that_the_term_before_it_is_unknown() {
+        on(new Event.Claim(1, "a", "a"));
+        awaitFirstGrants();
+        on(new Event.Release(all(Action.Grant.class).get(0).hold(), true));
+
+        assertThat(previousTokens()).containsExactly(OptionalLong.empty(), OptionalLong.empty());
+    }
+
+    @Test
+    void an_unused_token_counts_as_a_term_if_another_node_gets_it_after_a_failover() {
+        awaitFirstGrants();
+        on(new Event.Claim(1, "a", "a"));
+        Action.Grant unused = all(Action.Grant.class).get(0);
+        on(new Event.Withdraw(1));
+        on(new Event.Release(unused.hold(), true));
+        pass(L / 5);
+        tables.failOver(now, L / 2);
+        pass(2 * L);
+
+        other(new Request.Enter("other"));
+        other(new Request.Find(Map.of("a", "a")));
+        other(new Request.Take("other", tables.incarnation(), 0, Map.of("a", new Tokens(0, unused.token()))));
+        on(new Event.Claim(2, "a", "a"));
+        pass(2 * L);
+        assertThat(previousTokens()).endsWith(OptionalLong.of(unused.token()));
+    }
+
+    @Test
+    void each_read_of_the_notes_reaches_the_listeners() {
+        awaitFirstGrants();
+        on(new Event.Ask(new Request.Load(1)));
+
+        assertThat(actions).contains(new Action.Recalled(Map.of("id", "a note")));
+    }
+
+    @Test
+    void a_holder_that_was_read_before_the_first_poll_names_no_previous_term() {
+        failure = new Reply.Refused();
+        lost = Request.Poll.class::isInstance;
+        otherTakes(List.of("a"));
+        on(new Event.Claim(1, "a", "a"));
+        other(new Request.Leave("other"));
+        lost = request -> false;
+        pass(2 * L);
+
+        assertThat(previousTokens()).containsExactly(OptionalLong.empty());
+    }
+
+    @Test
+    void a_new_claim_waits_for_the_lost_hold_of_a_withdrawn_one() {
+        on(new Event.Claim(1, "a", "a"));
+        awaitFirstGrants();
+        on(new Event.Withdraw(1));
+        lost = request -> true;
+        pass(2 * L);
+        lost = request -> false;
+        on(new Event.Claim(2, "a", "a"));
+        pass(3 * L);
+
+        assertThat(all(Action.Grant.class)).hasSize(1);
+    }
+
+    @Test
+    void a_release_does_not_bring_back_the_mark_of_a_node_without_rights() {
+        on(new Event.Rights(false));
+        on(new Event.Claim(1, "a", "a"));
+        awaitFirstGrants();
+        on(new Event.Release(all(Action.Grant.class).get(0).hold()));
+
+        assertThat(lastBeat().freed()).isEqualTo(-2);
     }
 
     /** Lets another run take the keys, each with the token 7. */

@@ -3,6 +3,7 @@ package dev.highlander.jdbc.internal.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.explore.SimJudge;
+import dev.highlander.explore.StepLimit;
 import dev.highlander.lock.Lease;
 import dev.highlander.spi.Moment;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 final class TextBesideHeartbeatTest {
     private static final long SECOND = 1_000_000_000L;
 
+    private final StepLimit steps = new StepLimit();
     private final SimTables tables = new SimTables(new Mistakes(), false, Lease.DEFAULT.nanos(), new SimJudge());
     private final TableProtocol protocol =
             new TableProtocol(new TableRules(Lease.DEFAULT), () -> "run-" + tables.incarnation());
@@ -23,6 +25,7 @@ final class TextBesideHeartbeatTest {
     private boolean isNextLost;
 
     private List<Action> on(Event event) {
+        steps.count();
         return protocol.on(event, new Moment(now, 0, now / 1000));
     }
 

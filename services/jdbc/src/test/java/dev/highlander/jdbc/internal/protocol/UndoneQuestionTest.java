@@ -3,6 +3,7 @@ package dev.highlander.jdbc.internal.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.explore.SimJudge;
+import dev.highlander.explore.StepLimit;
 import dev.highlander.lock.Lease;
 import dev.highlander.spi.Moment;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** The database undoes the question who holds a key, because of a deadlock for instance. */
 final class UndoneQuestionTest {
+    private final StepLimit steps = new StepLimit();
     private final TableProtocol protocol = new TableProtocol(new TableRules(Lease.DEFAULT), () -> "run");
     private final SimTables tables = new SimTables(new Mistakes(), false, Lease.DEFAULT.nanos(), new SimJudge());
     private final List<Action> answers = new ArrayList<>();
@@ -20,6 +22,7 @@ final class UndoneQuestionTest {
     private int asked;
 
     private void on(Event event) {
+        steps.count();
         for (Action action : protocol.on(event, new Moment(now, 0, now / 1000))) {
             if (action instanceof Action.Send send) {
                 Reply reply = tables.execute(send.request(), Set.copyOf(tables.lives()), now);

@@ -388,4 +388,28 @@ class CertificateRulesTest {
         }
         assertThat(Message.parse("ask")).isEqualTo(new Message.Ask());
     }
+
+    @Test
+    void terms_that_began_together_do_not_share_the_process_that_only_one_has_named() {
+        hearRun(7, OTHER_KEY, 5, ONE);
+        node.hearRun(7, KEY, 5);
+        node.on(new Event.Certified(ONE.run()));
+        assertSettlesInFull(granted());
+    }
+
+    @Test
+    void a_certificate_proves_the_end_of_the_latest_term_of_a_session() {
+        hearRun(7, KEY, 5, ONE);
+        hearRun(7, KEY, 6, ONE);
+        node.on(new Event.Certified(ONE.run()));
+        assertThat(node.protocol.endedToken(granted().hold())).isEqualTo(6);
+    }
+
+    @Test
+    void a_run_that_a_new_session_repeats_belongs_to_that_session() {
+        hearRun(7, KEY, 5, ONE);
+        hearRun(8, KEY, 5, ONE);
+        node.hearClean(7, KEY, 5);
+        assertSettlesInFull(granted());
+    }
 }

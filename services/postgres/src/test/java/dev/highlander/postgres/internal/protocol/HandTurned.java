@@ -1,5 +1,6 @@
 package dev.highlander.postgres.internal.protocol;
 
+import dev.highlander.explore.StepLimit;
 import dev.highlander.internal.lifeline.Announcement;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
@@ -26,6 +27,7 @@ final class HandTurned {
 
     final PostgresProtocol protocol;
     long now = 5 * SECOND;
+    private final StepLimit steps = new StepLimit();
     private final List<Action> told = new ArrayList<>();
     private Set<Announcement> runners;
     private Request asked;
@@ -151,6 +153,7 @@ final class HandTurned {
 
     /** What the protocol asks for now, checks included; null for nothing. */
     Request next() {
+        steps.count();
         if (asked == null) {
             on(new Event.Ready());
             sent = new Sent(now, 0);

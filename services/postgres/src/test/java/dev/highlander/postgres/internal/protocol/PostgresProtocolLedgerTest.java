@@ -202,4 +202,11 @@ class PostgresProtocolLedgerTest {
 
         assertThat(node.next()).isNull();
     }
+
+    @Test
+    void only_the_word_clean_in_a_row_is_a_clean_end() {
+        assertThat(LedgerRow.outcomeOf("clean")).isEqualTo(Outcome.CLEAN);
+        assertThat(LedgerRow.outcomeOf("lost")).isEqualTo(Outcome.LOST);
+        assertThat(LedgerRow.outcomeOf(null)).isEqualTo(Outcome.HELD);
+    }
 }

@@ -805,4 +805,14 @@ class PostgresProtocolTest {
         refused.connect();
         assertThat(refused.granted(2, KEY).startNotBefore()).isEqualTo(refused.now + LEASE.settle());
     }
+
+    @Test
+    void the_longest_lease_in_the_run_of_another_node_counts_in_the_next_session() {
+        HandTurned refused = HandTurned.connected();
+        refused.hear(7, "run " + KEY.wire() + " 5 " + Lease.MAX.toMillis());
+
+        refused.connect();
+        assertThat(refused.granted(1, KEY).startNotBefore())
+                .isEqualTo(refused.now + Lease.of(Lease.MAX).settle());
+    }
 }

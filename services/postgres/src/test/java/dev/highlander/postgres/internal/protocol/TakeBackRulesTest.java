@@ -139,6 +139,19 @@ class TakeBackRulesTest {
         }
 
         @Test
+        void checks_exactly_the_locks_that_its_session_has() {
+            node.turn(LEASE.heartbeat());
+            Request.Beat withKey = answerCheck();
+            node.disconnected(Loss.DISCONNECTED);
+            node.on(new Event.Connected(NEXT_BACKEND, null));
+            assertThat(answerCheck()).isNotEqualTo(withKey);
+
+            getLocksAgain(KEY);
+            answerRun();
+            assertThat(answerCheck()).isEqualTo(withKey);
+        }
+
+        @Test
         void keeps_its_hold_when_the_connection_is_lost() {
             assertThat(node.protocol.isUnconfirmed(KEY)).isFalse();
 

@@ -3,6 +3,7 @@ package dev.highlander.store.internal.protocol;
 import static dev.highlander.store.internal.protocol.SimWorld.L;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
 import dev.highlander.lock.Namespace;
@@ -15,15 +16,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** When one node stops, goes on or waits. The simulation can't judge these cases, because a mistake makes no second copy there. */
+/** When one node stops, goes on or waits. The test makes the writes of another node by hand. */
 final class OneNodeTest {
     private static final String KEY = "relay";
     private static final long STEP = L / 100;
     private static final long Q = Lease.DEFAULT.settle();
+
+    /** Is above the clock, so the next token can only follow from it. */
+    private static final long HIGH_TOKEN = 1L << 40;
 
     private final List<Action> heard = new ArrayList<>();
     private final WriteFactory other = writesOf(Namespace.DEFAULT.name());
@@ -34,6 +40,7 @@ final class OneNodeTest {
     private long ids;
     private long view;
     private boolean isDown;
+    private Predicate<Action.Write> fails = write -> false;
 
     @Test
     void a_key_is_taken_back_with_all_facts_of_its_take() {
@@ -165,6 +172,283 @@ final class OneNodeTest {
         assertThat(heard.contains(new Action.ShortLease(KEY, seconds))).isEqualTo(isReported);
     }
 
+    @Test
+    void a_held_key_is_taken_when_the_last_heartbeat_has_stood_still_and_that_proves_no_end() {
+        Life holder = otherHolds("");
+        pass(L);
+        write(other.heartbeat(holder, records.get(holder.name), "", moment()));
+
+        assertGrantedAfter(4 * Q);
+        assertThat(grant().ended()).isZero();
+        assertThat(grant().previous()).hasValue(HIGH_TOKEN);
+        assertThat(grant().token()).isEqualTo(HIGH_TOKEN + 1);
+        pass(5 * Q);
+        assertThat(records.get(holder.name)).isNull();
+    }
+
+    @Test
+    void a_deleted_life_frees_its_key_only_after_its_stand_in_has_stood_still() {
+        Life holder = otherHolds("");
+        records = records.without(holder.name);
+        assertGrantedAfter(4 * Q);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"over,true", "lease,1"})
+    void an_edit_of_a_life_shortens_no_wait(String fact, String value) {
+        Life holder = otherHolds("");
+        pass(L);
+        edit(holder.name, fact, value);
+        assertGrantedAfter(4 * Q);
+    }
+
+    @Test
+    void an_edited_key_proves_nothing_even_with_a_certificate() {
+        Life holder = otherHolds("b process");
+        pass(STEP);
+        edit(KEY, Reading.LIFE, "");
+        records = records.without(holder.name);
+        node.certified("b process");
+
+        assertGrantedAfter(4 * Q);
+        assertThat(grant().ended()).isZero();
+        assertThat(grant().previous()).isEmpty();
+    }
+
+    @Test
+    void a_released_key_is_taken_at_once_and_proves_the_end_of_its_term() {
+        otherHolds("");
+        write(other.release(read(KEY), 5, moment()));
+
+        assertGrantedAfter(0);
+        assertThat(grant().ended()).isEqualTo(HIGH_TOKEN);
+        assertThat(grant().previous()).hasValue(5);
+    }
+
+    @Test
+    void only_the_certificate_of_the_announced_processes_frees_a_key() {
+        otherHolds("b process");
+        pass(STEP);
+        node.certified("c process");
+        node.certified("");
+        pass(STEP);
+        assertThat(heard).contains(new Action.Watch(Set.of("b process")));
+
+        node.certified("b process");
+        assertGrantedAfter(0);
+        assertThat(grant().ended()).isEqualTo(HIGH_TOKEN);
+    }
+
+    @Test
+    void a_take_is_not_granted_if_its_guard_was_replaced_meanwhile() {
+        node.announce("first guard");
+        fails = write -> {
+            if (write instanceof Action.Replace && write.name().equals(KEY)) {
+                node.announce("second guard");
+            }
+            return false;
+        };
+        hold(false);
+        assertThat(read(KEY).content().fact(Reading.ANNOUNCEMENT)).isEqualTo("second guard");
+    }
+
+    @Test
+    void a_child_that_may_outlive_its_process_is_not_announced() {
+        node.announce("a process");
+        node.claim(1, KEY, KEY, false, false);
+        assertGrantedAfter(Q);
+        assertThat(read(KEY).content().fact(Reading.ANNOUNCEMENT)).isEmpty();
+    }
+
+    @Test
+    void a_released_token_never_runs_again_and_the_next_one_follows_the_clock() {
+        hold(false);
+        long token = read(KEY).token();
+        node.release(1, false, now);
+
+        assertGrantedAfter(STEP);
+        assertThat(grant().token()).isEqualTo((now - STEP) / 1_000_000);
+        assertThat(grant().previous()).hasValue(token);
+    }
+
+    @Test
+    void a_withdrawn_claim_gets_no_key() {
+        node.claim(1, KEY, KEY, false, true);
+        pass(L);
+        node.withdraw(1);
+        pass(L);
+        assertThat(all(Action.Grant.class)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_life_without_heartbeats_ends_with_its_lease_and_is_over_only_when_its_child_is_down(
+            boolean hasTakenKeyBack) {
+        hold(false);
+        if (hasTakenKeyBack) {
+            records = records.without(read(KEY).life());
+            pass(L);
+            heard.clear();
+        }
+        String life = read(KEY).life();
+        long deadline = read(life).content().written() * 1000 + L;
+        fails = write -> true;
+        pass(deadline - now);
+        assertThat(heard).contains(new Action.Interrupt(1));
+        assertThat(all(Action.Lose.class)).isEmpty();
+        assertThat(node.isReady()).isFalse();
+        assertThat(node.unmarkedNodes(moment())).isEmpty();
+        assertThat(node.wakeAt()).isEqualTo(deadline);
+
+        fails = write -> false;
+        pass(L / 5);
+        assertThat(all(Action.Lose.class)).containsExactly(new Action.Lose(1, Loss.EXPIRED));
+        assertThat(all(Action.Extend.class)).isEmpty();
+        assertThat(read(life).isOver()).isFalse();
+
+        node.release(1, false, now);
+        pass(STEP);
+        assertThat(read(life).isOver()).isTrue();
+    }
+
+    @Test
+    void a_shared_key_is_not_trusted_beyond_its_last_renewal() {
+        hold(true);
+        long renewed = read(KEY).content().written() * 1000;
+        assertThat(renewed).isGreaterThanOrEqualTo(now - L / 5);
+        assertThat(read(KEY).content().seconds())
+                .as("the wait of the other elector")
+                .isEqualTo(13);
+        fails = write -> write.name().equals(KEY);
+        pass(2 * L);
+
+        assertThat(all(Action.Extend.class))
+                .allMatch(each -> ((Action.Extend) each).from().at() <= renewed);
+    }
+
+    @Test
+    void a_shared_key_waits_for_the_duration_of_the_other_elector() {
+        write(new Action.Create(KEY, new Content("elector", 0, 0, 20, Map.of())));
+        node.claim(1, KEY, KEY, true, true);
+        assertGrantedAfter(2 * Q);
+    }
+
+    @Test
+    void a_look_lists_a_node_without_the_mark_until_its_life_stands_still() {
+        node = new StoreProtocol(
+                new StoreRules(Lease.DEFAULT), new Identity("a", Namespace.DEFAULT, false, true), () -> "a");
+        otherHolds("");
+        assertThat(node.unmarkedNodes(moment())).isEmpty();
+        pass(4 * Q - STEP);
+        assertThat(node.unmarkedNodes(moment())).hasValue(List.of("b"));
+        pass(STEP);
+        assertThat(node.unmarkedNodes(moment())).hasValue(List.of());
+    }
+
+    @Test
+    void a_life_that_another_node_has_ended_gets_no_further_key() {
+        hold(false);
+        String ended = read(KEY).life();
+        write(other.over(records.get(ended), moment()));
+        pass(STEP);
+        node.release(1, false, now);
+
+        assertGrantedAfter(STEP);
+        assertThat(read(KEY).life()).isNotEqualTo(ended);
+    }
+
+    @Test
+    void texts_travel_with_heartbeats_and_are_told_once() {
+        Life holder = otherHolds("");
+        pass(STEP);
+        write(other.heartbeat(holder, records.get(holder.name), "0\npause", moment()));
+        pass(STEP);
+        write(other.heartbeat(holder, records.get(holder.name), "0\npause\nresume", moment()));
+        node.say("receipt");
+        pass(L);
+
+        assertThat(all(Action.Told.class))
+                .containsExactly(new Action.Told("pause"), new Action.Told("resume"), new Action.Told("receipt"));
+    }
+
+    @Test
+    void a_take_is_never_granted_once_its_release_was_sent() {
+        node.announce("first guard");
+        node.claim(1, KEY, KEY, false, true);
+        fails = write -> {
+            if (write instanceof Action.Replace replace && write.name().equals(KEY)) {
+                boolean isRelease = replace.content().fact(Reading.LIFE).isEmpty();
+                node.announce(isRelease ? "first guard" : "second guard");
+                return isRelease;
+            }
+            return false;
+        };
+        pass(2 * Q);
+        assertThat(all(Action.Grant.class)).isEmpty();
+    }
+
+    @Test
+    void a_new_claim_waits_for_the_lost_hold_of_a_withdrawn_one() {
+        hold(false);
+        node.withdraw(1);
+        edit(KEY, Reading.LIFE, "");
+        assertLostAtOnce();
+
+        node.claim(2, KEY, KEY, false, true);
+        pass(2 * Q);
+        assertThat(all(Action.Grant.class)).isEmpty();
+    }
+
+    /** Another elector takes a key without a holder at once, and a view knows a heartbeat only by the time of its write. */
+    @Test
+    void a_take_names_its_holder_and_its_whole_lease_and_each_write_has_a_time_of_its_own() {
+        Life holder = otherHolds("");
+        assertThat(read(KEY).content().holder()).isEqualTo("b_b");
+        assertThat(read(KEY).lease()).isEqualTo(4 * L);
+        assertThat(read(KEY).content().written())
+                .isGreaterThan(read(holder.name).content().written());
+    }
+
+    @Test
+    void a_new_list_of_the_same_versions_begins_no_new_wait() {
+        otherHolds("");
+        pass(Q);
+        node.viewEnded(view, now);
+        assertGrantedAfter(3 * Q);
+    }
+
+    @Test
+    void an_edited_key_waits_for_the_lease_in_it_even_if_its_life_was_never_seen() {
+        Life holder = otherHolds("");
+        edit(KEY, Reading.LIFE, "");
+        records = records.without(holder.name);
+        assertGrantedAfter(4 * Q);
+    }
+
+    @Test
+    void a_key_has_the_name_under_which_all_versions_look_for_it() {
+        assertThat(RecordNames.ofKey(Key.of(KEY), Namespace.DEFAULT)).matches("highlander-key-relay-[0-9a-f]{32}");
+    }
+
+    /** The other node holds the key, and this one claims it. */
+    private Life otherHolds(String announcement) {
+        Life life = new Life("b", moment());
+        Contest contest = new Contest(KEY, KEY, false);
+        write(other.heartbeat(life, write(other.newLife(life, moment())), "", moment()));
+        write(other.newKey(contest, moment()));
+        write(other.take(read(KEY), contest, life, HIGH_TOKEN, 0, announcement, moment()));
+        node.claim(1, KEY, KEY, false, true);
+        return life;
+    }
+
+    private void edit(String name, String fact, String value) {
+        write(new Action.Replace(records.get(name), SimRecords.edited(read(name).content(), fact, value)));
+    }
+
+    private Action.Grant grant() {
+        return (Action.Grant) all(Action.Grant.class).get(0);
+    }
+
     private StoreProtocol node(boolean stopsOnOutage) {
         Identity identity = new Identity("a", Namespace.DEFAULT, false);
         return new StoreProtocol(new StoreRules(Lease.DEFAULT, stopsOnOutage), identity, () -> "a" + ++ids);
@@ -217,7 +501,11 @@ final class OneNodeTest {
     private void pass(long time) {
         for (long end = now + time; now < end; now += STEP) {
             List<Action> actions;
+            int rounds = 0;
             do {
+                if (++rounds > 100) {
+                    throw new AssertionError("The node sends requests without end.");
+                }
                 if (view != 0) {
                     records.show(node, view, shown, now);
                     shown = records;
@@ -230,7 +518,9 @@ final class OneNodeTest {
 
     private void carryOut(Action action) {
         heard.add(action);
-        if (action instanceof Action.Write write) {
+        if (action instanceof Action.Write write && fails.test(write)) {
+            node.failed(write, 0, now);
+        } else if (action instanceof Action.Write write) {
             node.replied(write, Optional.ofNullable(write(write)), now);
         } else if (action instanceof Action.Follow follow) {
             shown = null;
