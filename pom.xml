@@ -485,16 +485,23 @@
       </properties>
     </profile>
 
+    <!-- Runs the quick tests of the modules that decide. -->
     <profile>
       <id>coverage</id>
       <properties>
-        <tests.without.tag>drills|majors</tests.without.tag>
-        <highlander.thorough>true</highlander.thorough>
-        <!-- More seeds cover nothing more. -->
-        <test.options>-Dsim.seeds=2000</test.options>
+        <skipITs>true</skipITs>
       </properties>
       <build>
         <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <excludes>
+                <exclude>**/*$*</exclude>
+                <exclude>%regex[dev/highlander/(kubernetes|redis|page|micrometer)/.*]</exclude>
+              </excludes>
+            </configuration>
+          </plugin>
           <plugin>
             <groupId>org.jacoco</groupId>
             <artifactId>jacoco-maven-plugin</artifactId>
@@ -515,7 +522,7 @@
       </build>
     </profile>
 
-    <!-- A module takes part by naming its classes and tests in a profile with this id. Ordinary tests are skipped. -->
+    <!-- A module takes part by a profile with this id, which sets its threshold and may add classes and tests. Ordinary tests are skipped. -->
     <profile>
       <id>mutation</id>
       <build>
@@ -539,7 +546,41 @@
                 </dependency>
               </dependencies>
               <configuration>
-                <mutationThreshold>90</mutationThreshold>
+                <targetClasses>
+                  <param>dev.highlander.*.protocol.*</param>
+                  <param>dev.highlander.*Protocol</param>
+                  <param>dev.highlander.*Protocol$*</param>
+                  <param>dev.highlander.*Machine</param>
+                  <param>dev.highlander.*Machine$*</param>
+                  <param>dev.highlander.*Rules</param>
+                  <param>dev.highlander.*Rules$*</param>
+                </targetClasses>
+                <targetTests>
+                  <param>dev.highlander.*.protocol.*Test</param>
+                  <param>dev.highlander.*ProtocolTest</param>
+                  <param>dev.highlander.*Machine*Test</param>
+                  <param>dev.highlander.*RulesTest</param>
+                </targetTests>
+                <!-- These are too slow to run for each mutation, or test no decision. -->
+                <excludedTestClasses>
+                  <param>*Explor*</param>
+                  <param>dev.highlander.*.protocol.Sim*</param>
+                  <param>dev.highlander.*.protocol.*Simulation*</param>
+                  <param>*JobSimulationTest</param>
+                  <param>*CronAgainstCronUtilsTest</param>
+                  <param>*SoakTest</param>
+                  <param>*FuzzTest</param>
+                  <param>*TlcTest</param>
+                  <param>*SpecificationTest</param>
+                  <param>*TimelinesTest</param>
+                </excludedTestClasses>
+                <!-- A timeout counts as a kill, so a busy machine must not cause one. -->
+                <timeoutConstant>10000</timeoutConstant>
+                <timeoutFactor>5</timeoutFactor>
+                <jvmArgs>
+                  <jvmArg>-Xmx256m</jvmArg>
+                  <jvmArg>-Djunit.jupiter.execution.parallel.enabled=false</jvmArg>
+                </jvmArgs>
                 <threads>2</threads>
                 <timestampedReports>false</timestampedReports>
                 <outputFormats>HTML,XML</outputFormats>

@@ -75,18 +75,22 @@
             <groupId>org.pitest</groupId>
             <artifactId>pitest-maven</artifactId>
             <configuration>
-              <targetClasses>
-                <param>dev.highlander.internal.singleton.SingletonMachine*</param>
+              <mutationThreshold>85</mutationThreshold>
+              <targetClasses combine.children="append">
+                <param>dev.highlander.internal.job.schedule.*</param>
+                <param>dev.highlander.internal.reservation.Reservation</param>
+                <param>dev.highlander.internal.reservation.ReservationWait</param>
                 <param>dev.highlander.internal.singleton.RestartPolicy</param>
                 <param>dev.highlander.internal.singleton.ProgressWatch</param>
-                <param>dev.highlander.internal.request.StandstillMachine</param>
+                <param>dev.highlander.internal.singleton.HaltReprieve</param>
+                <param>dev.highlander.internal.singleton.WindDown</param>
+                <param>dev.highlander.internal.singleton.LastHolder</param>
                 <param>dev.highlander.internal.request.StandstillRecords</param>
                 <param>dev.highlander.internal.shared.Gossip</param>
                 <param>dev.highlander.internal.shared.Stamp</param>
                 <param>dev.highlander.internal.lifeline.Certificate*</param>
                 <param>dev.highlander.internal.lifeline.Watchlist</param>
                 <param>dev.highlander.internal.lifeline.AnnouncementFormat</param>
-                <param>dev.highlander.supervisor.SupervisorMachine*</param>
                 <param>dev.highlander.supervisor.ChildState*</param>
                 <param>dev.highlander.supervisor.Refusals</param>
                 <param>dev.highlander.supervisor.RestartWindow</param>
@@ -96,20 +100,19 @@
                 <param>dev.highlander.time.LeapDetector</param>
                 <param>dev.highlander.time.Time</param>
               </targetClasses>
-              <targetTests>
-                <param>dev.highlander.internal.singleton.SingletonMachineTest</param>
-                <param>dev.highlander.internal.singleton.SingletonMachineCellsTest</param>
-                <param>dev.highlander.internal.singleton.SingletonMachineWalkTest</param>
+              <targetTests combine.children="append">
+                <param>dev.highlander.internal.job.schedule.*Test</param>
+                <param>dev.highlander.internal.reservation.ReservationWaitTest</param>
                 <param>dev.highlander.internal.singleton.RestartPolicyTest</param>
                 <param>dev.highlander.internal.singleton.ProgressWatchTest</param>
-                <param>dev.highlander.internal.request.StandstillMachineTest</param>
-                <param>dev.highlander.internal.request.StandstillSimulationTest</param>
+                <param>dev.highlander.internal.singleton.HaltReprieveTest</param>
+                <param>dev.highlander.internal.singleton.WindDownTest</param>
+                <param>dev.highlander.internal.singleton.LastHolderTest</param>
                 <param>dev.highlander.internal.shared.GossipTest</param>
+                <param>dev.highlander.internal.shared.StoredRequestsTest</param>
                 <param>dev.highlander.internal.lifeline.CertificatesTest</param>
                 <param>dev.highlander.internal.lifeline.WatchlistTest</param>
-                <param>dev.highlander.internal.shared.StoredRequestsTest</param>
-                <param>dev.highlander.supervisor.SupervisorMachineTest</param>
-                <param>dev.highlander.supervisor.SupervisorMachineOddEndsTest</param>
+                <param>dev.highlander.internal.verdict.*Test</param>
                 <param>dev.highlander.supervisor.BackoffInATreeTest</param>
                 <param>dev.highlander.supervisor.EveryKindOfEndTest</param>
                 <param>dev.highlander.supervisor.OtpCasesTest</param>

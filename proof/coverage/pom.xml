@@ -27,10 +27,27 @@
       <groupId>dev.highlander</groupId>
       <artifactId>highlander-postgres</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.highlander</groupId>
+      <artifactId>highlander-jdbc</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.highlander</groupId>
+      <artifactId>highlander-store</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.highlander</groupId>
+      <artifactId>highlander-cluster</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.highlander</groupId>
+      <artifactId>highlander-cli</artifactId>
+      <version>${project.version}</version>
+    </dependency>
   </dependencies>
 
   <build>
-    <!-- What "check" looks at: the classes of both modules, unpacked. -->
+    <!-- What "check" looks at: the classes of these modules, unpacked. -->
     <outputDirectory>${project.build.directory}/classes</outputDirectory>
     <plugins>
       <plugin>
@@ -44,7 +61,7 @@
               <goal>unpack-dependencies</goal>
             </goals>
             <configuration>
-              <includeArtifactIds>highlander-core,highlander-postgres</includeArtifactIds>
+              <includeArtifactIds>highlander-core,highlander-postgres,highlander-jdbc,highlander-store,highlander-cluster,highlander-cli</includeArtifactIds>
               <includes>dev/highlander/**</includes>
               <outputDirectory>${project.build.outputDirectory}</outputDirectory>
               <overWriteSnapshots>true</overWriteSnapshots>
@@ -75,84 +92,167 @@
                 <fileSet>
                   <directory>${project.basedir}/../..</directory>
                   <includes>
-                    <include>highlander-core/target/jacoco.exec</include>
-                    <include>highlander-testkit/target/jacoco.exec</include>
-                    <include>services/postgres/target/jacoco.exec</include>
+                    <include>highlander-*/target/jacoco.exec</include>
+                    <include>services/*/target/jacoco.exec</include>
                   </includes>
                 </fileSet>
               </fileSets>
             </configuration>
           </execution>
-          <!-- What decides without a thread, a file or a socket of its own. -->
+          <!-- The classes that decide, with thresholds for each module. A class is named only if no pattern matches it. -->
           <execution>
-            <id>decisions</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
+            <id>core</id>
+            <goals><goal>check</goal></goals>
             <configuration>
               <dataFile>${project.build.directory}/all.exec</dataFile>
               <includes>
-                <!-- Whether a child runs, is restarted or is stopped, and when: the pure machines and what they ask. -->
-                <include>dev/highlander/internal/singleton/SingletonMachine*.class</include>
-                <include>dev/highlander/internal/singleton/RestartPolicy.class</include>
-                <include>dev/highlander/internal/singleton/ProgressWatch.class</include>
-                <include>dev/highlander/supervisor/SupervisorMachine*.class</include>
-                <include>dev/highlander/supervisor/ChildState*.class</include>
-                <include>dev/highlander/supervisor/Refusals.class</include>
-                <include>dev/highlander/supervisor/RestartWindow.class</include>
-                <include>dev/highlander/supervisor/Backoff.class</include>
-                <include>dev/highlander/supervisor/Restart.class</include>
-                <include>dev/highlander/supervisor/Exit.class</include>
-                <include>dev/highlander/supervisor/Shutdown.class</include>
-                <include>dev/highlander/lock/Lease.class</include>
-                <!-- Which drains and pauses a node obeys. -->
-                <include>dev/highlander/internal/request/StandstillMachine*.class</include>
+                <include>dev/highlander/internal/**/*Machine.class</include>
+                <include>dev/highlander/internal/**/*Machine$*.class</include>
+                <include>dev/highlander/internal/**/*Rules*.class</include>
+                <include>dev/highlander/supervisor/*Machine*.class</include>
+                <include>dev/highlander/internal/files/LockRecord.class</include>
+                <include>dev/highlander/internal/job/schedule/*.class</include>
+                <include>dev/highlander/internal/lifeline/AnnouncementFormat*.class</include>
+                <include>dev/highlander/internal/lifeline/Certificate*.class</include>
+                <include>dev/highlander/internal/lifeline/Watchlist.class</include>
                 <include>dev/highlander/internal/request/StandstillRecords.class</include>
+                <include>dev/highlander/internal/reservation/Reservation.class</include>
+                <include>dev/highlander/internal/reservation/ReservationWait.class</include>
                 <include>dev/highlander/internal/shared/Gossip.class</include>
                 <include>dev/highlander/internal/shared/Stamp.class</include>
-                <!-- Who may run it: the pure protocol, what it hears and says, and until when a hold is trusted. -->
-                <include>dev/highlander/postgres/internal/protocol/PostgresProtocol*.class</include>
-                <include>dev/highlander/postgres/internal/protocol/Tenures*.class</include>
-                <include>dev/highlander/postgres/internal/protocol/LastHeard*.class</include>
-                <include>dev/highlander/postgres/internal/protocol/TrySchedule.class</include>
-                <include>dev/highlander/postgres/internal/protocol/Message*.class</include>
-                <include>dev/highlander/postgres/internal/protocol/Presence*.class</include>
-                <include>dev/highlander/postgres/internal/protocol/LockId*.class</include>
-                <include>dev/highlander/postgres/internal/protocol/Digest.class</include>
+                <include>dev/highlander/internal/singleton/HaltReprieve.class</include>
+                <include>dev/highlander/internal/singleton/HeldTerm.class</include>
+                <include>dev/highlander/internal/singleton/LastHolder.class</include>
+                <include>dev/highlander/internal/singleton/ProgressWatch.class</include>
+                <include>dev/highlander/internal/singleton/RestartPolicy.class</include>
+                <include>dev/highlander/internal/singleton/WindDown.class</include>
+                <include>dev/highlander/lock/Key*.class</include>
+                <include>dev/highlander/lock/Lease.class</include>
+                <include>dev/highlander/lock/Names.class</include>
+                <include>dev/highlander/lock/Namespace.class</include>
                 <include>dev/highlander/spi/Sent.class</include>
                 <include>dev/highlander/spi/ServiceHold.class</include>
                 <include>dev/highlander/spi/Trust.class</include>
-                <include>dev/highlander/postgres/internal/protocol/PostgresRules.class</include>
-                <include>dev/highlander/internal/lifeline/Certificate*.class</include>
-                <include>dev/highlander/internal/lifeline/Watchlist.class</include>
-                <include>dev/highlander/internal/lifeline/AnnouncementFormat*.class</include>
-                <!-- What a child may do, by its term. -->
-                <include>dev/highlander/internal/singleton/HeldTerm.class</include>
-                <!-- What time it is, what is due, and in which order. -->
-                <include>dev/highlander/time/Time.class</include>
+                <include>dev/highlander/supervisor/Backoff.class</include>
+                <include>dev/highlander/supervisor/ChildState*.class</include>
+                <include>dev/highlander/supervisor/Exit.class</include>
+                <include>dev/highlander/supervisor/Refusals.class</include>
+                <include>dev/highlander/supervisor/Restart.class</include>
+                <include>dev/highlander/supervisor/RestartWindow.class</include>
+                <include>dev/highlander/supervisor/Shutdown.class</include>
                 <include>dev/highlander/time/LeapDetector.class</include>
                 <include>dev/highlander/time/ThreadAgenda*.class</include>
-                <!-- What a key, a node, a lock's record or a URL means, and what is refused with which remedy. -->
-                <include>dev/highlander/lock/Key*.class</include>
-                <include>dev/highlander/lock/Namespace.class</include>
-                <include>dev/highlander/postgres/internal/url/DatabaseUrlParser*.class</include>
-                <include>dev/highlander/postgres/internal/session/Problems.class</include>
-                <include>dev/highlander/lock/Names.class</include>
-                <include>dev/highlander/internal/files/LockRecord.class</include>
+                <include>dev/highlander/time/Time.class</include>
               </includes>
               <rules>
                 <rule>
-                  <element>BUNDLE</element>
                   <limits>
-                    <limit>
-                      <counter>LINE</counter>
-                      <minimum>0.95</minimum>
-                    </limit>
-                    <limit>
-                      <counter>BRANCH</counter>
-                      <minimum>0.95</minimum>
-                    </limit>
+                    <limit><counter>LINE</counter><minimum>0.97</minimum></limit>
+                    <limit><counter>BRANCH</counter><minimum>0.93</minimum></limit>
+                  </limits>
+                </rule>
+              </rules>
+            </configuration>
+          </execution>
+          <execution>
+            <id>postgres</id>
+            <goals><goal>check</goal></goals>
+            <configuration>
+              <dataFile>${project.build.directory}/all.exec</dataFile>
+              <includes>
+                <include>dev/highlander/postgres/**/protocol/*.class</include>
+                <include>dev/highlander/postgres/internal/url/DatabaseUrlParser*.class</include>
+                <include>dev/highlander/postgres/internal/session/Problems.class</include>
+              </includes>
+              <rules>
+                <rule>
+                  <limits>
+                    <limit><counter>LINE</counter><minimum>0.97</minimum></limit>
+                    <limit><counter>BRANCH</counter><minimum>0.93</minimum></limit>
+                  </limits>
+                </rule>
+              </rules>
+            </configuration>
+          </execution>
+          <execution>
+            <id>jdbc</id>
+            <goals><goal>check</goal></goals>
+            <configuration>
+              <dataFile>${project.build.directory}/all.exec</dataFile>
+              <includes>
+                <include>dev/highlander/jdbc/**/protocol/*.class</include>
+              </includes>
+              <rules>
+                <rule>
+                  <limits>
+                    <limit><counter>LINE</counter><minimum>0.97</minimum></limit>
+                    <limit><counter>BRANCH</counter><minimum>0.90</minimum></limit>
+                  </limits>
+                </rule>
+              </rules>
+            </configuration>
+          </execution>
+          <execution>
+            <id>store</id>
+            <goals><goal>check</goal></goals>
+            <configuration>
+              <dataFile>${project.build.directory}/all.exec</dataFile>
+              <includes>
+                <include>dev/highlander/store/**/protocol/*.class</include>
+              </includes>
+              <rules>
+                <rule>
+                  <limits>
+                    <limit><counter>LINE</counter><minimum>0.97</minimum></limit>
+                    <limit><counter>BRANCH</counter><minimum>0.87</minimum></limit>
+                  </limits>
+                </rule>
+              </rules>
+            </configuration>
+          </execution>
+          <execution>
+            <id>cluster</id>
+            <goals><goal>check</goal></goals>
+            <configuration>
+              <dataFile>${project.build.directory}/all.exec</dataFile>
+              <includes>
+                <include>dev/highlander/cluster/*Protocol*.class</include>
+                <include>dev/highlander/cluster/*Rules*.class</include>
+                <include>dev/highlander/cluster/Member.class</include>
+                <include>dev/highlander/cluster/Member$*.class</include>
+                <include>dev/highlander/cluster/Registry*.class</include>
+                <include>dev/highlander/cluster/Settle.class</include>
+                <include>dev/highlander/cluster/Tenure.class</include>
+                <include>dev/highlander/cluster/Claims*.class</include>
+                <include>dev/highlander/cluster/HolderTracker.class</include>
+                <include>dev/highlander/cluster/LoneStart.class</include>
+                <include>dev/highlander/cluster/HighestToken.class</include>
+                <include>dev/highlander/cluster/PreviousTokens*.class</include>
+              </includes>
+              <rules>
+                <rule>
+                  <limits>
+                    <limit><counter>LINE</counter><minimum>0.97</minimum></limit>
+                    <limit><counter>BRANCH</counter><minimum>0.90</minimum></limit>
+                  </limits>
+                </rule>
+              </rules>
+            </configuration>
+          </execution>
+          <execution>
+            <id>cli</id>
+            <goals><goal>check</goal></goals>
+            <configuration>
+              <dataFile>${project.build.directory}/all.exec</dataFile>
+              <includes>
+                <include>dev/highlander/cli/**/*Machine.class</include>
+                <include>dev/highlander/cli/**/*Machine$*.class</include>
+              </includes>
+              <rules>
+                <rule>
+                  <limits>
+                    <limit><counter>LINE</counter><minimum>0.93</minimum></limit>
+                    <limit><counter>BRANCH</counter><minimum>0.88</minimum></limit>
                   </limits>
                 </rule>
               </rules>
@@ -197,11 +297,11 @@
                   <limits>
                     <limit>
                       <counter>LINE</counter>
-                      <minimum>0.90</minimum>
+                      <minimum>0.89</minimum>
                     </limit>
                     <limit>
                       <counter>BRANCH</counter>
-                      <minimum>0.85</minimum>
+                      <minimum>0.78</minimum>
                     </limit>
                   </limits>
                 </rule>

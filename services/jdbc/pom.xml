@@ -170,12 +170,19 @@
   </build>
 
   <profiles>
-    <!-- The coverage check builds this module only because the Postgres module needs it. -->
     <profile>
-      <id>coverage</id>
-      <properties>
-        <skipTests>true</skipTests>
-      </properties>
+      <id>mutation</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <configuration>
+              <mutationThreshold>83</mutationThreshold>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

@@ -294,34 +294,7 @@
             <groupId>org.pitest</groupId>
             <artifactId>pitest-maven</artifactId>
             <configuration>
-              <targetClasses>
-                <param>dev.highlander.postgres.internal.protocol.PostgresProtocol*</param>
-                <param>dev.highlander.postgres.internal.protocol.Tenures*</param>
-                <param>dev.highlander.postgres.internal.protocol.LastHeard*</param>
-                <param>dev.highlander.postgres.internal.protocol.TrySchedule</param>
-                <param>dev.highlander.postgres.internal.protocol.Message*</param>
-                <param>dev.highlander.postgres.internal.protocol.Digest</param>
-                <param>dev.highlander.postgres.internal.protocol.LockId</param>
-                <param>dev.highlander.postgres.internal.protocol.Presence*</param>
-                <param>dev.highlander.postgres.internal.protocol.PostgresRules</param>
-              </targetClasses>
-              <targetTests>
-                <param>dev.highlander.postgres.internal.protocol.PostgresProtocolTest</param>
-                <param>dev.highlander.postgres.internal.protocol.PostgresProtocolRulesTest</param>
-                <param>dev.highlander.postgres.internal.protocol.PostgresProtocolLedgerTest</param>
-                <param>dev.highlander.postgres.internal.protocol.PostgresRulesTest</param>
-                <param>dev.highlander.postgres.internal.protocol.CertificateRulesTest</param>
-                <param>dev.highlander.postgres.internal.protocol.AnnouncedChecksRulesTest</param>
-                <param>dev.highlander.postgres.internal.protocol.TakeBackRulesTest</param>
-                <param>dev.highlander.postgres.internal.protocol.BeginRulesTest</param>
-                <param>dev.highlander.postgres.internal.protocol.SlowServerTest</param>
-                <param>dev.highlander.postgres.internal.protocol.HostileMessagesTest</param>
-                <param>dev.highlander.postgres.internal.protocol.NotNowTest</param>
-                <param>dev.highlander.postgres.internal.protocol.DigestTest</param>
-                <param>dev.highlander.postgres.internal.protocol.MessageTest</param>
-                <param>dev.highlander.postgres.internal.protocol.LockIdTest</param>
-                <param>dev.highlander.postgres.internal.protocol.PresenceTest</param>
-              </targetTests>
+              <mutationThreshold>92</mutationThreshold>
             </configuration>
           </plugin>
         </plugins>
