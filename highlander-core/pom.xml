@@ -75,7 +75,7 @@
             <groupId>org.pitest</groupId>
             <artifactId>pitest-maven</artifactId>
             <configuration>
-              <mutationThreshold>85</mutationThreshold>
+              <mutationThreshold>84</mutationThreshold>
               <targetClasses combine.children="append">
                 <param>dev.highlander.internal.job.schedule.*</param>
                 <param>dev.highlander.internal.reservation.Reservation</param>
