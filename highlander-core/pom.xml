@@ -82,8 +82,10 @@
                 <param>dev.highlander.internal.reservation.ReservationWait</param>
                 <param>dev.highlander.internal.singleton.RestartPolicy</param>
                 <param>dev.highlander.internal.singleton.ProgressWatch</param>
+                <param>dev.highlander.internal.singleton.ProgressWatch$*</param>
                 <param>dev.highlander.internal.singleton.HaltReprieve</param>
                 <param>dev.highlander.internal.singleton.WindDown</param>
+                <param>dev.highlander.internal.singleton.WindDown$*</param>
                 <param>dev.highlander.internal.singleton.LastHolder</param>
                 <param>dev.highlander.internal.request.StandstillRecords</param>
                 <param>dev.highlander.internal.shared.Gossip</param>
