@@ -75,7 +75,7 @@
             <groupId>org.pitest</groupId>
             <artifactId>pitest-maven</artifactId>
             <configuration>
-              <mutationThreshold>84</mutationThreshold>
+              <mutationThreshold>87</mutationThreshold>
               <targetClasses combine.children="append">
                 <param>dev.highlander.internal.job.schedule.*</param>
                 <param>dev.highlander.internal.reservation.Reservation</param>
@@ -110,6 +110,7 @@
                 <param>dev.highlander.internal.singleton.HaltReprieveTest</param>
                 <param>dev.highlander.internal.singleton.WindDownTest</param>
                 <param>dev.highlander.internal.singleton.LastHolderTest</param>
+                <param>dev.highlander.internal.request.StandstillSimulationTest</param>
                 <param>dev.highlander.internal.shared.GossipTest</param>
                 <param>dev.highlander.internal.shared.StoredRequestsTest</param>
                 <param>dev.highlander.internal.lifeline.CertificatesTest</param>

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** Orders of events that are rare in {@link StandstillSimulationTest}, stepped by hand. */
@@ -142,6 +143,71 @@ class StandstillMachineTest {
 
         machine.loaded(1, true, now);
         assertThat(machine.isInformed(now)).isTrue();
+    }
+
+    @Test
+    void a_copy_brings_back_pauses_and_nothing_else() {
+        Begin drain = new Begin(new Standstill(Kind.NODE, "web-1", "anna", Instant.EPOCH, false));
+        connect();
+        assertThat(machine.remembers()).isFalse();
+
+        carryOut(machine.restore(List.of(record(PAUSE, 1), record(drain, 2)), now));
+
+        assertThat(obeyed()).containsExactly(PAUSE.what());
+        assertThat(machine.remembered()).containsExactly(record(PAUSE, 1));
+    }
+
+    @Test
+    void only_foreign_texts_are_ignored() {
+        assertThat(StandstillMachine.ignores(record(PAUSE, 1).text())).isFalse();
+        assertThat(StandstillMachine.ignores(GossipMessage.write(new GossipMessage.Copy(record(PAUSE, 1)))))
+                .isFalse();
+        assertThat(StandstillMachine.ignores("hello")).isTrue();
+    }
+
+    @Test
+    void nothing_starts_before_the_first_read_has_ended() {
+        assertThat(machine.hasConnected()).isFalse();
+        machine.connected(now);
+        machine.tick(now + 1);
+
+        assertThat(machine.hasConnected()).isTrue();
+        assertThat(machine.isInformed(now + 1)).isFalse();
+        assertThat(machine.trouble()).isEmpty();
+    }
+
+    @Test
+    void no_event_swallows_a_read_that_is_due() {
+        connect();
+        List<Supplier<List<Action>>> events = List.of(
+                () -> machine.read(List.of(), now),
+                () -> machine.restore(List.of(), now),
+                () -> machine.failed(0, "It is late.", now),
+                () -> machine.hear(GossipMessage.write(new GossipMessage.Copy(record(RESUME, 1))), now));
+        for (Supplier<List<Action>> event : events) {
+            now += StandstillMachine.READ_NANOS;
+            List<Action> actions = event.get();
+            assertThat(actions).hasAtLeastOneElementOfType(Action.Load.class);
+            carryOut(actions);
+        }
+    }
+
+    @Test
+    void a_stored_pause_replaces_an_older_resume_for_nodes_that_can_not_read_the_store() {
+        connect();
+        hearCopy(record(RESUME, 1));
+        nextRead(record(STORED_PAUSE, 2));
+
+        assertThat(machine.remembered()).containsExactly(record(STORED_PAUSE, 2));
+    }
+
+    @Test
+    void a_deleted_resume_overrules_no_pause() {
+        connect(record(RESUME, 2));
+        nextRead();
+        hear(record(PAUSE, 1).text());
+
+        assertThat(obeyed()).containsExactly(PAUSE.what());
     }
 
     @Test
