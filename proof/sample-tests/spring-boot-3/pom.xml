@@ -130,9 +130,10 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- CI runs this drill only on Boot 4. It runs here if -Dit.test names it, as .ci/full does. -->
+          <!-- CI runs these only on Boot 4. They run here if -Dit.test names them, as .ci/full does. -->
           <excludes>
             <exclude>**/ScheduledJobsIT</exclude>
+            <exclude>**/TwinsIT</exclude>
           </excludes>
         </configuration>
       </plugin>

@@ -2,7 +2,6 @@ package dev.highlander.sample;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.twins.Twins;
@@ -30,7 +29,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.boot.SpringBootVersion;
 
 /** Compares plain methods with singletons, in one web application on Postgres under OpenTelemetry's Java agent. */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
@@ -45,10 +43,6 @@ class TwinsIT {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        assumeTrue(
-                "long".equals(System.getProperty("highlander.drills"))
-                        || !SpringBootVersion.getVersion().startsWith("3."),
-                "on Boot 3 with -Pdrills");
         PostgresServer server = PostgresServer.shared(18);
         String database = server.newDatabase();
         gates = server.connect(database);
