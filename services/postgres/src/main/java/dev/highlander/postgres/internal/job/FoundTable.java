@@ -154,8 +154,8 @@ final class FoundTable {
         }
         String own = hasLedger
                 ? "a ledger in a schema of its own"
-                : "a table of its own, with the SQL from \"highlander schema --job-output --schema SCHEMA --grant-to "
-                        + (visitor ? "AGENT_ROLE" : access.role()) + "\"";
+                : "a table of its own, with the SQL from \"highlander schema --job-output --schema SCHEMA "
+                        + (visitor ? "--grant-to AGENT_ROLE" : "--grant-to " + access.role()) + "\"";
         return new Problem(
                 denied.code(),
                 denied.what(),
