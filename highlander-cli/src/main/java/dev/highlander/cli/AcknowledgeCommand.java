@@ -1,11 +1,7 @@
 package dev.highlander.cli;
 
 import dev.highlander.Request;
-import dev.highlander.lock.Key;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 @Command(
         name = "acknowledge",
@@ -25,15 +21,8 @@ import picocli.CommandLine.Parameters;
             "70:a bug in highlander",
         },
         footer = {"  highlander acknowledge report", "  highlander acknowledge billing --job invoices"})
-final class AcknowledgeCommand extends RequestCommand {
-    @Parameters(arity = "0..1", paramLabel = "KEY", description = "The key.")
-    private @Nullable Key key;
-
-    @Option(names = "--job", paramLabel = "NAME", order = 1, description = "The job, if the key has several.")
-    private @Nullable String job;
-
-    @Override
-    Request request() {
-        return job == null ? Request.acknowledge(given(key)) : Request.acknowledge(given(key), job);
+final class AcknowledgeCommand extends JobCommand {
+    AcknowledgeCommand() {
+        super(Request::acknowledge, Request::acknowledge);
     }
 }
