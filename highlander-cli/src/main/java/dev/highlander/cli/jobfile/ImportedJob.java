@@ -25,7 +25,7 @@ final class ImportedJob {
     /** Whether the key comes from the earlier job file. */
     boolean hasEarlierKey;
 
-    // What 0.4.0 had in place of key and suffixes.
+    // The key and the suffixes that 0.4.0 gave this job.
     String formerKey = "";
     List<String> formerSuffixes = List.of();
 

@@ -66,7 +66,7 @@ public record JobDefinition(
         return isScript ? "the script" : words.get(0);
     }
 
-    /** Who hears of the runs of a scheduled command. */
+    /** The recipients and the script that are told of the runs of a scheduled command. */
     public record Audience(List<String> mailTo, boolean mailsOnlyFailures, Optional<String> onFailure) {
         public boolean isEmpty() {
             return mailTo.isEmpty() && onFailure.isEmpty();

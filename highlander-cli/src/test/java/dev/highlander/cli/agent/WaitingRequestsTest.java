@@ -6,7 +6,7 @@ import dev.highlander.cli.Wrapper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What an operator is told while a request waits for a long run. Postgres without a ledger stores no drain. */
+/** The messages that an operator gets while a request waits for a long run. Postgres without a ledger stores no drain. */
 @Tag("thorough")
 class WaitingRequestsTest extends Agents {
     @Test

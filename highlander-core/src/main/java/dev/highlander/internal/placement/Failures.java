@@ -3,10 +3,10 @@ package dev.highlander.internal.placement;
 import java.util.Set;
 
 /**
- * Where the jobs of a key keep failing.
+ * The nodes on which a job of a key keeps failing.
  *
- * @param isHere whether one does so in this node's present term
- * @param nodes the nodes on which one did so when they last had the key
+ * @param isHere whether a job keeps failing in this node's present term
+ * @param nodes the nodes on which a job kept failing when they last had the key
  */
 public record Failures(boolean isHere, Set<String> nodes) {
 

@@ -56,7 +56,7 @@ public record Picture(
         AT_LATEST
     }
 
-    /** What the page has seen when it first missed a term. That is often the cause of the term's end, but no proof of it. */
+    /** The situation in which the page first saw that a term had ended. That is often the cause of the term's end, but no proof of it. */
     enum Circumstance {
         PAUSE,
         DRAIN,

@@ -37,7 +37,7 @@ public interface Connector {
     /** The address of the server, without secrets. */
     String where();
 
-    /** What the application's pool sets on its own connections. The connections of this connector lack it. */
+    /** The role and search path that the application's pool sets. The connections of this connector lack them. */
     default PoolSetup pool() {
         return PoolSetup.NONE;
     }

@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * What {@code PostgresSession} is to a real process: connects, executes what the real {@link ProtocolRunner} asks for, one
- * request at a time, and brings it what comes. Where that thread would block, this one's state says what it waits for.
+ * Simulates {@code PostgresSession}. It connects, executes the requests of the real {@link ProtocolRunner} one at a time, and
+ * reports replies and notifications. Where that thread would block, this one's state says what it waits for.
  */
 final class SimTalk {
     private static final long FIRST_RETRY = 50 * SimWorld.MILLI;

@@ -23,7 +23,7 @@ import org.springframework.context.annotation.ScopedProxyMode;
 import org.springframework.context.support.SimpleThreadScope;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/** Which lifecycle beans stop while a run goes on. They have the phases of Kafka's listeners, Boot's web server and an executor. */
+/** The order in which lifecycle beans stop during a run. They have the phases of Kafka's listeners, Boot's web server and an executor. */
 class ShutdownOrderTest extends ScheduledFixture {
     private final List<String> stopped = new CopyOnWriteArrayList<>();
     private final Work work = new Work(ran, stopped, new Semaphore(0));
