@@ -274,6 +274,9 @@
                 <include>dev/highlander/internal/singleton/ChildUnderTerm.class</include>
                 <include>dev/highlander/internal/singleton/SingletonRunner*.class</include>
                 <include>dev/highlander/internal/singleton/OpenSingleton.class</include>
+                <include>dev/highlander/internal/reservation/ReservedHold.class</include>
+                <include>dev/highlander/internal/job/JobRunner.class</include>
+                <include>dev/highlander/internal/job/RunThread.class</include>
                 <include>dev/highlander/supervisor/SupervisorRunner*.class</include>
                 <include>dev/highlander/supervisor/ChildRun*.class</include>
                 <include>dev/highlander/internal/supervisor/TaskChild.class</include>

@@ -8,16 +8,21 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import dev.highlander.internal.health.NodeHealth;
 import dev.highlander.internal.job.CommandRun;
+import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.placement.Mobility;
 import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.reservation.ReservationStatus.Kind;
 import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.reservation.Shortfall;
+import dev.highlander.internal.shared.SharedRecord;
+import dev.highlander.internal.shared.Stamp;
 import dev.highlander.internal.singleton.OfAgent;
 import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.internal.singleton.SameMachineGroup;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Run;
+import dev.highlander.job.RunRecord;
+import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
@@ -35,6 +40,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadFactory;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
@@ -165,6 +171,49 @@ class ReservedRunTest {
         assertThat(job.term().orElseThrow().remaining()).isLessThanOrEqualTo(ofSeconds(10));
         away(ofSeconds(7));
         assertThat(job.state()).isEqualTo(State.STANDBY);
+    }
+
+    @Test
+    void after_a_long_run_the_lease_alone_ends_the_term_again() {
+        OpenSingleton job = start(node, HOURLY);
+        time.advance(ofSeconds(30)); // the singleton sets its timer by the longer deadline
+        finish();
+
+        away(ofSeconds(7));
+
+        assertThat(job.state()).isEqualTo(State.STANDBY);
+    }
+
+    @Test
+    void a_task_does_not_begin_if_its_term_ends_between_the_record_and_the_start_of_its_thread() {
+        ThreadFactory frozen = task -> {
+            locks.holds().get(0).deadBy(time.nanos() - ofMinutes(4).toNanos());
+            return new Thread(task);
+        };
+        Singleton job = node.schedule(JobSpec.of("export", HOURLY, this::run).threads(frozen));
+
+        while (job.jobs().get(0).history().isEmpty()) {
+            time.advance(Duration.ofMillis(1));
+        }
+        time.runUntil(() -> job.jobs().get(0).running().isEmpty());
+
+        assertThat(reservedAtStart).isEmpty();
+        assertThat(job.jobs().get(0).history()).extracting(RunRecord::outcome).containsExactly(Outcome.LOST);
+    }
+
+    @Test
+    void a_term_without_its_lock_ends_when_it_meets_the_record_of_a_later_term() {
+        Term term = start(node, Schedule.fixedRate(ofMinutes(1))).term().orElseThrow();
+        outage(ofSeconds(20));
+        String id = JobRecord.idOf(KEY, "export");
+        JobRecord later = JobRecord.blank(KEY, "export").by(99, JobRecord.Ending.OPEN, "");
+        String text = new SharedRecord(id, Stamp.above(99, 99, "other"), later.content()).text();
+        locks.jobRecords().replace(id, locks.jobRecords().read(List.of(id)).get(id), text);
+
+        time.advance(ofMinutes(1));
+
+        assertThat(term.isHeld()).isFalse();
+        assertThat(work.ended).isDone();
     }
 
     @Test

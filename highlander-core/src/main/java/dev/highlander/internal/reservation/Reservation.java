@@ -142,6 +142,13 @@ public record Reservation(
         return new Reservation(key, token, node, length, within, hasLock, writtenAt, version, byWrite);
     }
 
+    /** Whether {@link #within} names the same key as {@code term}, but not that term. False if either is empty. */
+    boolean isWithinAnotherTermOf(String term) {
+        return !term.isEmpty()
+                && within.startsWith(term.substring(0, term.lastIndexOf('.') + 1))
+                && !within.equals(term);
+    }
+
     boolean precedes(Reservation other) {
         return token < other.token || (token == other.token && version < other.version);
     }

@@ -33,7 +33,7 @@ class ReservationMachine implements ReservationAction.Answers {
     private static final long AT_ONCE = Long.MIN_VALUE;
     private static final long LONGEST_RENEWAL_NANOS = 2_000_000_000L;
 
-    /** The term that reserves. {@code writer} is unique to this machine. */
+    /** The term that waits or reserves. {@code writer} is unique to one machine. */
     record Reserving(Key key, long token, String node, String within, String writer, Lease lease) {}
 
     /**

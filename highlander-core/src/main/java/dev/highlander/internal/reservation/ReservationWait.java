@@ -1,11 +1,11 @@
 package dev.highlander.internal.reservation;
 
+import dev.highlander.internal.reservation.ReservationMachine.Reserving;
 import dev.highlander.internal.reservation.ReservationStatus.Kind;
 import dev.highlander.lock.Key;
-import dev.highlander.lock.Lease;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Predicate;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +23,8 @@ class ReservationWait implements ReservationAction.Answers {
     private final Key key;
     private final String writer;
     private final long pollNanos;
-    private final Predicate<Reservation> hasEnded;
+    private final String within;
+    private final LongPredicate hasSeenEndOf;
 
     private long now;
     private long pollAt;
@@ -47,12 +48,13 @@ class ReservationWait implements ReservationAction.Answers {
     private boolean isReverted;
     private long endsAt;
 
-    /** {@code writer} is unique to this wait. {@code hasEnded} says whether the term of a reservation is proven to be over. */
-    ReservationWait(Key key, String writer, Lease lease, Predicate<Reservation> hasEnded) {
-        this.key = key;
-        this.writer = writer;
-        this.pollNanos = Math.min(LONGEST_POLL_NANOS, lease.margin());
-        this.hasEnded = hasEnded;
+    /** {@code hasSeenEndOf} says whether the lock service has proof that the term with a token is over. */
+    ReservationWait(Reserving term, LongPredicate hasSeenEndOf) {
+        this.key = term.key();
+        this.writer = term.writer();
+        this.within = term.within();
+        this.pollNanos = Math.min(LONGEST_POLL_NANOS, term.lease().margin());
+        this.hasSeenEndOf = hasSeenEndOf;
     }
 
     void advance(long time) {
@@ -124,11 +126,19 @@ class ReservationWait implements ReservationAction.Answers {
             // The holder may have renewed the record before it was lost, so the new text also begins a new wait.
             return write(record.repeated(nextWrite()));
         }
-        if (record != null && !mustRead && (now >= endsAt || hasEnded.test(record))) {
+        if (record != null && !mustRead && (now >= endsAt || hasEnded(record))) {
             return free(record);
         }
         isAsking = now >= pollAt;
         return isAsking ? List.of(new ReservationAction.Read()) : List.of();
+    }
+
+    /**
+     * Rule 6. Only the end of the reserving term counts, because a term in between may only have waited. A successor that runs the same
+     * shared key has already waited for that one, and would otherwise wait twice as long.
+     */
+    boolean hasEnded(Reservation earlier) {
+        return hasSeenEndOf.test(earlier.token()) || earlier.isWithinAnotherTermOf(within);
     }
 
     /** Only a compare-and-set shows that no renewal has come since the last read, and makes every later one fail. */
@@ -159,7 +169,7 @@ class ReservationWait implements ReservationAction.Answers {
         if (failure != null && (seen == null || !seen.isFree())) {
             return new ReservationStatus(Kind.UNKNOWN, failure);
         }
-        return seen == null || seen.isFree() || hasEnded.test(seen)
+        return seen == null || seen.isFree() || hasEnded(seen)
                 ? ReservationStatus.NONE
                 : new ReservationStatus(Kind.WAITS, seen.node());
     }

@@ -2,6 +2,7 @@ package dev.highlander.internal.reservation;
 
 import dev.highlander.internal.reservation.ReservationAction.Answers;
 import dev.highlander.internal.reservation.ReservationMachine.Deadline;
+import dev.highlander.internal.reservation.ReservationMachine.Reserving;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Listeners;
@@ -193,24 +194,14 @@ public final class ReservedHold implements Hold, Reserver {
     void lockIsStartable() {
         post(() -> {
             if (!isEnded) {
-                wait = new ReservationWait(key().normal(), node.newWriter(), node.lease, this::hasEnded);
+                wait = new ReservationWait(newWriter(), lock::hasSeenEndOf);
             }
         });
     }
 
-    /**
-     * Rule 6. Only the end of the reserving term counts, because a term in between may only have waited. A successor that runs the same
-     * shared key has already waited for that one, and would otherwise wait twice as long.
-     */
-    private boolean hasEnded(Reservation earlier) {
-        return lock.hasSeenEndOf(earlier.token())
-                || (shared != null
-                        && earlier.within().startsWith(shared.id)
-                        && !earlier.within().equals(within()));
-    }
-
-    private String within() {
-        return shared == null ? "" : Reservation.termOf(shared.id, shared.token());
+    private Reserving newWriter() {
+        String within = shared == null ? "" : Reservation.termOf(shared.id, shared.token());
+        return new Reserving(key().normal(), token(), node.name, within, node.newWriter(), node.lease);
     }
 
     void lockIsLost(Loss why) {
@@ -235,10 +226,7 @@ public final class ReservedHold implements Hold, Reserver {
         Duration wanted = node.shelf.reserves(isSet) ? length : Duration.ZERO;
         decisions.execute(() -> {
             if (machine == null && firstText != null && !wanted.isZero()) {
-                machine = new ReservationMachine(
-                        new ReservationMachine.Reserving(
-                                key().normal(), token(), node.name, within(), node.newWriter(), node.lease),
-                        firstText);
+                machine = new ReservationMachine(newWriter(), firstText);
             }
             runs.put(job, wanted);
             on(this::runsChanged);

@@ -5,7 +5,8 @@ import dev.highlander.internal.reservation.ReservationSimulation.Hazard;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.function.LongPredicate;
+import java.util.stream.LongStream;
 
 /**
  * The rules of reservations, each with one mistake. The names are those of {@code proof/spec/ReservationModel.java}. Mistakes of the
@@ -50,10 +51,8 @@ enum ReservationMutant {
         return is(NONE) ? new ReservationMachine(term, stored) : new Holder(term, stored);
     }
 
-    ReservationWait successor(Reserving term, Predicate<Reservation> hasEnded) {
-        return is(NONE)
-                ? new ReservationWait(term.key(), term.writer(), term.lease(), hasEnded)
-                : new Successor(term, hasEnded);
+    ReservationWait successor(Reserving term, LongPredicate hasSeenEndOf) {
+        return is(NONE) ? new ReservationWait(term, hasSeenEndOf) : new Successor(term, hasSeenEndOf);
     }
 
     private final class Holder extends ReservationMachine {
@@ -115,8 +114,16 @@ enum ReservationMutant {
     }
 
     private final class Successor extends ReservationWait {
-        Successor(Reserving term, Predicate<Reservation> hasEnded) {
-            super(term.key(), term.writer(), term.lease(), hasEnded);
+        private final boolean hasAnyProof;
+
+        Successor(Reserving term, LongPredicate hasSeenEndOf) {
+            super(term, hasSeenEndOf);
+            hasAnyProof = LongStream.range(1, term.token()).anyMatch(hasSeenEndOf);
+        }
+
+        @Override
+        boolean hasEnded(Reservation earlier) {
+            return is(ANY_PROOF) ? hasAnyProof : super.hasEnded(earlier);
         }
 
         @Override

@@ -252,11 +252,7 @@ final class ReservationSimulation {
                     || (mutant == ReservationMutant.ONLY_THAT_JOB_WAITS && node == nodes.get(1))) {
                 machine = mutant.holder(reserving, stored());
             } else {
-                wait = mutant.successor(
-                        reserving,
-                        record -> mutant == ReservationMutant.ANY_PROOF
-                                ? provenToken > 0
-                                : provenToken == record.token());
+                wait = mutant.successor(reserving, ended -> ended == provenToken);
             }
         }
 

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.internal.reservation.ReservationAction.Read;
 import dev.highlander.internal.reservation.ReservationAction.Start;
 import dev.highlander.internal.reservation.ReservationAction.Write;
+import dev.highlander.internal.reservation.ReservationMachine.Reserving;
 import dev.highlander.internal.reservation.ReservationStatus.Kind;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Rules 5 and 6, step by step. Times are in seconds. The reservation lasts for 40, so a successor waits for 50. */
 class ReservationWaitTest {
@@ -19,8 +22,8 @@ class ReservationWaitTest {
     private static final Reservation RESERVED = reserved(7, 2);
 
     private long endedToken = -1;
-    private final ReservationWait wait =
-            new ReservationWait(KEY, "b", Lease.DEFAULT, record -> record.token() == endedToken);
+    private final ReservationWait wait = new ReservationWait(
+            new Reserving(KEY, 9, "b", "crontab.5", "b", Lease.DEFAULT), token -> token == endedToken);
 
     @Test
     void a_key_without_a_record_starts_only_after_a_read_has_succeeded() {
@@ -115,6 +118,20 @@ class ReservationWaitTest {
         endedToken = RESERVED.token();
 
         assertThat(wait.step()).containsExactly(new Write(RESERVED.text(), RESERVED.freed("b.1")));
+    }
+
+    @Test
+    void proof_of_the_end_of_a_term_in_between_does_not_end_the_wait() {
+        endedToken = 8;
+
+        assertThat(read(100, RESERVED.text())).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"crontab.4, true", "crontab.5, false", "crontab2.4, false", "'', false"})
+    void a_run_has_ended_with_an_earlier_term_of_the_shared_key(String within, boolean hasEnded) {
+        assertThat(wait.hasEnded(new Reservation(KEY, 7, "a", Reservation.USUAL, within, true, 0, 1, "a.1")))
+                .isEqualTo(hasEnded);
     }
 
     @Test
