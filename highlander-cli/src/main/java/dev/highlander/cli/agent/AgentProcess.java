@@ -19,7 +19,7 @@ import dev.highlander.cli.run.ServiceManager;
 import dev.highlander.cli.run.Signals;
 import dev.highlander.cli.run.StatusServer;
 import dev.highlander.internal.access.OptionalRecords;
-import dev.highlander.internal.request.DirectorySnapshot;
+import dev.highlander.internal.request.NodeNames;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
@@ -75,7 +75,7 @@ public final class AgentProcess {
         this.account = account;
         this.outputs = new OutputFolder(outputDirectory, to.namespace);
         this.parts = new Agent.Parts(
-                DirectorySnapshot.machineOf(to.how.node().name()) + " "
+                NodeNames.machineOf(to.how.node().name()) + " "
                         + file.toAbsolutePath().normalize(),
                 to.place,
                 to.namespace,

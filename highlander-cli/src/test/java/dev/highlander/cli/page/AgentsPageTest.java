@@ -241,7 +241,7 @@ class AgentsPageTest extends Agents {
                         .contains(
                                 "On a, it has failed in the last 5 minutes: exit status 1.",
                                 "\"key\":\"relay\",\"state\":\"wanted\"",
-                                "or undrain b.",
+                                "highlander undrain b",
                                 "\"key\":\"by-cron\",\"state\":\"idle\""));
     }
 }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.Highlander;
 import dev.highlander.Request;
+import dev.highlander.cli.InProcess;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.internal.access.LastTerm;
 import dev.highlander.internal.access.LastTerm.End;
@@ -12,6 +13,9 @@ import dev.highlander.internal.job.request.Departures;
 import dev.highlander.internal.job.request.Forget;
 import dev.highlander.internal.job.request.ForgetNode;
 import dev.highlander.internal.request.DirectorySnapshot;
+import dev.highlander.internal.request.NodeNames;
+import dev.highlander.job.JobSpec;
+import dev.highlander.job.Schedule;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.postgres.internal.session.Query;
@@ -24,6 +28,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
@@ -120,7 +125,7 @@ class MissingKeysTest {
             assertThat(endsOfVacantKeys(access)).contains(End.OPEN);
             await().atMost(PATIENCE)
                     .ignoreExceptions()
-                    .until(() -> ForgetNode.request(DirectorySnapshot.machineOf(name), access, "ops")
+                    .until(() -> ForgetNode.request(NodeNames.machineOf(name), access, "ops")
                             .succeeded());
             assertThat(endsOfVacantKeys(access)).containsOnly(End.REMOVED);
             assertThat(rowsOfLocks()).isEqualTo(before);
@@ -135,6 +140,35 @@ class MissingKeysTest {
                     .extracting(LastTerm::end)
                     .containsOnly(End.STOPPED);
             assertThat(next.token()).isGreaterThan(lost.token());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ledger", "tables"})
+    void a_renamed_job_is_only_a_note_and_the_command_in_that_note_removes_it(String kind) {
+        LockSettings settings = settings(kind, server.url(database));
+        JobSpec stays = JobSpec.of("stays", Schedule.fixedRate(Duration.ofDays(1)), run -> {});
+        JobSpec old = JobSpec.of("old", stays.schedule(), run -> {
+            throw new IllegalStateException();
+        });
+        Map<String, String> locks =
+                Map.of("HIGHLANDER_LOCKS", (kind.equals("tables") ? "tables:" : "") + server.url(database));
+        try (Highlander node = Highlander.connect(settings)) {
+            try (var unused = node.start(node.jobs("shop", stays, old))) {
+                InProcess.ask(
+                        answer ->
+                                answer.status() == 1 && answer.out().toString().contains("start shop --job old"),
+                        locks,
+                        "status",
+                        "--check");
+            }
+            var unused = node.start(node.jobs("shop", stays));
+
+            assertThat(InProcess.ask(answer -> answer.status() == 0, locks, "status", "--check")
+                            .out()
+                            .toString())
+                    .contains("forget shop --job old");
+            InProcess.ask(answer -> answer.status() == 0, locks, "forget", "shop", "--job", "old");
         }
     }
 }

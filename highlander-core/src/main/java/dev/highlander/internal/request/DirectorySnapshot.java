@@ -58,16 +58,6 @@ public record DirectorySnapshot(KeyDirectory directory, List<Entry> keys, Roster
         }
     }
 
-    /** Also matches {@code name:pid}, because a node without a name of its own is named after its machine and its process. */
-    public static boolean isCalled(String node, String name) {
-        return node.equals(name) || machineOf(node).equals(name);
-    }
-
-    /** Returns the name of a node without the id of its process. */
-    public static String machineOf(String node) {
-        return node.replaceFirst(":\\d+$", "");
-    }
-
     public Stream<Entry> entries(Key key) {
         return keys.stream().filter(entry -> directory.isListedAs(key, entry.key()));
     }
@@ -82,7 +72,7 @@ public record DirectorySnapshot(KeyDirectory directory, List<Entry> keys, Roster
         boolean isKey = subject.kind() == Kind.KEY;
         return (isKey ? entries(Key.parse(subject.name())) : keys.stream())
                 .filter(entry -> entry.holder()
-                        .filter(holder -> isKey || isCalled(holder.node(), subject.name()))
+                        .filter(holder -> isKey || NodeNames.isCalled(holder.node(), subject.name()))
                         .isPresent());
     }
 

@@ -99,7 +99,7 @@ public final class MoveMachine implements RequestMachine<MoveMessage, Handover> 
         } else if (target == null) {
             stepDown(now);
         } else {
-            move(target, now);
+            move(now);
         }
         return List.copyOf(said);
     }
@@ -122,9 +122,7 @@ public final class MoveMachine implements RequestMachine<MoveMessage, Handover> 
     /** The holder, if it ignores requests and is not the target. */
     Optional<Contends> refuser() {
         return present()
-                .filter(each -> each.share() == Share.HAS
-                        && each.refuses()
-                        && !each.node().equals(target))
+                .filter(each -> each.share() == Share.HAS && each.refuses() && !isTarget(each))
                 .findFirst();
     }
 
@@ -138,7 +136,7 @@ public final class MoveMachine implements RequestMachine<MoveMessage, Handover> 
         if (asked == null) {
             present().filter(each -> each.share() == Share.HAS).findFirst().ifPresent(holder -> {
                 leaver = holder.id();
-                askToLeave(holder.id(), STEP_DOWN_NANOS);
+                askToLeave(holder.id(), STEP_DOWN_NANOS, "");
             });
             if (leaver == null && now >= silentAt) {
                 over(Outcome.NOT_HELD, null);
@@ -148,7 +146,7 @@ public final class MoveMachine implements RequestMachine<MoveMessage, Handover> 
         } else if (now >= endAt) {
             over(Outcome.LATE, null);
         } else {
-            askToLeave(asked.id(), STEP_DOWN_NANOS);
+            askToLeave(asked.id(), STEP_DOWN_NANOS, "");
         }
     }
 
@@ -157,11 +155,14 @@ public final class MoveMachine implements RequestMachine<MoveMessage, Handover> 
                 .anyMatch(each -> each.share() == Share.HAS && !each.id().equals(asked.id()));
     }
 
-    private void move(String to, long now) {
-        Optional<Contends> wanted =
-                present().filter(each -> each.node().equals(to)).min(Comparator.comparing(Contends::share));
+    private boolean isTarget(Contends answer) {
+        return target != null && NodeNames.isCalled(answer.node(), target);
+    }
+
+    private void move(long now) {
+        Optional<Contends> wanted = present().filter(this::isTarget).min(Comparator.comparing(Contends::share));
         if (wanted.filter(each -> each.share() == Share.HAS).isPresent()) {
-            over(Outcome.DONE, to);
+            over(Outcome.DONE, wanted.get().node());
         } else if (wanted.filter(each -> each.share() == Share.WAITS).isPresent()) {
             String id = wanted.get().id();
             silentAt = plus(Objects.requireNonNull(heardAt.get(id)), ANSWER_NANOS);
@@ -170,7 +171,10 @@ public final class MoveMachine implements RequestMachine<MoveMessage, Handover> 
             } else if (now >= silentAt) {
                 over(Outcome.NOT_WAITING, null);
             } else {
-                present().filter(each -> !each.id().equals(id)).forEach(each -> askToLeave(each.id(), MAKE_WAY_NANOS));
+                present()
+                        .filter(each -> !each.id().equals(id))
+                        .forEach(each -> askToLeave(
+                                each.id(), MAKE_WAY_NANOS, wanted.get().node()));
             }
         } else if (now >= silentAt || now >= endAt) {
             over(Outcome.NOT_WAITING, null);
@@ -181,10 +185,10 @@ public final class MoveMachine implements RequestMachine<MoveMessage, Handover> 
         return answers.values().stream();
     }
 
-    private void askToLeave(String id, long nanos) {
+    private void askToLeave(String id, long nanos, String successor) {
         if (askedInThisRound.add(id)) {
             leavers.add(id);
-            said.add(new Leave(id, key, nanos, asker, target == null ? "" : target));
+            said.add(new Leave(id, key, nanos, asker, successor));
         }
     }
 

@@ -88,14 +88,15 @@ record MoveVerdict(RequestFindings before, MoveMachine machine, boolean stillSto
                     + " within a minute. A holder that waits for a run gives the key up afterwards, and the status shows who has it.";
         }
         Optional<String> hindrance = machine.answers().stream()
-                .filter(each -> each.node().equals(target) && !each.hindrance().isEmpty())
+                .filter(each -> NodeNames.isCalled(each.node(), target)
+                        && !each.hindrance().isEmpty())
                 .map(Contends::hindrance)
                 .findFirst();
         if (hindrance.isPresent()) {
             return target + " does not take the key " + key + ". " + hindrance.get();
         }
         List<String> waiting = machine.answers().stream()
-                .filter(each -> each.share() == Share.WAITS && !each.node().equals(target))
+                .filter(each -> each.share() == Share.WAITS && !NodeNames.isCalled(each.node(), target))
                 .map(Contends::node)
                 .toList();
         return target + " does not wait for the key " + key + ", or does not answer."

@@ -87,7 +87,7 @@ public record RequestFindings(
 
     /** Whether the name is that of a process that has ended, on a machine whose nodes now have other process ids. */
     private boolean isFormerProcess() {
-        String machine = DirectorySnapshot.machineOf(request.name());
+        String machine = NodeNames.machineOf(request.name());
         return !machine.equals(request.name())
                 && !snapshot.living().contains(request.name())
                 && answers.nodes().stream().anyMatch(each -> each.machine().equals(machine));
@@ -105,7 +105,7 @@ public record RequestFindings(
             answers.nodes().forEach(each -> names.addAll(List.of(each.node(), each.machine())));
             Stream.concat(snapshot.living().stream(), snapshot.roster().nodes().stream())
                     .filter(node -> !answers.names().contains(node)) // a node that answers knows its names best
-                    .forEach(node -> names.addAll(List.of(node, DirectorySnapshot.machineOf(node))));
+                    .forEach(node -> names.addAll(List.of(node, NodeNames.machineOf(node))));
         } else {
             snapshot.roster().keys().forEach(key -> names.add(key.toString()));
             snapshot.keys().forEach(entry -> names.add(entry.key().toString()));
@@ -122,8 +122,8 @@ public record RequestFindings(
                 request.name(),
                 names.stream() // a machine stands for all its processes
                         .filter(name -> !isNode()
-                                || name.equals(DirectorySnapshot.machineOf(name))
-                                || !names.contains(DirectorySnapshot.machineOf(name)))
+                                || name.equals(NodeNames.machineOf(name))
+                                || !names.contains(NodeNames.machineOf(name)))
                         .toList());
     }
 
@@ -192,7 +192,7 @@ public record RequestFindings(
                 .filter(key -> answers.contenders().stream()
                         .noneMatch(each -> each.key().equals(key.normal())
                                 && each.share() == Share.WAITS
-                                && !DirectorySnapshot.isCalled(each.node(), request.name())))
+                                && !NodeNames.isCalled(each.node(), request.name())))
                 .filter(key -> answers.contenders().stream()
                         .noneMatch(each -> each.follows() && each.key().equals(key.normal())))
                 .map(Key::toString)

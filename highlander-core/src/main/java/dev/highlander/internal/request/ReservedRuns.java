@@ -59,6 +59,6 @@ final class ReservedRuns {
     private static boolean concerns(Reservation record, Subject subject) {
         return subject.kind() == Kind.KEY
                 ? record.key().equals(Key.parse(subject.name()).normal())
-                : DirectorySnapshot.isCalled(record.node(), subject.name());
+                : NodeNames.isCalled(record.node(), subject.name());
     }
 }

@@ -3,6 +3,7 @@ package dev.highlander.internal.request;
 import dev.highlander.internal.request.MoveMessage.Contends;
 import dev.highlander.internal.request.StandstillMessage.Here;
 import dev.highlander.internal.reservation.Reservation;
+import dev.highlander.lock.Key;
 import dev.highlander.spi.SpellingSuggestion;
 import java.util.Collection;
 import java.util.Comparator;
@@ -19,14 +20,34 @@ public final class Sentences {
     private static final int MOST_SIMILAR = 3;
 
     /** Follows the news that a node has not stopped in time. It names no key, because a job of a group has its own. */
-    static final String HOW_TO_STOP = " If the run of a job hangs, end it with \"highlander stop\".";
+    static final String HOW_TO_STOP =
+            " If the run of a job hangs, \"highlander status\" names that job, and \"highlander stop\" with its key ends the run.";
 
     private Sentences() {}
 
     static String reserved(Reservation run) {
         return run.node() + " does not answer, and may still run " + run.key()
-                + ", because it has reserved that key. If you know that it is dead, use \"highlander unreserve "
-                + run.key() + " --force\".";
+                + ", because it has reserved that key. If you know that it is dead, use " + unreserve(run.key()) + ".";
+    }
+
+    /** Shows a command in quotation marks. Pass each name in {@code words} through {@link #word}. */
+    public static String command(String words) {
+        return "\"highlander " + words + "\"";
+    }
+
+    /** Quotes the name of a key, job or node if a shell would change it. */
+    public static String word(Object name) {
+        String text = name.toString();
+        return text.matches("[\\w@%+:,./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+    }
+
+    public static String unreserve(Key key) {
+        return command("unreserve " + word(key) + " --force");
+    }
+
+    /** Ends a sentence whose command names only the first of {@code names}. */
+    public static String likewise(Collection<?> names) {
+        return names.size() > 1 ? ". Do the same for the others." : ".";
     }
 
     public static String awaits(String node, String jobs) {

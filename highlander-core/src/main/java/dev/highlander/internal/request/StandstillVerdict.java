@@ -63,7 +63,8 @@ record StandstillVerdict(
         if (other.isPresent()) {
             return receipt(
                     Outcome.NOT_DONE,
-                    name() + " stays drained, under the name " + other.get() + ". Undrain that name.");
+                    name() + " stays drained, under the name " + other.get() + ". Use "
+                            + Sentences.command("undrain " + Sentences.word(other.get())) + ".");
         }
         if (!stopping().isEmpty()) {
             return receipt(
@@ -113,7 +114,7 @@ record StandstillVerdict(
         }
         List<String> holders = now.holders(before.subject());
         Stream<String> listed = now.living().stream()
-                .filter(node -> !before.isNode() || DirectorySnapshot.isCalled(node, name()))
+                .filter(node -> !before.isNode() || NodeNames.isCalled(node, name()))
                 .filter(node -> (holders.contains(node) || !node.equals(before.self())) && !before.isApart(node));
         Predicate<String> mayBeThere = now.roster().connected().isPresent()
                 ? now.living()::contains
@@ -182,7 +183,7 @@ record StandstillVerdict(
                             KnownStandstills.in(before.stored()).all().stream(), answers.standstills().stream())
                     .filter(what -> what.kind() == Kind.NODE)
                     .map(Standstill::name)
-                    .filter(drained -> DirectorySnapshot.isCalled(name(), drained)
+                    .filter(drained -> NodeNames.isCalled(name(), drained)
                             || names(concerned).contains(drained));
             drains = Stream.concat(drains, likely);
         }

@@ -52,7 +52,7 @@ record UnseenHolder(RequestFindings before, Answers answers, List<LastTerm> term
         return terms.stream()
                 .filter(term -> before.isNode()
                         ? term.node()
-                                .filter(node -> DirectorySnapshot.isCalled(node, name))
+                                .filter(node -> NodeNames.isCalled(node, name))
                                 .isPresent()
                         : term.key().normal().equals(Key.parse(name).normal()));
     }

@@ -5,85 +5,117 @@ import static dev.highlander.internal.verdict.Concern.Level.PROBLEM;
 import static dev.highlander.internal.verdict.Concern.Level.WARNING;
 
 import dev.highlander.internal.job.record.Acknowledgement;
+import dev.highlander.internal.job.record.CommandRuns;
 import dev.highlander.internal.job.record.Entries;
+import dev.highlander.internal.job.record.FailedRuns;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.Stall;
 import dev.highlander.internal.job.request.History;
+import dev.highlander.internal.request.Sentences;
 import dev.highlander.internal.verdict.Reading.Gap;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** Decides the state and the concerns of one job. */
 final class JobRules {
-    private static final String IF_NEEDED = "Check whether its work is done. If not, run the job now.";
+
     private static final String RUNS_AGAIN = "A new run is under way, so wait for its outcome.";
     private static final String AT_REST = "The job is paused, so this can wait until it should run again.";
 
-    private JobRules() {}
+    private final JobStatus job;
+    private final KeyFacts facts;
+    private final KeyState ofKey;
+    private final Reading reading;
+    private final boolean runsAgain;
+
+    /** Names the job in a finding, unless it is named like its key. */
+    private final String of;
+
+    JobRules(JobStatus job, KeyFacts facts, KeyState ofKey, Reading reading) {
+        this.job = job;
+        this.facts = facts;
+        this.ofKey = ofKey;
+        this.reading = reading;
+        runsAgain = ofKey == KeyState.RUNNING
+                && job.running().filter(run -> !Entries.isToldToEnd(run)).isPresent();
+        of = job.name().equals(job.key().toString()) ? "" : " of " + job.name();
+    }
 
     /** A job has the {@code shared} concerns of its key too. */
-    static KeyVerdict.Job verdict(
-            JobStatus job, KeyState ofKey, List<Concern> shared, boolean isPaused, Reading reading) {
-        String of = job.name().equals(job.key().toString()) ? "" : " of " + job.name();
-        List<Concern> concerns = new ArrayList<>(shared);
+    KeyVerdict.Job verdict(List<Concern> shared, ReservationRules reservation) {
+        List<Concern> concerns = new ArrayList<>();
         if (!reading.lacks(Gap.Part.JOBS)) { // or each job would repeat that gap
             job.problem().ifPresent(why -> concerns.add(WARNING.of("The record of a job has a problem.", why)));
         }
         Optional<RunRecord> last = Entries.lastResult(job.history());
         boolean hasNode = ofKey != KeyState.GONE;
-        boolean rests = isPaused || (!hasNode && hasUnseenPause(job, reading));
-        boolean isRetried =
-                hasNode && last.filter(run -> isRetried(run, job, reading)).isPresent();
+        boolean rests = facts.isPaused() || (!hasNode && hasUnseenPause());
+        boolean isRetried = hasNode && last.filter(this::isRetried).isPresent();
         Optional<String> excuse = Acknowledgement.find(job, reading.keyRecords())
                 .map(known -> "Acknowledged by " + known.asker() + ".")
                 .or(() -> Optional.of(AT_REST).filter(any -> rests))
                 .or(() -> Optional.of("A retry is pending or running.").filter(any -> isRetried));
-        boolean runsAgain = ofKey == KeyState.RUNNING
-                && job.running().filter(run -> !Entries.isToldToEnd(run)).isPresent();
-        last.flatMap(run -> ofRun(run, of, isNew(job), runsAgain))
+        last.flatMap(this::ofRun)
                 .map(found -> excuse.map(why -> NOTE.of(found.what(), why)).orElse(found))
                 .ifPresent(concerns::add);
-        boolean hasFailed = last.filter(JobRules::isFailure).isPresent();
+        boolean hasFailed = last.filter(FailedRuns::hasFailed).isPresent();
         if (!rests) {
-            Optional<Concern> unattended = hasNode ? Optional.empty() : withoutNode(job, of, reading.at());
+            Optional<Concern> unattended = hasNode ? Optional.empty() : withoutNode();
             unattended
-                    .or(() -> lateness(job, of, hasFailed && !isRetried, runsAgain, reading))
+                    .or(() -> lateness(hasFailed && !isRetried).map(reservation::explain))
                     .ifPresent(concerns::add);
         }
+        if (!facts.holders().isEmpty() && facts.file.isEmpty() && reading.isOnNoNode(job)) {
+            String remedy = "No node has this job any more. If it was renamed or removed, use " + command("forget")
+                    + ". Otherwise deploy it again.";
+            concerns.replaceAll(found -> NOTE.of(found.what(), remedy));
+        }
+        concerns.addAll(0, shared);
         KeyState own = job.running().isPresent() ? KeyState.RUNNING : hasFailed ? KeyState.FAILED : KeyState.IDLE;
         return new KeyVerdict.Job(job, ofKey == KeyState.RUNNING || ofKey == KeyState.IDLE ? own : ofKey, concerns);
+    }
+
+    private String command(String verb) {
+        return Concern.command(
+                verb, of.isEmpty() && facts.jobs.size() == 1 ? "" : " --job " + Sentences.word(job.name()));
+    }
+
+    /** No node can start a command that cron starts. */
+    private String runNow() {
+        return CommandRuns.isScheduled(job.schedule())
+                ? "run the job now with " + command("start")
+                : "run its command again";
+    }
+
+    private String ifNeeded() {
+        return runsAgain ? RUNS_AGAIN : "Check whether its work is done. If not, " + runNow() + ".";
     }
 
     /**
      * Whether the pause that has stopped a job may still last, although the reading shows none for its key. If the lock service stores no
      * pauses, only the record knows of it. And only a running agent can say which shared key a job follows.
      */
-    private static boolean hasUnseenPause(JobStatus job, Reading reading) {
+    private boolean hasUnseenPause() {
         return reading.endedByPause().contains(JobRecord.idOf(job.key(), job.name()))
                 && (!reading.storesPauses() || reading.mayHavePausedSharedKey());
     }
 
     /** Also looks at the tick itself, because a record says "paused" even after a resume, until a node replaces it. */
-    private static Optional<Concern> withoutNode(JobStatus job, String of, Instant now) {
+    private Optional<Concern> withoutNode() {
         return job.next()
-                .filter(tick -> job.overdue() || tick.plus(History.SLACK).isBefore(now))
-                .map(
-                        tick -> PROBLEM.of(
-                                "The next run" + of + " is overdue, and no node has the job.",
-                                "Start a node that has it, or read in its log why it does not start. If the job should not run, pause it or use highlander forget."));
-    }
-
-    private static boolean isFailure(RunRecord run) {
-        return run.outcome() == Outcome.FAILED || run.outcome() == Outcome.TIMED_OUT;
+                .filter(tick -> job.overdue() || tick.plus(History.SLACK).isBefore(reading.at()))
+                .map(tick -> PROBLEM.of(
+                        "The next run" + of + " is overdue, and no node has the job.",
+                        "Start a node that has it, or read in its log why it does not start. If the job should not run, use "
+                                + Concern.command("pause", "") + " or " + command("forget") + "."));
     }
 
     /** A retry is no excuse if the tick before has failed too, or each new tick would hide a lasting failure. */
-    private static boolean isRetried(RunRecord last, JobStatus job, Reading reading) {
+    private boolean isRetried(RunRecord last) {
         boolean hasTryLeft = reading.pendingRetries().contains(JobRecord.idOf(job.key(), job.name()))
                 || job.running()
                         .filter(run -> run.attempt() > Math.max(1, last.attempt()))
@@ -91,11 +123,10 @@ final class JobRules {
         Optional<RunRecord> before = job.history().stream()
                 .filter(run -> run.tick().isBefore(last.tick()) && run.outcome() != Outcome.SKIPPED)
                 .findFirst();
-        return hasTryLeft && before.filter(JobRules::isFailure).isEmpty();
+        return hasTryLeft && before.filter(FailedRuns::hasFailed).isEmpty();
     }
 
-    private static Optional<Concern> lateness(
-            JobStatus job, String of, boolean hasFailed, boolean runsAgain, Reading reading) {
+    private Optional<Concern> lateness(boolean hasFailed) {
         Optional<RunRecord> toldToEnd = job.running().filter(Entries::isToldToEnd);
         if (toldToEnd.isPresent()) {
             return toldToEnd.map(run -> PROBLEM.of(
@@ -106,11 +137,11 @@ final class JobRules {
         }
         Optional<Stall> stall = Stall.of(job, reading.at(), reading.keyRecords());
         String usual = job.running()
-                .map(
-                        run -> "Check the run on " + run.node()
-                                + ". If it hangs, use highlander stop. If it rightly takes this long, give the job a time limit.")
+                .map(run -> "Check the run on " + run.node() + ". If it hangs, use " + command("stop")
+                        + ". If it rightly takes this long, give the job a time limit.")
                 .orElse(
-                        "Check that a node has this job, and that no other job of its key hangs. If it was removed, use highlander forget.");
+                        "Check that a node has this job, and that no other job of its key hangs. If it was removed, use "
+                                + command("forget") + ".");
         // No tick begins until it is recorded, and a run whose end can't be recorded seems to hang.
         String remedy = job.problem().filter(why -> job.stored()).orElse(usual);
         if (stall.equals(Optional.of(Stall.HANGS))) {
@@ -119,33 +150,31 @@ final class JobRules {
             return Optional.of(PROBLEM.of("The next run" + of + " is overdue.", remedy));
         }
         return stall.filter(any -> !hasFailed)
-                .map(any -> PROBLEM.of(
-                        "No run" + of + " has succeeded for over an hour.", runsAgain ? RUNS_AGAIN : IF_NEEDED));
+                .map(any -> PROBLEM.of("No run" + of + " has succeeded for over an hour.", ifNeeded()));
     }
 
     /** A tick in the wait of a very first start is unknown, because the node can't tell that it is the first. */
-    private static boolean isNew(JobStatus job) {
+    private boolean isNew() {
         return job.lastSuccess().isEmpty()
                 && job.history().stream().filter(Entries::isResult).count() == 1;
     }
 
-    private static Optional<Concern> ofRun(RunRecord run, String of, boolean isNew, boolean runsAgain) {
+    private Optional<Concern> ofRun(RunRecord run) {
         String detail = run.detail().isEmpty() ? "." : ": " + run.detail() + ".";
         String last = "The last run" + of;
-        String ifNeeded = runsAgain ? RUNS_AGAIN : IF_NEEDED;
-        String fix = runsAgain ? RUNS_AGAIN : "Fix the cause and run the job now, or acknowledge the failure.";
+        String ifNeeded = ifNeeded();
+        String fix =
+                runsAgain ? RUNS_AGAIN : "Fix the cause and " + runNow() + ", or use " + command("acknowledge") + ".";
         return Optional.ofNullable(
                 switch (run.outcome()) {
                     case RUNNING, SUCCEEDED, SKIPPED -> null;
-                    case FAILED ->
-                        PROBLEM.of(last + " failed" + detail, "Read its output or the log of its node. " + fix);
+                    case FAILED -> PROBLEM.of(last + " failed" + detail, KeyRules.readFailure(facts) + ". " + fix);
                     case TIMED_OUT ->
-                        PROBLEM.of(
-                                last + " reached its time limit.", "Find out why it took so long, or raise the limit.");
+                        PROBLEM.of(last + " timed out.", "Find out why it took so long, or raise its time limit.");
                     case MISSED -> PROBLEM.of("The last tick" + of + " was missed" + detail, ifNeeded);
-                    case LOST -> WARNING.of(last + " was cut short" + detail, ifNeeded);
+                    case LOST -> WARNING.of(last + " was lost" + detail, ifNeeded);
                     case UNKNOWN ->
-                        isNew
+                        isNew()
                                 ? NOTE.of("A tick" + of + " was due before the job had started.", ifNeeded)
                                 : WARNING.of("Nothing shows whether the last tick" + of + " ran.", ifNeeded);
                 });

@@ -200,6 +200,10 @@ final class KeyFacts {
                 .findFirst();
     }
 
+    boolean isShared() {
+        return !followers.isEmpty();
+    }
+
     boolean isPaused() {
         return pause.or(() -> shared.flatMap(facts -> facts.pause)).isPresent();
     }

@@ -40,8 +40,9 @@ final class KeyRules {
     private static final int MOST_LOSSES = 3;
 
     private static final Duration LATELY = Duration.ofMinutes(5);
-    private static final String READ_LOG = "Read its output or the log of that node, and fix the cause.";
-    private static final String START_OR_FORGET = "Start a node that has the key, or retire it with highlander forget.";
+
+    private static final String START_OR_FORGET =
+            "Start a node that has the key, or retire it with " + Concern.command("forget", "") + ".";
 
     private final KeyFacts facts;
     private final Reading reading;
@@ -121,7 +122,7 @@ final class KeyRules {
         judgeTroubles();
         facts.file.ifPresent(this::judgeFiles);
         List<KeyVerdict.Job> jobs = facts.jobs.stream()
-                .map(job -> JobRules.verdict(job, state, concerns, facts.isPaused(), reading))
+                .map(job -> new JobRules(job, facts, state, reading).verdict(concerns, reservation))
                 .toList();
         jobs.forEach(job -> concerns.addAll(job.concerns()));
         Optional<List<String>> standbys = facts.standbys(!reading.claims().isEmpty() && !mayHaveUnseenNode());
@@ -196,17 +197,38 @@ final class KeyRules {
                         .flatMap(node -> reading.drainOf(node).stream())
                         .map(Standstill::name)
                         .toList();
-                String undrain = "Start a node that has the key, or undrain " + Sentences.list(drained) + ".";
+
                 takeover(
                         !successors.isEmpty() || facts.candidates().isEmpty(),
-                        drained.isEmpty() ? noCopy : PROBLEM.of(noCopy.what(), undrain));
+                        drained.isEmpty()
+                                ? noCopy
+                                : PROBLEM.of(
+                                        noCopy.what(),
+                                        "Start a node that has the key, or use "
+                                                + Sentences.command("undrain " + Sentences.word(drained.get(0)))
+                                                + "."));
             }
-            case PAUSED -> add(NOTE, "Paused on all nodes.", "Resume it when the work on it is done.");
+            case PAUSED -> add(NOTE, "Paused on all nodes.", "When the work on it is done, use " + resume() + ".");
             case MISSING ->
                 add(PROBLEM, "Its last holder has died, and no node has taken over.", lastSign() + START_OR_FORGET);
             case GONE -> judgeGone();
             case FAILING, ENDED, UNFIT, FAILED -> {} // the troubles say why
         }
+    }
+
+    /** A job may be paused by its shared key. */
+    private String resume() {
+        return facts.shared
+                .filter(shared -> facts.pause.isEmpty())
+                .map(shared -> Sentences.command("resume " + Sentences.word(shared.key)))
+                .orElse(Concern.command("resume", ""));
+    }
+
+    /** Only an agent keeps output for the command. */
+    static String readFailure(KeyFacts facts) {
+        return facts.file.isPresent()
+                ? "Read its output with " + Concern.command("logs", " --failed")
+                : "Read its output or the log of its node";
     }
 
     /** All keys of a dead node get the same words, so that they share one concern. */
@@ -254,7 +276,10 @@ final class KeyRules {
         String reason =
                 facts.terms.stream().findFirst().flatMap(Recorded::reason).orElse("");
         if (Endings.isFailure(reason) && !isAcknowledged(facts.terms.get(0))) {
-            add(PROBLEM, "Its last term ended with: " + reason + ". No node restarts it.", READ_LOG);
+            add(
+                    PROBLEM,
+                    "Its last term ended with: " + reason + ". No node restarts it.",
+                    readFailure(facts) + ", and fix the cause.");
         } else if (!Endings.isDone(reason)) {
             boolean isOrderly = facts.end() == LastTerm.End.STOPPED;
             add(
@@ -279,16 +304,14 @@ final class KeyRules {
                     "One may have just woken from a freeze. If this lasts, the cluster is split: repair the network.");
         }
         List<String> dead = reading.departures().deadAgents().getOrDefault(facts.key.normal(), List.of());
-        if (!dead.isEmpty()
-                && !facts.holders().isEmpty()
-                && facts.candidates().isEmpty()
-                && !reading.lacks(Gap.Part.NODES)
-                && !mayReplaceDeadAgent()) {
+        if (!dead.isEmpty() && !facts.holders().isEmpty() && !reading.lacks(Gap.Part.NODES) && !mayReplaceDeadAgent()) {
+            boolean isLast = facts.candidates().isEmpty();
             add(
-                    WARNING,
-                    "Its last standby has died.",
-                    "Restart " + Sentences.list(dead) + ", or accept the loss with highlander forget --node "
-                            + dead.get(0) + (dead.size() > 1 ? ", and likewise for the others." : "."));
+                    isLast ? WARNING : NOTE,
+                    isLast ? "Its last standby has died." : "One of its agents has died, but a standby is left.",
+                    "Restart " + Sentences.list(dead) + ", or accept the loss with "
+                            + Sentences.command("forget --node " + Sentences.word(dead.get(0)))
+                            + Sentences.likewise(dead));
         }
         long losses = facts.terms.stream()
                 .filter(term -> term.lost() && !isOver(term.ended().orElse(Instant.EPOCH), LATELY))
@@ -326,7 +349,9 @@ final class KeyRules {
         Map<String, List<String>> nodesByTrouble = new TreeMap<>();
         troubles.forEach((node, what) ->
                 nodesByTrouble.computeIfAbsent(what, any -> new ArrayList<>()).add(node));
-        nodesByTrouble.forEach((what, nodes) -> add(level, "On " + Sentences.list(nodes) + ", " + what, READ_LOG));
+        boolean hasRun = facts.troubles().stream().noneMatch(trouble -> trouble.kind() == Kind.UNFIT);
+        String remedy = (hasRun ? readFailure(facts) : "Read the log of that node") + ", and fix the cause.";
+        nodesByTrouble.forEach((what, nodes) -> add(level, "On " + Sentences.list(nodes) + ", " + what, remedy));
     }
 
     private void judgeFiles(JobFiles.Job job) {

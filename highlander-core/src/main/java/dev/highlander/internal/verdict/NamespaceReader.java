@@ -123,6 +123,7 @@ public final class NamespaceReader {
                 history.jobs(),
                 jobs.pendingRetries(at),
                 jobs.endedByPause(),
+                jobs.unoffered(),
                 keyRecords,
                 status.hasNotes(),
                 history.stored(),

@@ -39,6 +39,11 @@ final class NodeRules {
         reading.nodes().hindered().keySet().forEach(node -> all.put(node, Presence.REFUSED));
         reading.own()
                 .ifPresent(own -> all.put(own.node(), own.condition().isReached() ? Presence.UP : Presence.REFUSED));
+        if (!reading.lacks(Gap.Part.NODES)) {
+            reading.departures().deadAgents().values().stream()
+                    .flatMap(List::stream)
+                    .forEach(node -> all.putIfAbsent(node, Presence.GONE));
+        }
         List<Standstill> shown = all.keySet().stream()
                 .flatMap(node -> reading.drainOf(node).stream())
                 .toList();
@@ -84,11 +89,14 @@ final class NodeRules {
                             : Concern.incomplete(gap.why()));
         }
         ReservationRules.ofNamespace(reading).ifPresent(all::add);
-        String drained = Sentences.list(reading.drains().map(Standstill::name).toList());
+        List<String> drained = reading.drains().map(Standstill::name).sorted().toList();
         if (!drained.isEmpty()) {
+            String first = Sentences.word(drained.get(0));
             all.add(NOTE.of(
-                    "Drained: " + drained + ".",
-                    "A drained node takes no keys. Undrain it when the work on it is done."));
+                    "Drained: " + Sentences.list(drained) + ".",
+                    "A drained node takes no keys. Use " + Sentences.command("undrain " + first)
+                            + " when the work on it is done, or " + Sentences.command("forget --node " + first)
+                            + " if it is gone for good" + Sentences.likewise(drained)));
         }
         keys.stream()
                 .filter(key -> key.state() == KeyState.RUNNING)

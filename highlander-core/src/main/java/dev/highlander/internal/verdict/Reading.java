@@ -4,8 +4,8 @@ import dev.highlander.Standstill;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.request.Departures;
 import dev.highlander.internal.request.ClaimsMessage;
-import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.LivingNodes;
+import dev.highlander.internal.request.NodeNames;
 import dev.highlander.internal.status.Reservations;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Condition;
@@ -31,6 +31,7 @@ import java.util.stream.Stream;
  * @param jobs includes the jobs that have left their job file
  * @param pendingRetries the ids of the records of the jobs that wait for a retry
  * @param endedByPause the ids of the records that a term has last written when it stopped for a pause
+ * @param unoffered the ids of the records of the scheduled jobs that no answering node has
  * @param keyRecords the records about keys, among which are the acknowledgements
  * @param terms the recorded terms, the latest first; empty if the lock service has none
  * @param own the reading node. Other nodes can't see that the lock service refuses it
@@ -43,6 +44,7 @@ public record Reading(
         List<JobStatus> jobs,
         Set<String> pendingRetries,
         Set<String> endedByPause,
+        Set<String> unoffered,
         Map<String, String> keyRecords,
         boolean storesPauses,
         boolean storesRuns,
@@ -89,6 +91,13 @@ public record Reading(
                 .toList();
     }
 
+    /** Whether every node has answered, and none has this job. */
+    boolean isOnNoNode(JobStatus job) {
+        return unoffered.contains(JobRecord.idOf(job.key(), job.name()))
+                && nodes.silent().isEmpty()
+                && !lacks(Gap.Part.NODES);
+    }
+
     public boolean lacks(Gap.Part part) {
         return gaps.stream().anyMatch(gap -> gap.part == part);
     }
@@ -105,7 +114,7 @@ public record Reading(
     /** A drain may name the machine of a node. */
     public Optional<Standstill> drainOf(String node) {
         return drains().filter(
-                        drain -> drain.name().equals(node) || drain.name().equals(DirectorySnapshot.machineOf(node)))
+                        drain -> drain.name().equals(node) || drain.name().equals(NodeNames.machineOf(node)))
                 .findFirst();
     }
 

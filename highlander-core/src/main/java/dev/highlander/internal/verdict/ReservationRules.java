@@ -22,13 +22,12 @@ final class ReservationRules {
     /** A longer wait comes from the setting {@code outlast}, and is worth a person's time. HighlanderNobodyRuns is as patient. */
     private static final Duration USUAL_WAIT = Duration.ofMinutes(4);
 
-    private static final String UNRESERVE = " If you know that the run is dead, use highlander unreserve KEY --force.";
-
     private final Reservation record;
     private final List<ReservationReport> reports;
     private final Optional<Holder> withoutLock;
     private final Optional<ReservationReport> successor;
     private final boolean hasTerm;
+    private final String unreserve;
 
     ReservationRules(KeyFacts facts, Reservations all) {
         // Nobody claims the jobs of a same-machine while their shared key waits.
@@ -40,6 +39,9 @@ final class ReservationRules {
         withoutLock = all.runWithoutLock(facts.key);
         successor = reports.stream().filter(each -> each.kind() == Kind.WAITS).findFirst();
         hasTerm = awaited.hasTerm();
+        unreserve = awaited != facts || facts.isShared()
+                ? Sentences.unreserve(awaited.key)
+                : Concern.command("unreserve", " --force");
     }
 
     /** This is only a note, because it is normal during an upgrade. */
@@ -61,6 +63,17 @@ final class ReservationRules {
     /** Whether the node with the lock has not started, even if an earlier process of the same name has left a run open. */
     boolean holdsUpStart() {
         return !hasTerm && (!record.isFree() || reports.stream().anyMatch(ReservationReport::isHeldUp));
+    }
+
+    /** Replaces the remedy for a job that is {@code late} only because its key waits for a run that may be dead. */
+    Concern explain(Concern late) {
+        return withoutLock.isEmpty() && (isAwaited() || (!hasTerm && !record.isFree()))
+                ? late.level().of(late.what(), "The job waits until a reservation has ended." + ifDead())
+                : late;
+    }
+
+    private String ifDead() {
+        return " If you know that the run is dead, use " + unreserve + ".";
     }
 
     List<Concern> concerns() {
@@ -95,7 +108,7 @@ final class ReservationRules {
         if (record.isDamaged() || successor.filter(ReservationReport::isDamaged).isPresent()) {
             return Optional.of(WARNING.of(
                     "The record of its reservation is damaged.",
-                    wait + ", and then replaces it. If no run is open, use highlander unreserve KEY --force."));
+                    wait + ", and then replaces it. If no run is open, use " + unreserve + "."));
         }
         if (successor.isEmpty() && (record.isFree() || hasTerm)) {
             return Optional.empty();
@@ -104,7 +117,7 @@ final class ReservationRules {
         Concern.Level level = isAwaited() && remaining.compareTo(USUAL_WAIT) > 0 ? WARNING : NOTE;
         return Optional.of(level.of(
                 "A run on " + node + " has reserved the key, and its process has died or is cut off.",
-                wait + "." + UNRESERVE));
+                wait + "." + ifDead()));
     }
 
     /** Rounds up to 15 s, so that the keys of one dead node share a concern, and a watch does not print it at each reading. */

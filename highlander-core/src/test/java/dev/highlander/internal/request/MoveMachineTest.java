@@ -174,4 +174,15 @@ class MoveMachineTest {
         assertThat(hear(machine, new Contends("id", Key.of("other"), Share.HAS, "a")))
                 .isEmpty();
     }
+
+    @Test
+    void the_name_of_a_machine_means_its_node() {
+        MoveMachine machine = moveTo("web");
+        hear(machine);
+
+        assertThat(hear(machine, says("a", Share.HAS), says("web:42", Share.WAITS)))
+                .containsExactly(new Leave("id-a", KEY, MoveMachine.MAKE_WAY_NANOS, "anna", "web:42"));
+        hear(machine, says("web:42", Share.HAS));
+        assertThat(machine.result().flatMap(Handover::node)).contains("web:42");
+    }
 }

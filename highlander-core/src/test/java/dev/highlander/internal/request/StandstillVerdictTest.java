@@ -42,8 +42,7 @@ class StandstillVerdictTest {
     }
 
     private static Here here(String node, Stand stand, String... drains) {
-        return new Here(
-                "call", node, node, DirectorySnapshot.machineOf(node), 0, stand, "", List.of(drains), "", false);
+        return new Here("call", node, node, NodeNames.machineOf(node), 0, stand, "", List.of(drains), "", false);
     }
 
     private Answers answers(Here... nodes) {

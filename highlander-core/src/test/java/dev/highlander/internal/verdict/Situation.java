@@ -57,6 +57,7 @@ final class Situation {
     private final List<String> answers = new ArrayList<>();
     private Set<String> pendingRetries = Set.of();
     private Set<String> endedByPause = Set.of();
+    private Set<String> unoffered = Set.of();
     private boolean storesPauses = true;
     private Departures.Scope stored = Departures.Scope.ALL_KEYS;
     private Optional<String> recordProblem = Optional.empty();
@@ -260,6 +261,11 @@ final class Situation {
         return says("a", true, new ClaimsMessage.Claim(RELAY, Share.HAS, trouble, !trouble.isEmpty(), true));
     }
 
+    Situation renamed() {
+        unoffered = Set.of(JobRecord.idOf(RELAY, "relay"));
+        return this;
+    }
+
     Situation retryPending() {
         pendingRetries = Set.of(JobRecord.idOf(RELAY, "relay"));
         return this;
@@ -327,6 +333,7 @@ final class Situation {
                 jobs,
                 pendingRetries,
                 endedByPause,
+                unoffered,
                 keyRecords,
                 storesPauses,
                 true,

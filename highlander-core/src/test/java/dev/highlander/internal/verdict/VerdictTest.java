@@ -37,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -169,7 +170,18 @@ class VerdictTest {
                 row("the last standby has died", running().deadAgent(), "warning running warning"),
                 row("a new agent replaces a dead one", settling().deadAgent().lasting(16), "well held note"),
                 row("the new agent never starts", settling().deadAgent().lasting(121), "problem held problem"),
-                row("another standby is left", running().deadAgent().standby("c"), "well running"),
+                row("another standby is left", running().deadAgent().standby("c"), "well running note"),
+                row("a job was renamed", running().overdueJob().renamed(), "well idle note"),
+                row("renamed after a failure", running().job(FAILED).renamed(), "well idle note"),
+                row(
+                        "a silent node may have it",
+                        running().overdueJob().renamed().silent("b"),
+                        "problem idle problem"),
+                row(
+                        "no node was asked for it",
+                        running().overdueJob().renamed().gap(Gap.Part.NODES),
+                        "problem idle problem"),
+                row("its key has no node either", ended(STOPPED, 5).overdueJob().renamed(), "problem gone problem"),
                 row("the lock service is down", running().outage(), "unknown running"),
                 row("a table is forbidden", running().gap(Gap.Part.JOBS), "unknown running"),
                 row("a reader sees a failure", running().gap(Gap.Part.NODES).job(FAILED), "problem idle problem"),
@@ -251,6 +263,45 @@ class VerdictTest {
     @Test
     void the_remedy_for_a_dead_standby_says_how_to_retire_it() {
         assertThat(running().deadAgent().verdict().concerns().get(0).remedy()).contains("forget --node b");
+    }
+
+    @Test
+    void a_dead_agent_stays_among_the_nodes() {
+        assertThat(running().deadAgent().standby("c").verdict().nodes())
+                .contains(new NodeVerdict("b", NodeVerdict.Presence.GONE, Optional.empty()));
+    }
+
+    @Test
+    void a_remedy_shows_its_command_with_the_real_name() {
+        assertThat(commands(running().job(FAILED))).containsExactly("start relay", "acknowledge relay");
+        assertThat(commands(running().agent("a", "1", READY).job(FAILED))).startsWith("logs relay --failed");
+        assertThat(commands(running().job("daily", false, 5, RUNNING))).containsExactly("stop relay");
+        assertThat(commands(ended(OPEN, 0))).containsExactly("forget relay");
+        assertThat(commands(running().drained("b"))).containsExactly("undrain b", "forget --node b");
+        assertThat(commands(nothing().paused("anna's job"))).containsExactly("resume 'anna'\\''s job'");
+    }
+
+    @Test
+    void keys_share_a_concern_although_its_command_names_one_of_them() {
+        Verdict verdict = nothing().paused("one").paused("two").verdict();
+
+        assertThat(verdict.concerns()).singleElement().asString().contains("resume one");
+        assertThat(verdict.only(Key.of("two")::equals).concerns().toString()).contains("resume two");
+    }
+
+    @Test
+    void a_job_that_waits_for_a_dead_run_is_neither_to_be_forgotten_nor_stopped() {
+        for (Situation late : List.of(settling().overdueJob(), settling().job("daily", true, 5, RUNNING))) {
+            assertThat(commands(late.reserved(RELAY, true, 60))).containsOnly("unreserve relay --force");
+        }
+    }
+
+    private static List<String> commands(Situation situation) {
+        return Pattern.compile("highlander ([^\"]+)")
+                .matcher(situation.verdict().concerns().toString())
+                .results()
+                .map(found -> found.group(1))
+                .toList();
     }
 
     @Test

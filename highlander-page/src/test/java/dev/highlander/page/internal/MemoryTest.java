@@ -121,6 +121,7 @@ class MemoryTest {
                 jobs,
                 Set.of(),
                 Set.of(),
+                Set.of(),
                 Map.of(),
                 true,
                 true,

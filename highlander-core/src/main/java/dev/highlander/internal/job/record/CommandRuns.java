@@ -118,7 +118,11 @@ public final class CommandRuns {
 
     /** Whether the job has a schedule of Highlander's. Its holder then keeps the key between ticks. */
     public static boolean isScheduled(JobRecord record) {
-        return !record.schedule().isEmpty() && !record.schedule().startsWith(ONCE_PER);
+        return isScheduled(record.schedule());
+    }
+
+    public static boolean isScheduled(String schedule) {
+        return !schedule.isEmpty() && !schedule.startsWith(ONCE_PER);
     }
 
     /** Takes the record over from earlier terms. A scheduled job of the same name keeps its schedule and its next tick. */

@@ -150,9 +150,8 @@ public final class Forget {
                 .map(all -> all.texts().get(id))
                 .orElse("");
         if (!Reservation.stored(key, text).isFree()) {
-            kept.add(
-                    key
-                            + " stays reserved, so its next holder waits. If you know that the run is dead, use highlander unreserve.");
+            kept.add(key + " stays reserved, so its next holder waits. If you know that the run is dead, use "
+                    + Sentences.unreserve(key) + ".");
         } else if (!text.isEmpty()
                 && access.withJobRecords(store -> ((KeyShelf) store).replaceKeyRecord(id, text, ""))) {
             done.add("Removed the record of its last reservation.");

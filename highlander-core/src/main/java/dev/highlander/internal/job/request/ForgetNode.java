@@ -12,6 +12,7 @@ import dev.highlander.internal.job.record.CommandRuns;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.KeyRecords;
 import dev.highlander.internal.request.DirectorySnapshot;
+import dev.highlander.internal.request.NodeNames;
 import dev.highlander.internal.request.Requester;
 import dev.highlander.internal.request.Sentences;
 import dev.highlander.internal.reservation.Reservation;
@@ -88,7 +89,7 @@ public final class ForgetNode {
             done.add("Its drain has ended.");
         }
         if (records.isPresent()) {
-            warnOfWhatStays(gone, records.get());
+            warnOfWhatStays(gone, records.get(), living);
         }
         return new Receipt(Outcome.DONE, String.join(" ", done), warnings, List.of(), List.of(), List.of(), true);
     }
@@ -113,24 +114,38 @@ public final class ForgetNode {
         });
     }
 
-    private void warnOfWhatStays(Departures gone, KeyRecords records) throws InterruptedException {
-        List<Key> vacant = lastHeld(gone).map(term -> term.key().normal()).toList();
-        String withJobs = list(access.withJobRecords(JobRecords::readAll).values().stream()
+    /** The key of a job is also vacant while a living agent waits for its shared key. */
+    private void warnOfWhatStays(Departures gone, KeyRecords records, List<String> living) throws InterruptedException {
+        List<Key> wanted = records.terms().stream()
+                .filter(term -> term.end() == LastTerm.End.OPEN
+                        && term.node().filter(living::contains).isPresent())
+                .map(LastTerm::key)
+                .toList();
+        List<Key> vacant = lastHeld(gone)
+                .map(term -> term.key().normal())
+                .filter(key -> !wanted.contains(key))
+                .toList();
+        List<Key> withJobs = access.withJobRecords(JobRecords::readAll).values().stream()
                 .filter(text -> !AgentRecords.isRemoved(text))
                 .flatMap(text -> JobRecord.parse(text).stream())
                 .filter(job -> CommandRuns.isScheduled(job)
                         && vacant.contains(job.key().normal()))
-                .map(JobRecord::key));
+                .map(JobRecord::key)
+                .distinct()
+                .toList();
         if (!withJobs.isEmpty()) {
-            warnings.add("No node runs the jobs of " + withJobs
-                    + ", so they become overdue. Start a node that has them, or use highlander forget KEY.");
+            warnings.add("No node runs the jobs of " + list(withJobs.stream())
+                    + ", so they become overdue. Start a node that has them, or use "
+                    + Sentences.command("forget " + Sentences.word(withJobs.get(0))) + Sentences.likewise(withJobs));
         }
-        String reserved = list(Reservation.openIn(records.texts().values()).stream()
+        List<Key> reserved = Reservation.openIn(records.texts().values()).stream()
                 .filter(each -> isMeant(each.node()))
-                .map(Reservation::key));
+                .map(Reservation::key)
+                .toList();
         if (!reserved.isEmpty()) {
-            warnings.add("Still reserved: " + reserved + ". If you know that the runs of " + name
-                    + " are dead, use highlander unreserve.");
+            warnings.add("Still reserved: " + list(reserved.stream()) + ". If you know that the runs of " + name
+                    + " are dead, use " + Sentences.unreserve(reserved.get(0))
+                    + (reserved.size() > 1 ? ", and again for any key that it does not free." : "."));
         }
     }
 
@@ -140,7 +155,7 @@ public final class ForgetNode {
     }
 
     private boolean isMeant(String node) {
-        return DirectorySnapshot.isCalled(node, name);
+        return NodeNames.isCalled(node, name);
     }
 
     private static String list(Stream<Key> keys) {

@@ -8,6 +8,7 @@ import dev.highlander.internal.job.RunNowMessage.Kept;
 import dev.highlander.internal.job.RunNowMessage.Offer;
 import dev.highlander.internal.job.RunNowMessage.Trouble;
 import dev.highlander.internal.job.record.AgentRecords;
+import dev.highlander.internal.job.record.Entries;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.Requester;
@@ -15,6 +16,7 @@ import dev.highlander.internal.request.Sentences;
 import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.internal.shared.Stamp;
 import dev.highlander.job.JobStatus;
+import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
@@ -26,12 +28,13 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -120,6 +123,7 @@ public record History(
         private Optional<Problem> unstored = Optional.empty();
         private Optional<String> failure = Optional.empty();
         private boolean lacksStore;
+        private Predicate<Key> wasAsked = key -> false;
 
         public Reader(Access access) {
             this.access = access;
@@ -172,20 +176,27 @@ public record History(
             }
         }
 
-        /** Asks only about the held keys whose records are absent or overdue, if each answer costs a write. */
+        /** Asks only about the held keys whose records are absent or show trouble, if each answer costs a write. */
         public List<String> questions(DirectorySnapshot snapshot) {
             if (whyUnread().isPresent() || !access.storesAllRequests()) {
+                wasAsked = key -> true;
                 return List.of(RunNowMessage.write(new Find(call, Optional.empty())));
             }
+            Map<Key, Boolean> isWell = history(List.of()).jobs.stream()
+                    .collect(Collectors.toMap(job -> job.key().normal(), Reader::isWell, Boolean::logicalAnd));
             Set<Key> keys = snapshot.keys().stream()
                     .map(entry -> entry.key().normal())
-                    .collect(Collectors.toCollection(HashSet::new));
-            history(List.of()).jobs.stream()
-                    .filter(job -> !job.overdue())
-                    .forEach(job -> keys.remove(job.key().normal()));
+                    .filter(key -> !isWell.getOrDefault(key, false))
+                    .collect(Collectors.toSet());
+            wasAsked = keys::contains;
             return MessageCodec.texts(keys.stream()
                     .map(key -> RunNowMessage.write(new Find(call, Optional.of(key))))
                     .toList());
+        }
+
+        private static boolean isWell(JobStatus job) {
+            return !job.overdue()
+                    && Entries.lastResult(job.history()).stream().allMatch(run -> run.outcome() == Outcome.SUCCEEDED);
         }
 
         /** Takes the answers to the {@link #questions}. An unread store is no gap if all nodes answer that they have no job. */
@@ -231,6 +242,11 @@ public record History(
 
         public Set<String> pendingRetries(Instant now) {
             return known.pendingRetries(now.toEpochMilli());
+        }
+
+        /** Call this after {@link #history}. */
+        public Set<String> unoffered() {
+            return known.unoffered(wasAsked);
         }
 
         public Set<String> endedByPause() {

@@ -5,6 +5,7 @@ import dev.highlander.internal.job.RunNowMessage.Kept;
 import dev.highlander.internal.job.RunNowMessage.Offer;
 import dev.highlander.internal.job.RunNowMessage.Trouble;
 import dev.highlander.internal.job.record.AgentRecords;
+import dev.highlander.internal.job.record.CommandRuns;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.Stamp;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -33,6 +35,7 @@ final class KnownJobs {
     /** The ids of the jobs that have left their job file, unless a node is known to have them. */
     private final Set<String> removed = new HashSet<>();
 
+    private final Set<String> offered = new HashSet<>();
     private final Set<Key> damaged = new HashSet<>();
 
     /** Takes a text of the store. A text that can't be read becomes a job that is named after its id. */
@@ -75,6 +78,17 @@ final class KnownJobs {
                 .collect(Collectors.toSet());
     }
 
+    /** The ids of the scheduled jobs that no node has offered, among the keys that the nodes were asked about. */
+    Set<String> unoffered(Predicate<Key> wasAsked) {
+        return byId.values().stream()
+                .map(Known::record)
+                .filter(record -> CommandRuns.isScheduled(record)
+                        && wasAsked.test(record.key().normal()))
+                .map(JobRecord::id)
+                .filter(id -> !offered.contains(id) && !own.containsKey(id))
+                .collect(Collectors.toSet());
+    }
+
     /** The keys under which the records that can't be read are listed. */
     Set<Key> damaged() {
         return Set.copyOf(damaged);
@@ -93,6 +107,7 @@ final class KnownJobs {
         JobRecord blank = JobRecord.blank(offer.key(), offer.job());
         Known known = byId.getOrDefault(blank.id(), new Known(blank, Stamp.NONE, false, Optional.empty()));
         removed.remove(blank.id());
+        offered.add(blank.id());
         boolean stored = offer.kept() == Kept.STORED;
         Optional<String> problem = known.problem;
         if (stored && whyUnread.isPresent()) {

@@ -10,6 +10,7 @@ import dev.highlander.internal.access.LastTerm.End;
 import dev.highlander.internal.job.record.KeyRecords;
 import dev.highlander.internal.job.request.Departures.Scope;
 import dev.highlander.internal.request.DirectorySnapshot;
+import dev.highlander.internal.request.NodeNames;
 import dev.highlander.internal.shared.KeyShelf;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
@@ -58,7 +59,7 @@ class DeparturesTest {
     }
 
     private void publish(String node, long token, End end) {
-        records().publish(DirectorySnapshot.machineOf(node), node, List.of(term(KEY, node, token, end)), "a:1"::equals);
+        records().publish(NodeNames.machineOf(node), node, List.of(term(KEY, node, token, end)), "a:1"::equals);
     }
 
     private Departures read(String... living) {

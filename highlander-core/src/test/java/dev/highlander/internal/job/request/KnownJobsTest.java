@@ -125,4 +125,15 @@ class KnownJobsTest {
                 Optional.of("No right."));
         assertThat(only().problem().orElseThrow()).contains("b stores the record", "No right.");
     }
+
+    @Test
+    void a_job_is_unoffered_only_if_the_nodes_were_asked_for_it_and_it_is_not_a_command_from_cron() {
+        known.stored(ID, sample);
+        assertThat(known.unoffered(KEY::equals)).containsExactly(ID);
+        assertThat(known.unoffered(key -> false)).isEmpty();
+
+        JobRecord ofCron = JobRecord.parse(sample).orElseThrow().by(7, JobRecord.Ending.OPEN, "--once-per 1h");
+        known.stored(ID, new SharedRecord(ID, new Stamp(7, 3, "x"), ofCron.content()).text());
+        assertThat(known.unoffered(KEY::equals)).isEmpty();
+    }
 }
