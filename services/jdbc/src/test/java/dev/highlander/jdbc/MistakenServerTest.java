@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.embedded.MySqlServer;
 import dev.highlander.embedded.MySqlServer.Make;
 import dev.highlander.jdbc.internal.sql.Problems;
+import dev.highlander.jdbc.internal.sql.Statements;
 import dev.highlander.jdbc.internal.sql.TableDirectory;
+import dev.highlander.jdbc.internal.sql.TableSql.Sql;
 import dev.highlander.lock.Condition;
+import dev.highlander.lock.Lease;
 import dev.highlander.lock.Node;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -61,6 +65,18 @@ final class MistakenServerTest {
         }
     }
 
+    /** A prepared {@code set lock_timeout} would end with its own call. */
+    @Test
+    void sql_server_gets_a_query_timeout() throws Exception {
+        Sql timeout =
+                Sql.of("select setting_value from information_schema.settings where setting_name = 'QUERY_TIMEOUT'");
+        try (Connection connection = StandIn.of("jdbc:h2:mem:", "Microsoft SQL Server", UnaryOperator.identity())
+                .getConnection()) {
+            assertThat(Statements.on(connection, Lease.DEFAULT, null, false).query(timeout, row -> row.getLong(1)))
+                    .containsExactly(3000L);
+        }
+    }
+
     @Test
     @Tag("thorough")
     void mariadb_behind_a_proxy_that_greets_as_mysql_keeps_keys() throws Exception {
@@ -99,6 +115,7 @@ final class MistakenServerTest {
         "Azure's unavailable database, S0001, 40613, CONNECTING UNREACHABLE",
         "the same with X/Open states, 42000, 40613, CONNECTING UNREACHABLE",
         "SQL Server's full log, S0002, 9002, CONNECTING DATABASE_ERROR",
+        "SQL Server's query timeout, HY008, 0, CONNECTING LOCKED",
         "SQL Server's log-in, S0001, 18456, REFUSED AUTHENTICATION",
         "SQL Server's missing grant, S0005, 229, REFUSED STATEMENT_REFUSED",
         "SQL Server's secondary, S0002, 3906, REFUSED READ_ONLY",

@@ -200,8 +200,9 @@ public enum Dialect {
             case MYSQL, MARIADB ->
                 List.of("set session innodb_lock_wait_timeout = " + seconds(millis) + ", lock_wait_timeout = "
                         + seconds(millis));
-            case SQL_SERVER, H2 -> List.of("set lock_timeout " + millis);
-            case POSTGRES, ORACLE, HSQLDB, OTHER -> List.of();
+            case H2 -> List.of("set lock_timeout " + millis);
+            // On SQL Server, a prepared "set lock_timeout" ends with its own call.
+            case POSTGRES, SQL_SERVER, ORACLE, HSQLDB, OTHER -> List.of();
         };
     }
 

@@ -26,8 +26,8 @@ public final class Errors {
         NO_DATABASE(Set.of("3D"), Set.of(1044, 1049, 4060)),
         /** The numbers are error codes of MySQL, SQL Server, Oracle and H2. */
         READ_ONLY(Set.of("25006"), Set.of(1290, 1836, 3906, 16000, 90097)),
-        /** The server has ended a wait for a lock. The numbers belong to SQL Server, Oracle and H2. */
-        LOCKED(Set.of("55P03"), Set.of(1222, 54, 1013, 50200)),
+        /** The server has ended a wait for a lock. HY008 is the query timeout of SQL Server; the numbers are its own, Oracle's and H2's. */
+        LOCKED(Set.of("55P03", "HY008"), Set.of(1222, 54, 1013, 50200)),
         /** A deadlock or a lost race. The numbers belong to Oracle and H2. */
         UNDONE(Set.of("40"), Set.of(60, 8177, 90131)),
         DUPLICATE(Set.of("23"), Set.of()),

@@ -130,7 +130,7 @@ public final class Statements {
 
     /**
      * Returns statements that use the records of jobs between two heartbeats. They find the same table as those of {@link #at}, and
-     * commit as durably, but wait at most 100 ms for a lock. MySQL can limit only queries that finely, and Oracle, HSQLDB and
+     * commit as durably, but wait at most 100 ms for a lock. MySQL can limit only queries that finely, and Oracle, SQL Server, HSQLDB and
      * unknown databases have no such limit.
      */
     Statements brief() throws SQLException {
@@ -291,7 +291,7 @@ public final class Statements {
                 throw Errors.isRefused(plain) && lacksOutputTable(sql) ? Errors.asMissingTable(plain) : plain;
             }
         }
-        if (!isBrief || (dialect != Dialect.H2 && dialect != Dialect.SQL_SERVER)) {
+        if (!isBrief || dialect != Dialect.H2) {
             return executePrepared(sql, result);
         }
         limitSession(lockWaitMillis());
@@ -337,14 +337,14 @@ public final class Statements {
                     statement.setString(i + 1, sql.values().get(i).toString());
                 }
             }
-            // Oracle has no lock timeout for a session. H2 has a short one by default, and would apply this limit to
-            // the session.
-            if (dialect == Dialect.ORACLE || (leavesSession && dialect != Dialect.H2)) {
+            boolean lacksLockTimeout = dialect == Dialect.ORACLE || dialect == Dialect.SQL_SERVER;
+            // H2 has a short lock timeout by default, and would apply this limit to the session.
+            if (lacksLockTimeout || (leavesSession && dialect != Dialect.H2)) {
                 statement.setQueryTimeout(Dialect.seconds(lease.replyLimit() / MILLI));
             } else if (dialect == Dialect.OTHER) {
                 statement.setQueryTimeout(Dialect.seconds(lockWaitMillis()));
             }
-            if (isBrief && (dialect == Dialect.ORACLE || dialect == Dialect.HSQLDB)) {
+            if (isBrief && (lacksLockTimeout || dialect == Dialect.HSQLDB)) {
                 statement.setQueryTimeout(1);
             }
             statement.execute();
@@ -365,7 +365,7 @@ public final class Statements {
             text.append(qualified(parts[i]))
                     .append(i < sql.values().size() ? literal(sql.values().get(i)) : "");
         }
-        try (Statement statement = connection.createStatement()) {
+        try (Statement statement = PostgresStatement.on(connection)) {
             statement.setEscapeProcessing(false);
             statement.execute(text.toString());
             if (waitsForStandbys()) {

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.zaxxer.hikari.HikariDataSource;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.jdbc.internal.protocol.Reply;
 import dev.highlander.jdbc.internal.protocol.Request;
 import dev.highlander.jdbc.internal.protocol.Request.Tokens;
+import dev.highlander.jdbc.internal.sql.TableSql.Sql;
 import dev.highlander.lock.Namespace;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.jdbc.PgConnection;
 
 /**
  * Postgres has {@code synchronous_commit = off}, and a backend crashes. The last commits are lost then, although the start of
@@ -77,6 +80,38 @@ final class AsynchronousCommitTest {
                 }
             }
             assertThat(committed).containsExactly("highlander_node on", "highlander_key on");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "stringtype=unspecified",
+                "preferQueryMode=simple&prepareThreshold=-1",
+                "preferQueryMode=extendedForPrepared",
+                "preferQueryMode=extendedCacheEverything",
+                "preferQueryMode=extendedCacheEverything&prepareThreshold=-1",
+                "prepareThreshold=-1",
+                "autosave=always&cleanupSavepoints=true",
+                "defaultRowFetchSize=1"
+            })
+    void no_option_of_the_driver_parts_a_statement_from_its_limits(String option) throws Exception {
+        Sql limits = Sql.of("select current_setting('lock_timeout') || ' ' || current_setting('synchronous_commit')");
+        try (HikariDataSource pool = new HikariDataSource()) {
+            pool.setJdbcUrl(PostgresServer.shared(18).url() + "&" + option);
+            pool.setConnectionInitSql("set synchronous_commit = off");
+            pool.setMaximumPoolSize(1);
+            try (Connection borrowed = pool.getConnection()) {
+                PgConnection driver = borrowed.unwrap(PgConnection.class);
+                List<Object> before = List.of(driver.getPrepareThreshold(), driver.getForceBinary());
+                Statements statements = Statements.at(borrowed, new TablePlace(Dialect.POSTGRES, "", "-"));
+
+                for (int use = 0; use < 7; use++) { // the driver prepares a statement at its fifth use
+                    assertThat(statements.query(limits, row -> row.getString(1)))
+                            .containsExactly("1s on");
+                }
+                assertThat(before).containsExactly(driver.getPrepareThreshold(), driver.getForceBinary());
+            }
         }
     }
 

@@ -78,7 +78,7 @@ public final class Admission {
     Admitted admit(PoolerCheck poolerCheck, LongConsumer otherLease) throws Exception {
         // Warnings of the log-in do not matter here. A collation of another version causes one each time.
         connection.clearWarnings();
-        connection.setAutoCommit(true);
+        Query.keepTogether(connection);
         PGConnection driver = connection.unwrap(PGConnection.class);
         int threshold = driver.getPrepareThreshold();
         driver.setPrepareThreshold(0);
@@ -157,6 +157,7 @@ public final class Admission {
      * @throws RefusedException if the search path or the role must be changed, but the pooler shares the session
      */
     public static boolean admitVisitor(Connection connection, Connector connector) throws Exception {
+        Query.keepTogether(connection);
         PGConnection driver = connection.unwrap(PGConnection.class);
         int threshold = driver.getPrepareThreshold();
         driver.setPrepareThreshold(0);

@@ -12,6 +12,10 @@ import java.util.List;
 import java.util.StringJoiner;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
+import org.postgresql.jdbc.PgConnection;
+import org.postgresql.jdbc.PreferQueryMode;
+import org.postgresql.util.PGobject;
 
 /** Executes single statements. Parameters come in their order, as {@link #set} takes them. */
 public final class Query {
@@ -24,6 +28,23 @@ public final class Query {
     private static final String LIMIT = "select pg_catalog.set_config('lock_timeout', '";
 
     private Query() {}
+
+    /**
+     * Makes the driver send {@code a; b} as one transaction, on which all limits rest. With {@code preferQueryMode=simple} or {@code
+     * prepareThreshold=-1}, it would commit in between. Nothing is restored, because no session goes back to the application.
+     */
+    static void keepTogether(Connection connection) throws SQLException {
+        connection.setAutoCommit(true);
+        // Some wrappers unwrap only to an interface.
+        PgConnection driver = connection.unwrap(PGConnection.class) instanceof PgConnection own
+                ? own
+                : connection.unwrap(PgConnection.class);
+        driver.getQueryExecutor().setPreferQueryMode(PreferQueryMode.EXTENDED);
+        driver.setForceBinary(false);
+        if (driver.getPrepareThreshold() < 0) {
+            driver.setPrepareThreshold(1);
+        }
+    }
 
     /**
      * Makes the server cancel {@code sql} after waiting {@code lockMillis} for a lock. Otherwise the statement would keep
@@ -136,10 +157,21 @@ public final class Query {
                     statement.setString(++place, array(locks, lock -> part.apply((LockId) lock)));
                 }
             } else {
-                statement.setObject(++place, each);
+                statement.setObject(++place, each instanceof String text ? typed(text) : each);
             }
         }
         return statement;
+    }
+
+    /**
+     * Gives a text its type in spite of {@code stringtype=unspecified}. Otherwise the driver has the statement described, learns that its
+     * rows may be large, and from then on commits the limits before it sends the statement.
+     */
+    private static PGobject typed(String text) throws SQLException {
+        PGobject value = new PGobject();
+        value.setType("varchar");
+        value.setValue(text);
+        return value;
     }
 
     /** Formats an array as a literal for the server. */

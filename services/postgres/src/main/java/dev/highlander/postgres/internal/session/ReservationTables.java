@@ -6,6 +6,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -120,12 +121,10 @@ public final class ReservationTables {
     /** Builds no string with {@code +} and uses no lambda, because their first use is slow and may be during a handover. */
     private Map<String, String> searchAndRead(Connection on, Collection<String> ids) throws SQLException {
         int tables = schemas.size();
-        String array = "{".concat(String.join(",", ids)).concat("}");
+        Object[] arrays = new Object[tables];
+        Arrays.fill(arrays, "{".concat(String.join(",", ids)).concat("}"));
         try (PreparedStatement statement = on.prepareStatement(read)) {
-            for (int table = 1; table <= tables; table++) {
-                statement.setString(table, array);
-            }
-            statement.execute();
+            Query.set(statement, arrays).execute();
             see(nextResult(statement));
             Map<String, String> texts = new HashMap<>();
             for (int table = 1; table <= tables; table++) {
