@@ -25,6 +25,8 @@ public final class ReservationModel {
     static final String OLD = "is older, and starts",
             PUTS_BACK = "puts the lost reservation back",
             FORCED = "an operator frees the key";
+    static final String CUT = "a run is cut before P";
+    static final String FREES_AGAIN = "finds a reservation that it has given up, and sends free";
 
     /** The words switch on faults, assumptions and mistakes. A check that holds must also have taken the steps in {@code reaches}. */
     record Check(String name, int nodes, String words, String expected, String... reaches) {}
@@ -36,6 +38,8 @@ public final class ReservationModel {
     static final List<Check> CHECKS = List.of(
             new Check("default", 3, "", HOLDS, AT_ONCE, WAITED, PROVEN),
             new Check("upgrade", 3, "old", HOLDS, OLD, WAITED),
+            new Check("every-run", 3, "everyRun", HOLDS, AT_ONCE, WAITED, PROVEN),
+            new Check("revived", 3, "revives", HOLDS, FREES_AGAIN),
             // These hold under an assumption.
             new Check("old-seen", 3, "old comes seenWithLock", HOLDS, OLD, WITHDRAWS),
             new Check("old-in-outage", 2, "old comes seenInSettle", HOLDS, OLD, YIELDS),
@@ -53,6 +57,9 @@ public final class ReservationModel {
             new Check("yieldsOnlyWithLock", 2, "old comes seenInSettle yieldsOnlyWithLock", TWO),
             new Check("missingIsFree", 2, "lost restores missingIsFree", TWO),
             new Check("anyProof", 3, "anyProof", TWO),
+            new Check("reservesLate", 2, "everyRun reservesLate", CUT),
+            new Check("freesAgainByName", 2, "revives byName", TWO),
+            new Check("freesAgainTooEarly", 2, "revives tooEarly", TWO),
             mutant("unconfirmed"),
             mutant("lateAnswer"),
             mutant("fromAnswer"),
@@ -111,6 +118,11 @@ public final class ReservationModel {
         return has("old") && n == 1;
     }
 
+    /** The other nodes may begin a run without a reservation, as a frequent job of 0.5.0 does. */
+    boolean reservesEveryRun(int n) {
+        return has("everyRun") && n == 0;
+    }
+
     /** Rule 2: this is Term.isHeld. */
     boolean isHeld(byte[] s, Node me) {
         return s[me.checkAge] <= L || (s[me.relies] == 1 && s[me.trustAge] <= L + P);
@@ -154,6 +166,9 @@ public final class ReservationModel {
             if (isOld(n) && s[nodes[n].phase] == STANDBY) {
                 step(n, "is older, and leaves", with(s, isOldAway, 1));
             }
+            if (has("revives")) {
+                revival(s, n);
+            }
             lockSteps(s, n);
             successor(s, n);
             if (s[nodes[n].phase] == TERM) {
@@ -176,6 +191,9 @@ public final class ReservationModel {
             age(t, me.trustAge, s[me.relies] == 1, L + P + 1);
             age(t, me.writeAge, s[me.write] == RESERVE || s[me.write] == CONFIRMED, P + 1);
             age(t, me.waitAge, s[me.counts] == 1, W);
+            if (reservesEveryRun(n) && s[me.runs] == 1 && !isHeld(t, me) && t[me.checkAge] <= L + P) {
+                reached.add(CUT);
+            }
             if (has("lateAnswer") && s[me.write] != 0 && !isHeld(t, me)) {
                 t[me.runs] = 0;
             } else if (!isHeld(t, me) && !(has("onlyHaltWaits") && s[me.runs] == 1 && t[me.checkAge] <= L + P)) {
@@ -217,6 +235,16 @@ public final class ReservationModel {
             } else {
                 step(n, YIELDS, with(t, me.trustAge, L + P));
             }
+        }
+    }
+
+    /** Rule 9. Within its term, a node frees by rule 4. Two processes may have the same name. */
+    void revival(byte[] s, int n) {
+        if (s[reservedBy] == 0) {
+            step(n, "has its last free lost by the server", stored(s, n + 1));
+        } else if ((s[reservedBy] == n + 1 || has("byName"))
+                && (s[nodes[n].phase] != TERM || (has("tooEarly") && s[lock] != n + 1))) {
+            step(n, FREES_AGAIN, with(s, stray, FREE, strayBy, 0));
         }
     }
 
@@ -283,7 +311,7 @@ public final class ReservationModel {
         Node me = nodes[n];
         if (s[me.runs] == 1) {
             step(n, s[me.checkAge] > L + P ? SURVIVES : "finishes a run", with(s, me.runs, 0));
-        } else if (isHeld(s, me)) {
+        } else if (isHeld(s, me) && (!reservesEveryRun(n) || s[me.relies] == 1 || has("reservesLate"))) {
             step(n, "begins a run", with(s, me.runs, 1));
         }
     }
@@ -298,7 +326,8 @@ public final class ReservationModel {
                 byte[] t = with(s, me.write, RESERVE);
                 step(n, "sends a reservation", has("unconfirmed") ? with(t, me.relies, 1, me.trustAge, 0) : t);
             }
-            boolean mayFree = s[me.runs] == 0 || s[me.checkAge] <= L; // under its lease, a run may go on unreserved
+            // Under its lease, a run may go on unreserved.
+            boolean mayFree = s[me.runs] == 0 || (s[me.checkAge] <= L && !reservesEveryRun(n));
             if (s[reservedBy] == n + 1 && (mayFree || has("freesBeforeEnd"))) {
                 byte[] t = with(s, me.write, FREE);
                 if (mayFree && !has("trustsWhileFreeing")) {
@@ -407,6 +436,9 @@ public final class ReservationModel {
         }
         if (overlap != null) {
             return TWO;
+        }
+        if (reached.contains(CUT)) {
+            return CUT;
         }
         return !reached.contains(SURVIVES)
                 ? STOPPED

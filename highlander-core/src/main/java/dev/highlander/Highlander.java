@@ -449,8 +449,7 @@ public final class Highlander implements AutoCloseable {
 
     /**
      * Sets how long an outage of the lock service may last before a job's run is stopped. The run reserves its key for that time, so
-     * after a crash during a run, the key waits 1.25 times as long. The default is the job's period, up to three minutes. A job with a
-     * period below 30 seconds reserves only for runs that last longer than that.
+     * after a crash during a run, the key waits 1.25 times as long. The default is three minutes, or the lease if that is longer.
      *
      * <p>With zero, runs reserve nothing, but this node still waits for the reservations of others. Singletons without jobs never reserve.
      *

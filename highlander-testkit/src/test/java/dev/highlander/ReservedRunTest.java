@@ -145,20 +145,41 @@ class ReservedRunTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"29, 0", "30, 30", "60, 60", "3600, 180"})
-    void a_run_begins_with_a_reservation_of_its_period(int period, int reserved) {
+    @CsvSource({"5", "60", "3600"})
+    void a_run_begins_with_a_reservation_of_three_minutes_whatever_its_period(int period) {
         start(node, Schedule.fixedDelay(ofSeconds(period)));
 
-        assertThat(reservedAtStart).containsExactly(ofSeconds(reserved));
+        assertThat(reservedAtStart).containsExactly(ofMinutes(3));
+    }
+
+    /** The term outlasts the first outage, but not the second. */
+    @ParameterizedTest
+    @CsvSource({"1", "20"})
+    void a_reservation_that_a_failover_has_revived_is_freed_again(int outage) {
+        OpenSingleton job = start(node, HOURLY);
+        String reserved = record().text();
+        finish();
+
+        shelf.records.put(ID, reserved);
+        outage(ofSeconds(outage));
+        time.advance(ofSeconds(2));
+
+        assertThat(record().isFree()).isTrue();
+        assertThat(job.isRunning()).isTrue();
     }
 
     @Test
-    void a_long_run_of_a_frequent_job_gets_three_minutes() {
-        start(node, Schedule.fixedDelay(ofSeconds(5)));
+    void the_key_of_a_closed_singleton_is_not_read_again() {
+        node.start(ChildSpec.of("relay", Work::new));
+        OpenSingleton job = start(node, HOURLY);
+        finish();
+        job.beginToClose();
+        time.runUntilIdle();
+        shelf.reads.set(0);
 
-        time.advance(ofSeconds(30));
+        outage(ofSeconds(1));
 
-        assertThat(record().length()).isEqualTo(ofMinutes(3));
+        assertThat(shelf.reads).hasValue(0);
     }
 
     @Test
@@ -480,6 +501,7 @@ class ReservedRunTest {
         work.ignoresKill = true;
         locks.storeJobRecords(why != Shortfall.NO_RECORDS);
         shelf.stopsOnOutage = why == Shortfall.STOP_ON_OUTAGE;
+        shelf.refusesWrites = why == Shortfall.NOT_STORED;
         shelf.isVolatile = why == Shortfall.VOLATILE_STORE;
         shelf.unmarked = why == Shortfall.OLDER_NODE ? List.of("old") : List.of();
         Singleton singleton = switch (why) {
@@ -487,16 +509,11 @@ class ReservedRunTest {
             case UNSUPPORTED ->
                 start(Highlander.with(locks).withoutShutdownHook().whenStuck(WhenStuck.REPORT), HOURLY);
             case SWITCHED_OFF -> start(node.outlast(ZERO), HOURLY);
-            case SHORT_PERIOD, NOT_STORED -> start(node, Schedule.fixedDelay(ofSeconds(29)));
             default -> start(node, HOURLY);
         };
         time.advance(ofSeconds(2));
         switch (why) {
             case SHUTDOWN -> ((OpenSingleton) singleton).beginToClose();
-            case NOT_STORED -> {
-                shelf.isAway = true;
-                time.advance(ofSeconds(30));
-            }
             case ENDED -> {
                 outage(ofSeconds(20));
                 shelf.records.put(ID, record().freed("operator").text());

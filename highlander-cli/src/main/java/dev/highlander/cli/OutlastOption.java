@@ -18,8 +18,7 @@ final class OutlastOption {
             converter = Converters.OfOutlast.class,
             description =
                     "How long a scheduled run goes on in an outage of the lock service. After a crash during a run, its key"
-                            + " waits 1.25 times as long. With 0, runs stop as daemons do. Default: the job's period, at most 3m; with a"
-                            + " period below 30s, 0 until a run has lasted 30s.")
+                            + " waits 1.25 times as long. With 0, runs stop as daemons do. Default: 3m, or the lease if that is longer.")
     private @Nullable Duration outlast;
 
     Optional<Duration> checked(Lease lease) {

@@ -54,7 +54,12 @@ class ExplainTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"--lease=10s, 3 min 45 s", "--outlast=40s, 50 s", "--outlast=0, reserve nothing"})
+    @CsvSource({
+        "--lease=10s, 3 min 45 s",
+        "--lease=400s, up to 8 min 20 s longer",
+        "--outlast=40s, 50 s",
+        "--outlast=0, reserve nothing"
+    })
     void names_the_price_of_a_reservation(String option, String price) {
         assertThat(run(option)).isZero();
 

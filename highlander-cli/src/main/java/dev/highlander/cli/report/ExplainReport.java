@@ -2,6 +2,7 @@ package dev.highlander.cli.report;
 
 import static dev.highlander.spi.Explanation.atMost;
 
+import dev.highlander.internal.job.schedule.Outlast;
 import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Lease;
@@ -116,17 +117,15 @@ public record ExplainReport(
     }
 
     /** The gain and the price of reservations. */
-    private static List<String> jobs(Optional<Duration> outlast) {
-        Duration length = outlast.orElse(Reservation.USUAL);
+    private List<String> jobs(Optional<Duration> outlast) {
+        Duration length = new Outlast(outlast, guarantee().lease().orElse(Lease.DEFAULT)).length();
         if (length.isZero()) {
             return List.of(
                     "With --outlast 0, runs reserve nothing, and an outage stops them as above. This node still waits for the reservations of others.");
         }
         return List.of(
                 "A run reserves its key, and goes on through an outage of up to " + DurationText.of(length)
-                        + (outlast.isPresent()
-                                ? "."
-                                : ", or of its job's period if that is shorter. With a period below 30 s or the lease, only a run that has lasted 30 s reserves. --outlast sets another time."),
+                        + (outlast.isPresent() ? "." : ". --outlast sets another time."),
                 "The price: after a crash, a freeze or a cut during a run, all jobs of the key wait up to "
                         + DurationText.of(Reservation.waitingTime(length))
                         + " longer than above, unless fast takeover proves the death. --takeover-within does not count that wait.",

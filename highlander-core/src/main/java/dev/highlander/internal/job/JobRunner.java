@@ -63,7 +63,7 @@ final class JobRunner {
         this.group = group;
         this.machine = new JobMachine(job.during(term));
         this.record = new JobRecordWriter(job, term, child::isOver);
-        this.reservation = new JobReservation(job, Reserver.of(term), time);
+        this.reservation = new JobReservation(job, Reserver.of(term));
     }
 
     void begin() {
@@ -193,7 +193,6 @@ final class JobRunner {
             machine.ended(Outcome.LOST, "its node gave up or lost the key just as it began", now());
             return;
         }
-        reservation.runStarts(hasBackground());
         JobLog.begins(job.label(), entry, term.since());
         job.spec()
                 .timeLimit()

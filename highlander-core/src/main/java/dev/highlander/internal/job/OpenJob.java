@@ -265,7 +265,7 @@ public final class OpenJob {
                 lateMillis(),
                 Math.max(
                         DEFAULT_CATCH_UP_MILLIS,
-                        lateMillis() + 2 * outlast().ofLongRun().toMillis()),
+                        lateMillis() + 2 * outlast().length().toMillis()),
                 locks.guarantee()
                         .lease()
                         .map(lease -> lease.length().toMillis())

@@ -13,6 +13,7 @@ import dev.highlander.lock.Subscription;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +44,9 @@ public final class NodeReservations implements AutoCloseable {
 
     // Used on the decisions thread.
     private final Set<ReservedHold> relying = new HashSet<>();
+    /** The latest hold of each key that has reserved it, even if its term is over. A failover may revive its reservation. */
+    private final Map<Key, ReservedHold> latest = new HashMap<>();
+
     private long writers;
     private boolean isReached = true;
 
@@ -67,9 +72,18 @@ public final class NodeReservations implements AutoCloseable {
 
     private void become(Condition condition) {
         if (condition.isReached() && !isReached) {
-            relying.forEach(ReservedHold::reconnected);
+            Stream.concat(relying.stream(), latest.values().stream()).distinct().forEach(ReservedHold::reconnected);
         }
         isReached = condition.isReached();
+    }
+
+    void remember(ReservedHold hold) {
+        latest.put(hold.key().normal(), hold);
+    }
+
+    /** The singleton of {@code key} has closed. */
+    public void forget(Key key) {
+        decisions.execute(() -> latest.remove(key.normal()));
     }
 
     void follow(ReservedHold hold, boolean relies) {

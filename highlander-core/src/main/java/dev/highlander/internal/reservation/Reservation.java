@@ -32,7 +32,7 @@ public record Reservation(
         long writtenAt,
         long version,
         String write) {
-    /** The longest reservation that a node makes by default. */
+    /** The length of a reservation by default. */
     public static final Duration USUAL = Duration.ofMinutes(3);
 
     public static final Duration LONGEST = Duration.ofDays(1);

@@ -13,7 +13,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when one term reserves, renews and frees its key, and how long its hold lasts: rules 1 to 4, 7 and 8.
+ * Decides when one term reserves, renews and frees its key, and how long its hold lasts: rules 1 to 4 and 7 to 9.
  *
  * <pre>
  *   unreserved &lt;-&gt; reserved -&gt; reserved, without the lock
@@ -85,6 +85,13 @@ class ReservationMachine implements ReservationAction.Answers {
     private long version;
     private boolean mayBeReserved;
     private boolean mustRenew;
+
+    /** Whether {@link #stored} may be outdated, because no request has succeeded since a reconnect or a failure. */
+    private boolean isInDoubt;
+
+    /** Whether {@link #stored} is a reservation that this term had already freed. */
+    private boolean isRevived;
+
     private boolean isAsking;
     private @Nullable Reservation writing;
     private long askedAt = AT_ONCE;
@@ -152,6 +159,7 @@ class ReservationMachine implements ReservationAction.Answers {
     /** The server may be another one now, with an older record and other nodes. */
     void reconnected() {
         connectedAt = now;
+        isInDoubt = true;
         mustRenew = true;
         allObey = false;
         lookAt = AT_ONCE;
@@ -199,6 +207,7 @@ class ReservationMachine implements ReservationAction.Answers {
         Reservation record = Objects.requireNonNull(writing);
         answered(null);
         stored = record.text();
+        isRevived = false;
         if (record.isFree()) {
             mayBeReserved = false;
         } else if (!isStopped()) { // rule 1: a successor may have read the record before a late write
@@ -225,16 +234,21 @@ class ReservationMachine implements ReservationAction.Answers {
         stored = text;
         mustRenew = true;
         Reservation record = Reservation.stored(term.key, text);
-        boolean isOwn = record.write().startsWith(term.writer + ".");
+        isRevived = granted == 0 && !mayBeReserved && !record.isFree() && isOwn(record);
         if (record.token() == term.token) {
             version = Math.max(version, record.version());
         }
-        if (!isOwn && isEndedBy(record)) {
+        if (!isOwn(record) && isEndedBy(record)) {
             mayBeReserved = false;
             distrust();
         } else if (granted > 0 && (record.token() != term.token || record.isFree())) {
             actions.add(new ReservationAction.DoubtStore());
         }
+    }
+
+    /** The node's name would not do, because two processes may have the same. */
+    boolean isOwn(Reservation record) {
+        return record.write().startsWith(term.writer + ".");
     }
 
     /** Any other foreign text is outdated, or is this term's reservation as a successor has put it back. */
@@ -245,6 +259,7 @@ class ReservationMachine implements ReservationAction.Answers {
     @Override
     public void failed(String why) {
         answered(why);
+        isInDoubt = true;
         mustRenew = true;
         isRefused = true;
         retryAt = now + renewalNanos / 4;
@@ -301,13 +316,14 @@ class ReservationMachine implements ReservationAction.Answers {
     private void request(long wallMillis) {
         isAsking = true;
         askedAt = now;
-        if (relies() && hasLock() && !mustRenew && !mayRaise()) {
+        isInDoubt = false;
+        if (!mustWrite() && (hasLock() || !relies())) {
             actions.add(new ReservationAction.Read());
             return;
         }
         long nanos = nextLength();
         mustRenew = false;
-        mayBeReserved = true; // until "free" is confirmed, because a write that fails may still be carried out
+        mayBeReserved |= nanos > 0; // until "free" is confirmed, because a write that fails may still be carried out
         version++;
         writing = new Reservation(
                 term.key,
@@ -331,11 +347,16 @@ class ReservationMachine implements ReservationAction.Answers {
         return wants() && wanted > granted && allObey;
     }
 
+    /** Rule 9 frees only the revived text itself. Any other may belong to a later term, if tokens have fallen. */
+    private boolean mustWrite() {
+        return mayRaise() || (relies() && mustRenew) || (granted == 0 && mayBeReserved) || isRevived;
+    }
+
     private long nextRequest() {
         if (isAsking) {
             return NEVER;
         }
-        if (mayRaise() || (relies() && mustRenew) || (granted == 0 && mayBeReserved)) {
+        if (mustWrite() || (granted == 0 && isInDoubt)) {
             return retryAt;
         }
         return relies() ? askedAt + (hasLock() ? term.lease.nanos() : renewalNanos) : NEVER;

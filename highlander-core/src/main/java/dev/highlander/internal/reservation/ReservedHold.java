@@ -154,9 +154,6 @@ public final class ReservedHold implements Hold, Reserver {
         if (deadline.extra() > 0) {
             return isRevoked ? Shortfall.ENDED : Shortfall.TOO_SHORT;
         }
-        if (runs.values().stream().allMatch(Duration::isZero)) {
-            return Shortfall.SHORT_PERIOD;
-        }
         return shutsDown ? Shortfall.SHUTDOWN : Shortfall.NOT_STORED;
     }
 
@@ -227,6 +224,7 @@ public final class ReservedHold implements Hold, Reserver {
         decisions.execute(() -> {
             if (machine == null && firstText != null && !wanted.isZero()) {
                 machine = new ReservationMachine(newWriter(), firstText);
+                node.remember(this);
             }
             runs.put(job, wanted);
             on(this::runsChanged);

@@ -22,7 +22,7 @@ public interface Reserver {
     }
 
     /**
-     * Says that {@code job} has a run, and how long that should outlast the lease. A later call replaces the length.
+     * Says that {@code job} has a run, and how long that should outlast the lease.
      *
      * @param length zero for a run that reserves nothing
      * @param isSet whether the length comes from the setting {@code outlast}

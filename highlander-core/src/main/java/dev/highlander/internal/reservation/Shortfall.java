@@ -16,12 +16,9 @@ public enum Shortfall {
             "The run has not reserved its key, because this Redis may lose records. Give it an append-only file and no eviction, or set outlast."),
     OLDER_NODE(
             "The run had no reservation, because these nodes would ignore it: %s. " + ReservationStatus.FOR_PREVENTERS),
-    SHORT_PERIOD(
-            "The run has not reserved its key, because the job's period is below 30 s or the lease. Set outlast, so that its runs outlast an outage."),
     SHUTDOWN(
             "The run gave up its reservation when this node began to shut down. Drain the node first, so that its runs end before that."),
-    NOT_STORED(
-            "The run's reservation was not stored before the key was lost. Look for an earlier warning; if the job's period is below 30 s, set outlast."),
+    NOT_STORED("The run's reservation was not stored before the key was lost. An earlier warning names the cause."),
     ENDED(
             "Another node or \"highlander unreserve\" has ended the run's reservation. Use that command only for a dead node, and keep the records durable."),
     TOO_SHORT("The outage has lasted longer than the run's reservation of %s. Set a longer outlast.");

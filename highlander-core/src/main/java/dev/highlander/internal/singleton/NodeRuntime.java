@@ -211,6 +211,9 @@ public final class NodeRuntime {
 
     synchronized void leave(SingletonRunner runner) {
         Threads shared = threads;
+        if (shared != null && shared.reservations != null) {
+            shared.reservations.forget(runner.key());
+        }
         if (open.remove(runner) && open.isEmpty() && shared != null) {
             threads = null;
             shared.placements.end();

@@ -249,6 +249,38 @@ class ReservationMachineTest {
         assertThat(at(122)).containsExactly(new Look());
     }
 
+    @Test
+    void a_term_that_is_over_frees_its_revived_reservation_but_no_other_text() {
+        reconnectAfterTheEnd();
+        machine.failed("down");
+        assertThat(at(121)).containsExactly(new Read());
+
+        machine.found(own(40, true, 1).text());
+        assertThat(step()).containsExactly(new Write(own(40, true, 1).text(), own(0, false, 3)));
+
+        machine.found(foreign(TOKEN - 1, 40));
+        assertThat(step()).isEmpty();
+        assertThat(machine.wakeAt()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void a_reservation_with_the_same_name_and_token_is_not_freed_again() {
+        reconnectAfterTheEnd();
+
+        machine.found(foreign(TOKEN, 40));
+
+        assertThat(step()).isEmpty();
+    }
+
+    private void reconnectAfterTheEnd() {
+        reserve();
+        machine.runs(false, 0);
+        assertFreesWithItsLock();
+        machine.ended();
+        machine.reconnected();
+        assertThat(at(120)).containsExactly(new Read());
+    }
+
     private List<ReservationAction> ask() {
         machine.runs(true, 40 * SECOND);
         assertThat(at(100)).containsExactly(new Look());

@@ -33,7 +33,9 @@ enum ReservationMutant {
     ANY_PROOF,
     NO_LOOK,
     KEEPS_BESIDE_OLD,
-    YIELDS_ONLY_WITH_LOCK;
+    YIELDS_ONLY_WITH_LOCK,
+    FREES_AGAIN_BY_NAME,
+    FREES_AGAIN_TOO_EARLY;
 
     Hazard hazard() {
         return switch (this) {
@@ -58,6 +60,7 @@ enum ReservationMutant {
     private final class Holder extends ReservationMachine {
         private long time;
         private long longest;
+        private Deadline ofRunningChild;
 
         Holder(Reserving term, String stored) {
             super(term, stored);
@@ -95,7 +98,24 @@ enum ReservationMutant {
         }
 
         @Override
+        boolean isOwn(Reservation record) {
+            return (is(FREES_AGAIN_BY_NAME) && isFreed()) || super.isOwn(record); // all nodes have one name
+        }
+
+        @Override
+        void reconnected() {
+            super.reconnected();
+            if (is(FREES_AGAIN_TOO_EARLY) && !hasLock()) {
+                ofRunningChild = deadline();
+                ended();
+            }
+        }
+
+        @Override
         Deadline deadline() {
+            if (ofRunningChild != null) {
+                return ofRunningChild;
+            }
             boolean isFreeing = super.deadline().extra() == 0 && !isFreed();
             return is(TRUSTS_WHILE_FREEING) && isFreeing ? new Deadline(longest, Long.MAX_VALUE) : super.deadline();
         }

@@ -35,6 +35,7 @@ final class ReservationSimulation {
         BLOCKED_FOR_GOOD,
         LONG_RUN_WITHOUT_LOCK,
         SUCCESSOR_FREED,
+        FREED_AGAIN,
         HAZARD_MET_RESERVATION
     }
 
@@ -120,11 +121,22 @@ final class ReservationSimulation {
         } else if (onceIn(150) && node.term != null) {
             node.term.isDead = true;
             node.term.end(random.nextBoolean()); // with or without a certificate of death
+        } else if (onceIn(100) && hazard == Hazard.NONE) {
+            loseLastFree();
         } else if (onceIn(40) && hazard != Hazard.NONE) {
             Reservation record = Reservation.stored(KEY, stored());
             if (causeHazard(record) && !record.isFree()) {
                 seen.add(Seen.HAZARD_MET_RESERVATION);
             }
+        }
+    }
+
+    /** A failover loses a holder's "free", which needs no condition. */
+    private void loseLastFree() {
+        Reservation record = Reservation.stored(KEY, stored());
+        if (record.isFree() && record.write().startsWith("w" + record.token() + ".")) {
+            texts.remove(texts.size() - 1);
+            nodes.forEach(node -> node.isAway = true);
         }
     }
 
@@ -155,6 +167,7 @@ final class ReservationSimulation {
         long awayUntil;
         boolean isAway;
         Term term;
+        Term lastStarted;
 
         Node(boolean isOlder) {
             this.isOlder = isOlder;
@@ -167,8 +180,8 @@ final class ReservationSimulation {
         void step() {
             boolean wasAway = isAway;
             isAway = now < awayUntil && !isCalm();
-            if (wasAway && !isAway && term != null && term.machine != null) {
-                term.on(term.machine::reconnected);
+            if (wasAway && !isAway && lastStarted != null) {
+                lastStarted.on(lastStarted.machine::reconnected);
             }
             if (term == null && lock == null && !isAway && (hasOlderNode || !isOlder) && random.nextBoolean()) {
                 term = new Term(this);
@@ -312,6 +325,7 @@ final class ReservationSimulation {
             } else if (action instanceof ReservationAction.Start start) {
                 wait = null;
                 machine = mutant.holder(reserving, start.stored());
+                node.lastStarted = this;
             } else if (action instanceof ReservationAction.Lose) {
                 mustStop = true;
             } else if (action instanceof ReservationAction.EndTerm) {
@@ -346,6 +360,8 @@ final class ReservationSimulation {
             lost = lost != null && write.next().precedes(lost) ? lost : null;
             if (asker == wait && write.next().isFree()) {
                 seen.add(Seen.SUCCESSOR_FREED);
+            } else if (asker == machine && machine.isFreed()) {
+                seen.add(Seen.FREED_AGAIN);
             }
             return asker::written;
         }

@@ -62,6 +62,12 @@ class ReservationSimulationTest {
     }
 
     @Test
+    void a_revived_reservation_is_freed_again() {
+        assertThat(find(Seen.FREED_AGAIN, 200, Hazard.NONE, true, ReservationMutant.NONE))
+                .isPresent();
+    }
+
+    @Test
     void without_renewals_no_long_run_survives() {
         assertThat(find(Seen.LONG_RUN_WITHOUT_LOCK, 200, Hazard.NONE, true, ReservationMutant.NO_RENEWAL))
                 .isEmpty();

@@ -79,7 +79,8 @@ public final class TickNode {
 
     private void highlander(boolean records) {
         LockSettings settings = LockSettings.of(url).node(Node.named(name)).lease(Lease.of(Duration.ofMillis(LEASE)));
-        Highlander highlander = Highlander.connect(records ? settings : settings.set("job-records", "false"));
+        Highlander highlander = Highlander.connect(records ? settings : settings.set("job-records", "false"))
+                .outlast(Duration.ofMillis(PERIOD));
         IntStream.range(0, JOBS).forEach(job -> {
             // Highlander's cron has no seconds.
             Schedule schedule = Schedule.calendar(

@@ -28,6 +28,7 @@ final class PageDemo {
               shell: 'for table in orders customers invoices; do echo "dumping $table"; sleep 2; done; echo done'
               schedule: "* * * * *"
               catch-up: 1m
+              outlast: 30s
             invoices:
               shell: |
                 echo "42 invoices are due"; sleep 2

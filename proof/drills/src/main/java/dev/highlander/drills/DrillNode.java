@@ -105,13 +105,15 @@ public final class DrillNode {
             case MANY_TASKS -> highlander.task(id, this::idle).threads(threads);
             case TASK -> highlander.task(id, term -> job.run(term.token()));
             case CAREFUL_TASK, LISTENING_TASK -> highlander.task(id, term -> job.run(term.token(), term));
-            case JOB ->
-                highlander.jobs(
-                        id,
-                        JobSpec.of(
+            case JOB -> // a reservation would hide whether the node takes its key back
+                highlander
+                        .outlast(Duration.ZERO)
+                        .jobs(
                                 id,
-                                Schedule.fixedDelay(Duration.ofSeconds(1)),
-                                run -> job.run(run.term().token(), run.term())));
+                                JobSpec.of(
+                                        id,
+                                        Schedule.fixedDelay(Duration.ofSeconds(1)),
+                                        run -> job.run(run.term().token(), run.term())));
             case COMMAND ->
                 ChildSpec.command(
                         id,

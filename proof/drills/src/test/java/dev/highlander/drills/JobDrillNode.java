@@ -72,18 +72,17 @@ final class JobDrillNode {
     }
 
     private void run(Locks locks, Lease lease) throws IOException, InterruptedException {
-        Highlander highlander = Highlander.with(locks).whenStuck(WhenStuck.REPORT);
+        // By default, a fault during a run would block its key, and so the drill, for four minutes.
+        Highlander highlander =
+                Highlander.with(locks).whenStuck(WhenStuck.REPORT).outlast(lease.length());
         Map<String, Singleton> singletons = new TreeMap<>();
         for (String key : DrilledJob.keys()) {
             JobSpec[] jobs = DrilledJob.ALL.stream()
                     .filter(job -> job.key().equals(key))
                     .map(job -> job.spec(run -> work(job, run)))
                     .toArray(JobSpec[]::new);
-            // By default, a fault during a run of cron would block its key, and so the drill, for 75 s.
-            boolean reserves = DrilledJob.ALL.stream()
-                    .anyMatch(job -> job.key().equals(key) && job.kind() == DrilledJob.Kind.CRON);
-            Highlander own = reserves ? highlander.outlast(lease.length()) : highlander;
-            singletons.put(key, own.start(own.jobs(key, jobs[0], Arrays.copyOfRange(jobs, 1, jobs.length))));
+            singletons.put(
+                    key, highlander.start(highlander.jobs(key, jobs[0], Arrays.copyOfRange(jobs, 1, jobs.length))));
         }
         String before = "";
         while (true) {

@@ -35,7 +35,10 @@ class ScheduledJobsIT {
     private static final Duration PATIENCE = Duration.ofMinutes(10);
     private static final List<String> JOBS = List.of("cron", "catch-up", "rate", "delay", "once");
     private static final String[] SETTINGS = {
-        "--highlander.postgres.ledger=true", "--spring.task.scheduling.pool.size=5", "--spring.sql.init.mode=never"
+        "--highlander.postgres.ledger=true",
+        "--highlander.outlast=8s",
+        "--spring.task.scheduling.pool.size=5",
+        "--spring.sql.init.mode=never"
     };
 
     private final PostgresServer server = PostgresServer.shared(18);

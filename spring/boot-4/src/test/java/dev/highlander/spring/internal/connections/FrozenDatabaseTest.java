@@ -175,7 +175,7 @@ class FrozenDatabaseTest {
         private final CountDownLatch began = new CountDownLatch(1);
 
         @Scheduled(cron = "* * * * * *")
-        @ClusterSingleton("clock")
+        @ClusterSingleton(value = "clock", outlast = "20s")
         void tick() {
             began.countDown();
         }
