@@ -27,6 +27,8 @@ public final class ReservationModel {
             FORCED = "an operator frees the key";
     static final String CUT = "a run is cut before P";
     static final String FREES_AGAIN = "finds a reservation that it has given up, and sends free";
+    static final String RESUMES = "reads a reservation, and goes on with an earlier wait";
+    static final String REVERTS = "the server goes back to an earlier text of the reservation";
 
     /** The words switch on faults, assumptions and mistakes. A check that holds must also have taken the steps in {@code reaches}. */
     record Check(String name, int nodes, String words, String expected, String... reaches) {}
@@ -40,7 +42,10 @@ public final class ReservationModel {
             new Check("upgrade", 3, "old", HOLDS, OLD, WAITED),
             new Check("every-run", 3, "everyRun", HOLDS, AT_ONCE, WAITED, PROVEN),
             new Check("revived", 3, "revives", HOLDS, FREES_AGAIN),
+            new Check("resumed", 3, "resumes", HOLDS, RESUMES, WAITED),
             // These hold under an assumption.
+            new Check("reverted-prompt", 2, "resumes reverts prompt", HOLDS, RESUMES, REVERTS),
+            new Check("reverted-restored", 2, "resumes reverts restores", HOLDS, RESUMES, REVERTS),
             new Check("old-seen", 3, "old comes seenWithLock", HOLDS, OLD, WITHDRAWS),
             new Check("old-in-outage", 2, "old comes seenInSettle", HOLDS, OLD, YIELDS),
             new Check("lost-restored", 2, "lost restores", HOLDS, WAITED, PUTS_BACK),
@@ -49,6 +54,7 @@ public final class ReservationModel {
             new Check("limit-old-away", 2, "old comes", TWO),
             new Check("limit-old-handover", 3, "old comes seenInSettle", TWO),
             new Check("limit-lost", 2, "lost", TWO),
+            new Check("limit-reverted", 2, "resumes reverts", TWO),
             new Check("limit-unreserve", 2, "operator", TWO),
             // The mistakes.
             new Check("noRenewal", 2, "noRenewal", STOPPED),
@@ -60,6 +66,9 @@ public final class ReservationModel {
             new Check("reservesLate", 2, "everyRun reservesLate", CUT),
             new Check("freesAgainByName", 2, "revives byName", TWO),
             new Check("freesAgainTooEarly", 2, "revives tooEarly", TWO),
+            new Check("resumesAnyText", 2, "resumes anyText", TWO),
+            new Check("countsWithoutHold", 2, "resumes withoutHold", TWO),
+            new Check("countsWhileAway", 2, "resumes reverts prompt whileAway", TWO),
             mutant("unconfirmed"),
             mutant("lateAnswer"),
             mutant("fromAnswer"),
@@ -105,6 +114,10 @@ public final class ReservationModel {
     final int stray = field(2), strayBy = field(2);
     /** Whether the record is missing or outdated, and whether the older node is off the list of connected nodes. */
     final int isLost = field(1), isOldAway = field(1);
+    /** How long the text has stood since a startable hold first saw it. No node's memory and no stored tally can say more. */
+    final int isTallied = field(1), tally = field(3);
+    /** The same for an earlier text of the present reservation, which a replica still has. */
+    final int lags = field(1), oldTally = field(3);
 
     ReservationModel(Check check) {
         this.check = check;
@@ -200,6 +213,8 @@ public final class ReservationModel {
                 t = ended(t, n);
             }
         }
+        age(t, tally, s[isTallied] == 1, W);
+        age(t, oldTally, s[lags] == 1 && has("whileAway"), W);
         step(-1, "time passes", t);
     }
 
@@ -211,6 +226,11 @@ public final class ReservationModel {
         if (has("lost")) { // a successor that waits may take its key back, so it need not settle again
             step(-1, "the server loses its data", with(unlocked(stored(s, 0)), isLost, 1, last, 0, hasLastEnded, 0));
             step(-1, "the record is deleted", with(stored(s, 0), isLost, 1));
+        }
+        if (s[lags] == 1) {
+            step(-1, "the replica catches up", with(s, lags, 0, oldTally, 0));
+            byte[] t = with(unlocked(stored(s, s[reservedBy])), isLost, 1, lags, 0, oldTally, 0);
+            step(-1, REVERTS, with(t, isTallied, 1, tally, s[oldTally]));
         }
         if (has("operator")
                 && s[reservedBy] != 0
@@ -275,16 +295,17 @@ public final class ReservationModel {
         }
     }
 
-    /** Rules 5 and 6. */
+    /** Rules 5, 6 and 10. */
     void successor(byte[] s, int n) {
         Node me = nodes[n];
         boolean isNews = s[reservedBy] != 0 && s[me.knows] == 0 && !isOld(n);
         if (isNews && (s[me.phase] == WAITING || (has("countsAsStandby") && s[me.phase] == STANDBY))) {
             int saw = has("lost") ? s[reservedBy] : 0;
-            step(
-                    n,
-                    "reads a reservation, and counts from now",
-                    with(s, me.knows, 1, me.counts, 1, me.waitAge, 0, me.saw, saw));
+            byte[] t = with(s, me.knows, 1, me.counts, 1, me.saw, saw, isTallied, has("resumes") ? 1 : 0);
+            step(n, s[tally] > 0 ? RESUMES : "reads a reservation, and counts from now", with(t, me.waitAge, s[tally]));
+        }
+        if (isNews && has("withoutHold") && s[me.phase] == STANDBY) {
+            step(n, "gets the answer to a read after its hold has ended, and counts", with(s, isTallied, 1));
         }
         if (s[me.phase] != WAITING) {
             return;
@@ -358,6 +379,14 @@ public final class ReservationModel {
             return s.clone();
         }
         byte[] t = with(s, reservedBy, by, isLost, 0);
+        if (by != s[reservedBy]) {
+            t = with(t, lags, 0, oldTally, 0);
+        } else if (has("reverts") && s[lags] == 0 && s[isTallied] == 1 && !(has("prompt") && s[tally] > 0)) {
+            t = with(t, lags, 1, oldTally, s[tally]);
+        }
+        if (by != s[reservedBy] || !has("anyText")) {
+            t = with(t, isTallied, 0, tally, 0);
+        }
         if (!(has("freesAnyText") && s[stray] == FREE)) {
             t = with(t, stray, 0, strayBy, 0);
         }

@@ -21,7 +21,7 @@ public enum Reason {
      * aside before.
      */
     CRASH_LOOP,
-    /** The child has ended as it was asked to. */
+    /** The child has ended as it was asked to. Also begins the orderly stop of a term whose runs have outlasted its lock. */
     STOPPED,
     /** The child has ignored its kill. */
     IGNORED_KILL,

@@ -10,10 +10,12 @@ import dev.highlander.internal.health.NodeHealth;
 import dev.highlander.internal.job.CommandRun;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.placement.Mobility;
+import dev.highlander.internal.placement.PlacementMachine.Stage;
 import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.reservation.ReservationStatus.Kind;
 import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.reservation.Shortfall;
+import dev.highlander.internal.reservation.WaitTally;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.Stamp;
 import dev.highlander.internal.singleton.OfAgent;
@@ -615,6 +617,88 @@ class ReservedRunTest {
 
         assertThat(loop.isRunning()).isTrue();
         assertThat(record().isFree()).isTrue();
+    }
+
+    /** Leaves the reservation of a run of the first term, as if its process had died. The next term begins to wait. */
+    private OpenSingleton waitForDeadRun(Schedule schedule) {
+        OpenSingleton dead = start(node, schedule);
+        String reserved = record().text();
+        finish();
+        return restart(dead, schedule, () -> shelf.records.put(ID, reserved));
+    }
+
+    /** A node forgets all about a key when its singleton closes, as a new process would. */
+    private OpenSingleton restart(OpenSingleton job, Schedule schedule, Runnable meanwhile) {
+        job.beginToClose();
+        time.runUntilIdle();
+        meanwhile.run();
+        return start(node, schedule);
+    }
+
+    @Test
+    void a_waiter_that_keeps_losing_its_hold_neither_waits_anew_nor_drops_the_tick_even_without_a_stored_tally() {
+        shelf.refused = WaitTally.idOf(KEY);
+        waitForDeadRun(Schedule.fixedRate(ofMinutes(3)));
+
+        for (int fault = 0; fault < 17; fault++) {
+            locks.lose(KEY, Loss.DISCONNECTED);
+            time.advance(ofSeconds(13));
+        }
+        assertThat(reservedAtStart).hasSize(1);
+        time.advance(ofSeconds(5));
+
+        assertThat(reservedAtStart).hasSize(2);
+    }
+
+    @Test
+    void a_waiter_that_keeps_restarting_neither_waits_anew_nor_drops_the_tick() {
+        Schedule schedule = Schedule.fixedRate(ofMinutes(3));
+        OpenSingleton job = waitForDeadRun(schedule);
+
+        for (int restart = 0; restart < 5; restart++) {
+            time.advance(ofSeconds(40));
+            job = restart(job, schedule, () -> {});
+        }
+        assertThat(job.settling().orElseThrow()).isBetween(ofSeconds(13), ofSeconds(25));
+        time.advance(ofSeconds(26));
+
+        assertThat(reservedAtStart).hasSize(2);
+        assertThat(shelf.records).containsOnlyKeys(ID);
+    }
+
+    @Test
+    void the_time_without_a_connection_does_not_shorten_the_wait() {
+        OpenSingleton job = waitForDeadRun(HOURLY);
+        time.advance(ofSeconds(100));
+
+        outage(ofMinutes(5));
+
+        assertThat(job.settling().orElseThrow()).isBetween(ofSeconds(120), ofSeconds(125));
+    }
+
+    /** Only this hold may have the proof of a death, so the next one would have to wait for the reservation. */
+    @Test
+    void placement_leaves_a_startable_key_here_before_its_reservation_is_read() {
+        shelf.isAway = true;
+        List<Stage> stages = new ArrayList<>();
+        shelf.beforeRequest =
+                () -> stages.add(singleton("export").runner().hints().stage());
+
+        startLoop();
+
+        assertThat(stages).containsOnly(Stage.RUNS);
+    }
+
+    @Test
+    void the_end_of_a_term_whose_run_has_outlasted_an_outage_is_not_reported_as_a_loss() {
+        List<Transition> changes = new ArrayList<>();
+        start(node.listener(changes::add), HOURLY);
+        outage(ofSeconds(20));
+        changes.clear();
+
+        finish();
+
+        assertThat(changes).extracting(Transition::reason).startsWith(Reason.STOPPED, Reason.STOPPED);
     }
 
     @Test

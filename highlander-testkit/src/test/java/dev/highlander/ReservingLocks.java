@@ -17,6 +17,8 @@ final class ReservingLocks implements ReservationShelf {
     final Map<String, String> records = new ConcurrentHashMap<>();
     final AtomicInteger reads = new AtomicInteger();
     volatile List<String> unmarked = List.of();
+    volatile String refused = "";
+    volatile Runnable beforeRequest = () -> {};
     volatile boolean isAway;
     volatile boolean isUrgent;
     volatile boolean refusesWrites;
@@ -32,6 +34,7 @@ final class ReservingLocks implements ReservationShelf {
     }
 
     private void reach() {
+        beforeRequest.run();
         if (isAway) {
             throw new LocksUnavailableException("The server is away.", null);
         }
@@ -57,8 +60,11 @@ final class ReservingLocks implements ReservationShelf {
     @Override
     public boolean replace(String id, String expected, String text) {
         reach();
-        if (refusesWrites) {
+        if (refusesWrites || id.equals(refused)) {
             throw new LocksUnavailableException("There is no table.", null);
+        }
+        if (text.isEmpty()) {
+            return records.remove(id, expected);
         }
         return expected.isEmpty() ? records.putIfAbsent(id, text) == null : records.replace(id, expected, text);
     }

@@ -17,6 +17,7 @@ import dev.highlander.internal.job.request.Forget;
 import dev.highlander.internal.job.request.ForgetNode;
 import dev.highlander.internal.job.request.Unreserve;
 import dev.highlander.internal.reservation.Reservation;
+import dev.highlander.internal.reservation.WaitTally;
 import dev.highlander.internal.shared.KeyShelf;
 import dev.highlander.internal.status.Reservations;
 import dev.highlander.job.Schedule;
@@ -195,9 +196,12 @@ class UnreserveTest {
             assertThat(Unreserve.request(key, access, NO_WATCH).outcome()).isEqualTo(Receipt.Outcome.UNKNOWN_NAME);
 
             assertThat(record(access, key).token()).isEqualTo(7);
+            access.withJobRecords(store -> ((KeyShelf) store).replaceKeyRecord(WaitTally.idOf(key), "", "waited"));
             assertThat(Forget.request(Request.forget(key), access, List.of()).succeeded())
                     .isTrue();
             assertThat(record(access, key).token()).isZero();
+            Map<String, String> left = access.withJobRecords(store -> ((KeyShelf) store).readKeyRecords());
+            assertThat(left).doesNotContainKey(WaitTally.idOf(key));
 
             store(access, key, "damaged");
             assertThat(Unreserve.request(key, access, NO_WATCH).succeeded()).isTrue();

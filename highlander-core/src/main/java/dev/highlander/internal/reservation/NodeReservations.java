@@ -1,5 +1,6 @@
 package dev.highlander.internal.reservation;
 
+import dev.highlander.internal.log.LastingLog;
 import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.internal.shared.StoredRequests;
 import dev.highlander.lock.Claimant;
@@ -18,8 +19,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -41,16 +44,23 @@ public final class NodeReservations implements AutoCloseable {
     private final Lane<String, List<String>> looks;
     private final Lane<Runnable, Boolean> writes;
     private final Subscription conditions;
+    private final Agenda events;
+    private final Set<String> warnings = ConcurrentHashMap.newKeySet();
 
     // Used on the decisions thread.
     private final Set<ReservedHold> relying = new HashSet<>();
     /** The latest hold of each key that has reserved it, even if its term is over. A failover may revive its reservation. */
     private final Map<Key, ReservedHold> latest = new HashMap<>();
 
+    /** The waits that have ended with their holds. */
+    private final Map<Key, TallyMachine.Memory> waits = new HashMap<>();
+
+    private long connectedAt;
     private long writers;
     private boolean isReached = true;
 
-    public NodeReservations(Locks locks, ReservationShelf shelf, Agenda decisions) {
+    public NodeReservations(Locks locks, ReservationShelf shelf, Agenda decisions, Agenda events) {
+        this.events = events;
         this.shelf = shelf;
         this.decisions = decisions;
         this.time = locks.time();
@@ -72,6 +82,7 @@ public final class NodeReservations implements AutoCloseable {
 
     private void become(Condition condition) {
         if (condition.isReached() && !isReached) {
+            connectedAt = time.nanos();
             Stream.concat(relying.stream(), latest.values().stream()).distinct().forEach(ReservedHold::reconnected);
         }
         isReached = condition.isReached();
@@ -81,9 +92,29 @@ public final class NodeReservations implements AutoCloseable {
         latest.put(hold.key().normal(), hold);
     }
 
+    void remember(Key key, TallyMachine.Memory wait) {
+        waits.put(key.normal(), wait);
+    }
+
+    TallyMachine newTally(ReservationMachine.Reserving term, OptionalLong previousToken) {
+        TallyMachine.Memory memory = Objects.requireNonNullElse(waits.remove(term.key()), TallyMachine.Memory.NONE);
+        return new TallyMachine(term, previousToken, memory, isReached ? connectedAt : time.nanos());
+    }
+
+    /** Logs {@code what} once for all keys. */
+    void warnOnce(String what, String why) {
+        if (warnings.add(what)) {
+            events.execute(() ->
+                    LastingLog.named("dev.highlander.lock.outage").log(System.Logger.Level.WARNING, what + " " + why));
+        }
+    }
+
     /** The singleton of {@code key} has closed. */
     public void forget(Key key) {
-        decisions.execute(() -> latest.remove(key.normal()));
+        decisions.execute(() -> {
+            latest.remove(key.normal());
+            waits.remove(key.normal());
+        });
     }
 
     void follow(ReservedHold hold, boolean relies) {

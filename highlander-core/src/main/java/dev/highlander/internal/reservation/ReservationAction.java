@@ -10,6 +10,12 @@ sealed interface ReservationAction {
     /** Compare and set the record. Answer with {@code written}, with {@code failed}, or with {@code found} if it has another text. */
     record Write(String expected, Reservation next) implements ReservationAction {}
 
+    /** Like {@link Read}, for the {@link WaitTally}. The {@link TallyMachine} gets the answer. */
+    record ReadTally() implements ReservationAction {}
+
+    /** Like {@link Write}, for the {@link WaitTally}. An empty {@code next} removes it. */
+    record WriteTally(String expected, String next) implements ReservationAction {}
+
     /** List the nodes that would ignore a reservation, and answer with {@code looked} or {@code lookFailed}. */
     record Look() implements ReservationAction {}
 
@@ -27,6 +33,10 @@ sealed interface ReservationAction {
 
     /** The node has connected {@code ago} nanoseconds before now, after an outage that only the reservation could outlast. */
     record Outlasted(long ago) implements ReservationAction {}
+
+    default boolean isOfTally() {
+        return this instanceof ReadTally || this instanceof WriteTally;
+    }
 
     /** The answers to {@link Read} and {@link Write}. A machine has at most one of these under way. */
     interface Answers {

@@ -3,6 +3,7 @@ package dev.highlander.internal.reservation;
 import dev.highlander.internal.reservation.ReservationMachine.Reserving;
 import dev.highlander.internal.reservation.ReservationStatus.Kind;
 import dev.highlander.lock.Key;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongPredicate;
@@ -20,13 +21,17 @@ import org.jspecify.annotations.Nullable;
 class ReservationWait implements ReservationAction.Answers {
     private static final long LONGEST_POLL_NANOS = 1_000_000_000L;
 
+    final TallyMachine tally;
+
     private final Key key;
+    private final long token;
     private final String writer;
     private final long pollNanos;
     private final String within;
     private final LongPredicate hasSeenEndOf;
 
     private long now;
+    private boolean hasLock;
     private long pollAt;
     private long askedAt;
     private long writes;
@@ -48,8 +53,13 @@ class ReservationWait implements ReservationAction.Answers {
     private boolean isReverted;
     private long endsAt;
 
+    /** Whether the {@link #tally} is about the text of the latest answer. */
+    private boolean isTallied;
+
     /** {@code hasSeenEndOf} says whether the lock service has proof that the term with a token is over. */
-    ReservationWait(Reserving term, LongPredicate hasSeenEndOf) {
+    ReservationWait(Reserving term, LongPredicate hasSeenEndOf, TallyMachine tally) {
+        this.tally = tally;
+        this.token = term.token();
         this.key = term.key();
         this.writer = term.writer();
         this.within = term.within();
@@ -57,8 +67,11 @@ class ReservationWait implements ReservationAction.Answers {
         this.hasSeenEndOf = hasSeenEndOf;
     }
 
-    void advance(long time) {
+    /** Sets the time, and the deadline that the lock service gives the hold. */
+    void advance(long time, long deadlineOfLock) {
         now = time;
+        hasLock = time < deadlineOfLock;
+        tally.advance(time);
     }
 
     @Override
@@ -79,6 +92,23 @@ class ReservationWait implements ReservationAction.Answers {
         endsAt = isNews ? now + waitingNanos(latest) : endsAt;
         seen = latest;
         stored = text;
+        isTallied = mayTally(record);
+        if (isTallied) {
+            tally.saw(text, record.token(), askedAt);
+        }
+    }
+
+    /**
+     * A late answer may show the reservation of a later term, whose checks still extend it without a write. And unlike any other text, a
+     * damaged one may come twice.
+     */
+    private boolean mayTally(Reservation record) {
+        return hasLock
+                && record.token() < token
+                && !record.isFree()
+                && !record.isDamaged()
+                && !isReverted
+                && !hasEnded(record);
     }
 
     /** Deleting a damaged record ends the wait for it, because both have the token 0. */
@@ -114,10 +144,19 @@ class ReservationWait implements ReservationAction.Answers {
     }
 
     List<ReservationAction> step() {
-        Reservation record = seen;
-        if (record != null && record.isFree()) {
-            return List.of(new ReservationAction.Start(stored));
+        List<ReservationAction> actions = new ArrayList<>();
+        if (seen != null && seen.isFree()) {
+            actions.addAll(tally.end());
+            actions.add(new ReservationAction.Start(stored));
+        } else {
+            actions.addAll(request());
+            actions.addAll(isTallied ? tally.step() : List.of());
         }
+        return actions;
+    }
+
+    private List<ReservationAction> request() {
+        Reservation record = seen;
         if (isAsking) {
             return List.of();
         }
@@ -126,7 +165,7 @@ class ReservationWait implements ReservationAction.Answers {
             // The holder may have renewed the record before it was lost, so the new text also begins a new wait.
             return write(record.repeated(nextWrite()));
         }
-        if (record != null && !mustRead && (now >= endsAt || hasEnded(record))) {
+        if (record != null && !mustRead && (now >= endsAt() || hasEnded(record))) {
             return free(record);
         }
         isAsking = now >= pollAt;
@@ -162,14 +201,15 @@ class ReservationWait implements ReservationAction.Answers {
 
     /** The end of the wait, unless the holder renews or frees its reservation; zero before the first answer. */
     long endsAt() {
-        return endsAt;
+        return isTallied ? Math.min(endsAt, tally.since() + waitingNanos(Objects.requireNonNull(seen))) : endsAt;
     }
 
     ReservationStatus status() {
         if (failure != null && (seen == null || !seen.isFree())) {
             return new ReservationStatus(Kind.UNKNOWN, failure);
         }
-        return seen == null || seen.isFree() || hasEnded(seen)
+        // The log names the rest of the wait only once, so the stored tally has to be known by then.
+        return seen == null || seen.isFree() || hasEnded(seen) || (isTallied && !tally.hasAnswer())
                 ? ReservationStatus.NONE
                 : new ReservationStatus(Kind.WAITS, seen.node());
     }

@@ -46,6 +46,8 @@ public final class ReservedHold implements Hold, Reserver {
     private volatile ReservationStatus status = ReservationStatus.NONE;
     private volatile long waitEnd = Long.MIN_VALUE;
     private volatile boolean renewsWithoutLock;
+    private volatile boolean isLockStartable;
+    private volatile OptionalLong previousToken = OptionalLong.empty();
 
     // Used on the decisions thread.
     private final Map<Object, Duration> runs = new HashMap<>();
@@ -87,7 +89,7 @@ public final class ReservedHold implements Hold, Reserver {
 
     @Override
     public OptionalLong previousToken() {
-        return lock.previousToken();
+        return previousToken;
     }
 
     @Override
@@ -123,6 +125,11 @@ public final class ReservedHold implements Hold, Reserver {
 
     public ReservationStatus status() {
         return status;
+    }
+
+    /** Whether the settle is over, so that only a reservation can hold up the start. */
+    public boolean isLockStartable() {
+        return isLockStartable;
     }
 
     // Calls from the singleton, on the decisions thread.
@@ -180,6 +187,9 @@ public final class ReservedHold implements Hold, Reserver {
     private void end() {
         isEnded = true;
         firstText = null;
+        if (wait != null) {
+            node.remember(key(), wait.tally.memory());
+        }
         wait = null;
         if (machine != null) {
             machine.ended();
@@ -189,9 +199,12 @@ public final class ReservedHold implements Hold, Reserver {
     // Calls from the lock service.
 
     void lockIsStartable() {
+        isLockStartable = true;
         post(() -> {
             if (!isEnded) {
-                wait = new ReservationWait(newWriter(), lock::hasSeenEndOf);
+                Reserving term = newWriter();
+                wait = new ReservationWait(term, lock::hasSeenEndOf, node.newTally(term, lock.previousToken()));
+                wait.advance(time.nanos(), lock.deadBy());
             }
         });
     }
@@ -312,7 +325,7 @@ public final class ReservedHold implements Hold, Reserver {
         long ofLock = Time.plus(lock.deadBy(), leap);
         long now = time.nanos();
         if (wait != null) {
-            wait.advance(now);
+            wait.advance(now, lock.deadBy());
         } else if (machine != null) {
             machine.advance(now + time.leap(), ofLock);
         }
@@ -330,8 +343,9 @@ public final class ReservedHold implements Hold, Reserver {
     private long step(ReservationWait present) {
         List<ReservationAction> actions = present.step();
         waitEnd = present.endsAt();
+        previousToken = present.tally.previousToken();
         show(present.status());
-        actions.forEach(action -> perform(action, present));
+        actions.forEach(action -> perform(action, action.isOfTally() ? present.tally : present));
         return wait == null ? Long.MAX_VALUE : present.wakeAt();
     }
 
@@ -354,9 +368,18 @@ public final class ReservedHold implements Hold, Reserver {
 
     private void perform(ReservationAction action, Answers asker) {
         if (action instanceof ReservationAction.Read) {
-            node.read(id, text -> post(() -> asker.found(text)), why -> post(() -> asker.failed(why)));
+            read(id, asker);
         } else if (action instanceof ReservationAction.Write write) {
             node.write(() -> replace(write, asker), why -> post(() -> asker.failed(why)));
+        } else if (action instanceof ReservationAction.ReadTally) {
+            read(WaitTally.idOf(key()), asker);
+        } else if (action instanceof ReservationAction.WriteTally write) {
+            node.write(() -> replace(WaitTally.idOf(key()), write.expected(), write.next(), asker), why -> {
+                post(() -> asker.failed(why));
+                node.warnOnce(
+                        "The wait for a reserved run would begin anew after a restart, because this node can't store its progress.",
+                        why);
+            });
         } else if (action instanceof ReservationAction.Look) {
             node.look(names -> tell(each -> each.looked(names)), why -> tell(each -> each.lookFailed(why)));
         } else if (action instanceof ReservationAction.Start start) {
@@ -389,11 +412,19 @@ public final class ReservedHold implements Hold, Reserver {
         if (write.next().isFree()) {
             guards.tell(remaining());
         }
-        if (node.shelf.replace(id, write.expected(), write.next().text())) {
+        replace(id, write.expected(), write.next().text(), asker);
+    }
+
+    private void replace(String recordId, String expected, String text, Answers asker) {
+        if (node.shelf.replace(recordId, expected, text)) {
             post(asker::written);
         } else {
-            perform(new ReservationAction.Read(), asker);
+            read(recordId, asker);
         }
+    }
+
+    private void read(String recordId, Answers asker) {
+        node.read(recordId, text -> post(() -> asker.found(text)), why -> post(() -> asker.failed(why)));
     }
 
     private void show(ReservationStatus next) {

@@ -158,13 +158,14 @@ public final class NodeRuntime {
             String node = locks.node().name();
             Agenda decisions = time.agenda("highlander " + node);
             ChildExecutor executor = new ChildExecutor(time, "highlander-children " + node, decisions);
+            Agenda events = time.agenda("highlander-events " + node);
             shared = new Threads(
                     decisions,
                     executor,
-                    time.agenda("highlander-events " + node),
+                    events,
                     new PlacementRunner(locks, () -> List.copyOf(hints()), decisions),
                     ReservationShelf.of(locks)
-                            .map(shelf -> new NodeReservations(locks, shelf, decisions))
+                            .map(shelf -> new NodeReservations(locks, shelf, decisions, events))
                             .orElse(null));
             threads = shared;
             leap = time.leap();

@@ -16,6 +16,7 @@ import dev.highlander.internal.request.LocalSingleton;
 import dev.highlander.internal.request.MoveMessage;
 import dev.highlander.internal.reservation.ReservationReport;
 import dev.highlander.internal.reservation.ReservationStatus;
+import dev.highlander.internal.reservation.ReservedHold;
 import dev.highlander.internal.singleton.SingletonMachine.Action;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
 import dev.highlander.lock.Condition.Problem;
@@ -318,7 +319,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         }
     }
 
-    /** Then a request is meant for the node of that run. And placement must leave the lock here, or the wait would begin anew. */
+    /** Then a request is meant for the node of that run. */
     private boolean waitsForRun() {
         return runner.reservation().kind() == ReservationStatus.Kind.WAITS;
     }
@@ -434,7 +435,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     public PlacementMachine.Stage stage() {
         return switch (state()) {
             case SETTLING ->
-                waitsForRun() || (sharedKey != null && sharedKey.wantsBack())
+                hasSettled() || (sharedKey != null && sharedKey.wantsBack())
                         ? PlacementMachine.Stage.RUNS
                         : PlacementMachine.Stage.SETTLES;
             case STOPPING -> gives ? PlacementMachine.Stage.GIVES : PlacementMachine.Stage.RUNS;
@@ -442,6 +443,11 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
             case STANDBY, CLOSED ->
                 share() == MoveMessage.Share.WAITS ? PlacementMachine.Stage.WAITS : PlacementMachine.Stage.LEAVES;
         };
+    }
+
+    /** Placement must then leave the lock here, because the proof of a death ends the wait for a reservation only in this hold. */
+    private boolean hasSettled() {
+        return runner.reservedHold().filter(ReservedHold::isLockStartable).isPresent();
     }
 
     @Override

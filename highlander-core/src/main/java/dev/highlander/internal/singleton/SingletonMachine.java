@@ -326,7 +326,8 @@ public final class SingletonMachine {
 
     private void outlived(long now) {
         if (state == State.STARTING || state == State.RUNNING) {
-            stop(StopReason.YIELDED, plus(now, policy.graceNanos), Reason.EXPIRED, null);
+            stop(StopReason.YIELDED, plus(now, policy.graceNanos), Reason.STOPPED, null);
+            stoppedFor = Reason.EXPIRED; // the stop is orderly, but a ledger records what became of the lock
         }
     }
 

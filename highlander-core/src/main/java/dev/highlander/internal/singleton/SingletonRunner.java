@@ -181,6 +181,10 @@ public final class SingletonRunner implements Child {
         return tenure.hold instanceof ReservedHold hold ? hold.status() : ReservationStatus.NONE;
     }
 
+    Optional<ReservedHold> reservedHold() {
+        return tenure.hold instanceof ReservedHold hold ? Optional.of(hold) : Optional.empty();
+    }
+
     Optional<Duration> standingAside() {
         long end = asideUntil;
         return end <= locks.time().nanos() ? Optional.empty() : Optional.of(until(end));

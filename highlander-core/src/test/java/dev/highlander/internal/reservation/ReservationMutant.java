@@ -5,6 +5,7 @@ import dev.highlander.internal.reservation.ReservationSimulation.Hazard;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 
@@ -35,11 +36,13 @@ enum ReservationMutant {
     KEEPS_BESIDE_OLD,
     YIELDS_ONLY_WITH_LOCK,
     FREES_AGAIN_BY_NAME,
-    FREES_AGAIN_TOO_EARLY;
+    FREES_AGAIN_TOO_EARLY,
+    RESUMES_ANY_TEXT,
+    SKIPS_ANY_TERM;
 
     Hazard hazard() {
         return switch (this) {
-            case NO_LOOK, KEEPS_BESIDE_OLD, YIELDS_ONLY_WITH_LOCK -> Hazard.OLDER_NODE;
+            case NO_LOOK, KEEPS_BESIDE_OLD, YIELDS_ONLY_WITH_LOCK, SKIPS_ANY_TERM -> Hazard.OLDER_NODE;
             case MISSING_IS_FREE -> Hazard.LOST_RECORD;
             default -> Hazard.NONE;
         };
@@ -53,8 +56,25 @@ enum ReservationMutant {
         return is(NONE) ? new ReservationMachine(term, stored) : new Holder(term, stored);
     }
 
-    ReservationWait successor(Reserving term, LongPredicate hasSeenEndOf) {
-        return is(NONE) ? new ReservationWait(term, hasSeenEndOf) : new Successor(term, hasSeenEndOf);
+    ReservationWait successor(Reserving term, LongPredicate hasSeenEndOf, TallyMachine tally) {
+        return is(NONE) ? new ReservationWait(term, hasSeenEndOf, tally) : new Successor(term, hasSeenEndOf, tally);
+    }
+
+    TallyMachine tally(Reserving term, OptionalLong previous, TallyMachine.Memory memory, long connectedAt) {
+        return new TallyMachine(term, previous, memory, connectedAt) {
+            private OptionalLong reserving = previous;
+
+            @Override
+            void saw(String text, long token, long askedAt) {
+                reserving = OptionalLong.of(token);
+                super.saw(is(RESUMES_ANY_TEXT) ? Long.toString(token) : text, token, askedAt);
+            }
+
+            @Override
+            OptionalLong previousToken() {
+                return is(SKIPS_ANY_TERM) ? reserving : super.previousToken();
+            }
+        };
     }
 
     private final class Holder extends ReservationMachine {
@@ -136,8 +156,8 @@ enum ReservationMutant {
     private final class Successor extends ReservationWait {
         private final boolean hasAnyProof;
 
-        Successor(Reserving term, LongPredicate hasSeenEndOf) {
-            super(term, hasSeenEndOf);
+        Successor(Reserving term, LongPredicate hasSeenEndOf, TallyMachine tally) {
+            super(term, hasSeenEndOf, tally);
             hasAnyProof = LongStream.range(1, term.token()).anyMatch(hasSeenEndOf);
         }
 

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -36,6 +37,9 @@ final class ReservationSimulation {
         LONG_RUN_WITHOUT_LOCK,
         SUCCESSOR_FREED,
         FREED_AGAIN,
+        WAIT_RESUMED,
+        WAITER_SKIPPED,
+        STARTED_TERM_SKIPPED,
         HAZARD_MET_RESERVATION
     }
 
@@ -62,6 +66,8 @@ final class ReservationSimulation {
     private long now;
     private long calmUntil;
     private long tokens;
+    private long startedToken;
+    private String tally = "";
     private Term lock;
     private Term lastStartable;
     private boolean hasOlderNode;
@@ -168,6 +174,8 @@ final class ReservationSimulation {
         boolean isAway;
         Term term;
         Term lastStarted;
+        long connectedAt;
+        TallyMachine.Memory memory = TallyMachine.Memory.NONE;
 
         Node(boolean isOlder) {
             this.isOlder = isOlder;
@@ -180,6 +188,7 @@ final class ReservationSimulation {
         void step() {
             boolean wasAway = isAway;
             isAway = now < awayUntil && !isCalm();
+            connectedAt = wasAway ? clock() : connectedAt;
             if (wasAway && !isAway && lastStarted != null) {
                 lastStarted.on(lastStarted.machine::reconnected);
             }
@@ -199,6 +208,7 @@ final class ReservationSimulation {
         final boolean wasFreeAtGrant = Reservation.stored(KEY, stored()).isFree();
         final long provenToken;
         final long settlesAt;
+        long previousToken;
         long lockEnd;
         ReservationWait wait;
         ReservationMachine machine;
@@ -259,13 +269,18 @@ final class ReservationSimulation {
         }
 
         private void startable() {
+            previousToken = lastStartable == null ? 0 : lastStartable.token;
             lastStartable = this;
             if (node.isOlder
                     || (mutant == ReservationMutant.READS_AT_GRANT && wasFreeAtGrant)
                     || (mutant == ReservationMutant.ONLY_THAT_JOB_WAITS && node == nodes.get(1))) {
                 machine = mutant.holder(reserving, stored());
+                startedToken = token;
             } else {
-                wait = mutant.successor(reserving, ended -> ended == provenToken);
+                wait = mutant.successor(
+                        reserving,
+                        ended -> ended == provenToken,
+                        mutant.tally(reserving, OptionalLong.of(previousToken), node.memory, node.connectedAt));
             }
         }
 
@@ -290,6 +305,7 @@ final class ReservationSimulation {
         void end(boolean isProven) {
             isEnded = true;
             isEndProven = isProven;
+            node.memory = isDead ? TallyMachine.Memory.NONE : wait != null ? wait.tally.memory() : node.memory;
             wait = null;
             node.term = null;
             lock = lock == this ? null : lock;
@@ -301,9 +317,9 @@ final class ReservationSimulation {
         void on(Runnable event) {
             if (wait != null) {
                 ReservationWait present = wait;
-                present.advance(node.clock());
+                present.advance(node.clock(), lockEnd);
                 event.run();
-                present.step().forEach(action -> perform(action, present));
+                present.step().forEach(action -> perform(action, action.isOfTally() ? present.tally : present));
             } else if (machine != null && !isDead) {
                 long before = deadBy();
                 machine.advance(node.clock(), lockEnd);
@@ -320,9 +336,13 @@ final class ReservationSimulation {
                 send(() -> execute(null, asker), () -> asker.failed("timed out"));
             } else if (action instanceof ReservationAction.Write write) {
                 send(() -> execute(write, asker), () -> asker.failed("timed out"));
+            } else if (action.isOfTally()) {
+                send(() -> executeOnTally(action, asker), () -> asker.failed("timed out"));
             } else if (action instanceof ReservationAction.Look) {
                 send(this::look, () -> machine.lookFailed("timed out"));
             } else if (action instanceof ReservationAction.Start start) {
+                judge(wait.tally);
+                startedToken = token;
                 wait = null;
                 machine = mutant.holder(reserving, start.stored());
                 node.lastStarted = this;
@@ -335,6 +355,26 @@ final class ReservationSimulation {
                     }
                 }));
             }
+        }
+
+        private void judge(TallyMachine ofWait) {
+            long previous = ofWait.previousToken().orElse(previousToken);
+            if (previous < previousToken) {
+                seen.add(previous < startedToken ? Seen.STARTED_TERM_SKIPPED : Seen.WAITER_SKIPPED);
+            }
+            if (ofWait.hasAnswer() && ofWait.since() < settlesAt) {
+                seen.add(Seen.WAIT_RESUMED);
+            }
+        }
+
+        private Runnable executeOnTally(ReservationAction action, Answers asker) {
+            String text = tally;
+            if (action instanceof ReservationAction.WriteTally write
+                    && write.expected().equals(text)) {
+                tally = write.next();
+                return asker::written;
+            }
+            return () -> asker.found(text);
         }
 
         private Runnable look() {
@@ -375,7 +415,7 @@ final class ReservationSimulation {
                 network.add(new Due(now + (fails ? random.nextLong(LONGEST) : delay()), () -> {
                     Runnable answer = request.get();
                     if (!fails) {
-                        long delay = delay();
+                        long delay = lock == this ? delay() : Math.max(delay(), delay());
                         network.add(new Due(now + delay, () -> on(answer)));
                         if (delay > SECOND && lock != this && random.nextBoolean()) {
                             node.awayUntil = now + 2 * LONGEST; // a slow answer is often the last one

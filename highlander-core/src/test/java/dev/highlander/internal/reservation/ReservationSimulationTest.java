@@ -40,7 +40,11 @@ class ReservationSimulationTest {
                     .as("seed " + seed)
                     .doesNotContain(Seen.TWO_COPIES, Seen.NO_TIME_TO_STOP, Seen.BLOCKED_FOR_GOOD);
         }
-        assertThat(all).contains(Seen.LONG_RUN_WITHOUT_LOCK, Seen.SUCCESSOR_FREED);
+        assertThat(all)
+                .contains(Seen.LONG_RUN_WITHOUT_LOCK, Seen.SUCCESSOR_FREED, Seen.WAIT_RESUMED, Seen.WAITER_SKIPPED);
+        if (hazard != Hazard.NONE && hazard != Hazard.LOST_RECORD) { // both lose writes, and so may repeat a tick
+            assertThat(all).doesNotContain(Seen.STARTED_TERM_SKIPPED);
+        }
         assertThat(all.contains(Seen.HAZARD_MET_RESERVATION)).isEqualTo(hazard != Hazard.NONE);
     }
 
@@ -56,7 +60,7 @@ class ReservationSimulationTest {
     @ParameterizedTest
     @EnumSource(
             mode = EXCLUDE,
-            names = {"NONE", "NO_RENEWAL"})
+            names = {"NONE", "NO_RENEWAL", "SKIPS_ANY_TERM"})
     void each_mutant_runs_two_copies(ReservationMutant mutant) {
         assertThat(find(Seen.TWO_COPIES, 2000, mutant.hazard(), true, mutant)).isPresent();
     }
@@ -64,6 +68,13 @@ class ReservationSimulationTest {
     @Test
     void a_revived_reservation_is_freed_again() {
         assertThat(find(Seen.FREED_AGAIN, 200, Hazard.NONE, true, ReservationMutant.NONE))
+                .isPresent();
+    }
+
+    @Test
+    void an_open_reservation_alone_does_not_show_that_no_later_term_has_started() {
+        ReservationMutant mutant = ReservationMutant.SKIPS_ANY_TERM;
+        assertThat(find(Seen.STARTED_TERM_SKIPPED, 2000, mutant.hazard(), true, mutant))
                 .isPresent();
     }
 

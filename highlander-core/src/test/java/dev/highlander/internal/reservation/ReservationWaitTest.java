@@ -11,6 +11,7 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,8 +23,11 @@ class ReservationWaitTest {
     private static final Reservation RESERVED = reserved(7, 2);
 
     private long endedToken = -1;
+    private final Reserving term = new Reserving(KEY, 9, "b", "crontab.5", "b", Lease.DEFAULT);
     private final ReservationWait wait = new ReservationWait(
-            new Reserving(KEY, 9, "b", "crontab.5", "b", Lease.DEFAULT), token -> token == endedToken);
+            term,
+            token -> token == endedToken,
+            new TallyMachine(term, OptionalLong.empty(), TallyMachine.Memory.NONE, 0));
 
     @Test
     void a_key_without_a_record_starts_only_after_a_read_has_succeeded() {
@@ -32,7 +36,7 @@ class ReservationWaitTest {
         assertThat(wait.wakeAt()).isEqualTo(Long.MAX_VALUE);
 
         wait.failed("down");
-        assertThat(wait.step()).isEmpty();
+        assertThat(step()).isEmpty();
         assertThat(wait.status()).isEqualTo(new ReservationStatus(Kind.UNKNOWN, "down"));
         assertThat(wait.wakeAt()).isEqualTo(201 * SECOND);
 
@@ -57,7 +61,7 @@ class ReservationWaitTest {
         assertThat(at(151)).isEmpty();
 
         wait.written();
-        assertThat(wait.step()).containsExactly(new Start(RESERVED.freed("b.1").text()));
+        assertThat(step()).containsExactly(new Start(RESERVED.freed("b.1").text()));
     }
 
     @Test
@@ -66,7 +70,7 @@ class ReservationWaitTest {
         at(150);
         wait.found(reserved(7, 3).text());
 
-        assertThat(wait.step()).isEmpty();
+        assertThat(step()).isEmpty();
         assertThat(wait.endsAt()).isEqualTo(200 * SECOND);
     }
 
@@ -75,7 +79,7 @@ class ReservationWaitTest {
         read(100, RESERVED.text());
         at(150);
         wait.found(RESERVED.text());
-        assertThat(wait.step()).isEmpty();
+        assertThat(step()).isEmpty();
 
         assertThat(read(151, RESERVED.text())).containsExactly(new Write(RESERVED.text(), RESERVED.freed("b.2")));
         assertThat(wait.status()).isEqualTo(new ReservationStatus(Kind.UNKNOWN, ReservationMachine.REFUSED));
@@ -90,7 +94,7 @@ class ReservationWaitTest {
             writes++;
             assertThat(read(100 + writes, older)).containsExactly(new Write(older, RESERVED.repeated("b." + writes)));
             wait.written();
-            assertThat(wait.step()).isEmpty();
+            assertThat(step()).isEmpty();
             assertThat(wait.endsAt()).isEqualTo((150 + writes) * SECOND);
         }
     }
@@ -117,7 +121,7 @@ class ReservationWaitTest {
         read(100, RESERVED.text());
         endedToken = RESERVED.token();
 
-        assertThat(wait.step()).containsExactly(new Write(RESERVED.text(), RESERVED.freed("b.1")));
+        assertThat(step()).containsExactly(new Write(RESERVED.text(), RESERVED.freed("b.1")));
     }
 
     @Test
@@ -145,13 +149,19 @@ class ReservationWaitTest {
     }
 
     private List<ReservationAction> at(long seconds) {
-        wait.advance(seconds * SECOND);
-        return wait.step();
+        wait.advance(seconds * SECOND, Long.MAX_VALUE);
+        return step();
     }
 
     private List<ReservationAction> read(long seconds, String text) {
         assertThat(at(seconds)).containsExactly(new Read());
         wait.found(text);
+        return step();
+    }
+
+    /** The stored tally can't be used here, which must change nothing. {@link TallyMachineTest} has it. */
+    private List<ReservationAction> step() {
+        wait.tally.failed("down");
         return wait.step();
     }
 }

@@ -14,6 +14,7 @@ import dev.highlander.internal.job.record.KeyRecords;
 import dev.highlander.internal.job.record.LastOutput;
 import dev.highlander.internal.request.Requester;
 import dev.highlander.internal.reservation.Reservation;
+import dev.highlander.internal.reservation.WaitTally;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.Stamp;
 import dev.highlander.jdbc.JdbcLocks;
@@ -120,6 +121,14 @@ class PromisedJobsTest {
         Promises.in("reservations.txt")
                 .areExactly(List.of(
                         id + " " + record.text(), id + " " + record.freed("b.1").text()));
+    }
+
+    @Test
+    void versions_go_on_with_each_others_waits() throws Exception {
+        WaitTally tally = new WaitTally(SharedRecord.nameOf("a reservation"), Duration.ofSeconds(30), 8, 9, 7);
+
+        assertThat(WaitTally.parse(tally.text())).contains(tally);
+        Promises.in("waits.txt").areExactly(List.of(WaitTally.idOf(Key.of("nightly export")) + " " + tally.text()));
     }
 
     @Test

@@ -20,6 +20,7 @@ import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.Requester;
 import dev.highlander.internal.request.Sentences;
 import dev.highlander.internal.reservation.Reservation;
+import dev.highlander.internal.reservation.WaitTally;
 import dev.highlander.internal.shared.KeyShelf;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
@@ -146,15 +147,19 @@ public final class Forget {
     /** Removes only a free record, because the node of any other may be cut off and still run. */
     private void forgetReservation(List<String> done, List<String> kept) throws InterruptedException {
         String id = Reservation.idOf(key);
-        String text = access.withJobRecords(KeyRecords::read)
-                .map(all -> all.texts().get(id))
-                .orElse("");
+        Map<String, String> texts =
+                access.withJobRecords(KeyRecords::read).map(KeyRecords::texts).orElse(Map.of());
+        String text = texts.getOrDefault(id, "");
         if (!Reservation.stored(key, text).isFree()) {
             kept.add(key + " stays reserved, so its next holder waits. If you know that the run is dead, use "
                     + Sentences.unreserve(key) + ".");
         } else if (!text.isEmpty()
                 && access.withJobRecords(store -> ((KeyShelf) store).replaceKeyRecord(id, text, ""))) {
             done.add("Removed the record of its last reservation.");
+            String tally = texts.get(WaitTally.idOf(key)); // is left if nobody waited when the key was freed
+            if (tally != null) {
+                access.withJobRecords(store -> ((KeyShelf) store).replaceKeyRecord(WaitTally.idOf(key), tally, ""));
+            }
         }
     }
 

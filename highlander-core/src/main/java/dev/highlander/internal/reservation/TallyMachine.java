@@ -1,0 +1,166 @@
+package dev.highlander.internal.reservation;
+
+import dev.highlander.internal.reservation.ReservationAction.ReadTally;
+import dev.highlander.internal.reservation.ReservationAction.WriteTally;
+import dev.highlander.internal.reservation.ReservationMachine.Reserving;
+import dev.highlander.internal.shared.SharedRecord;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * Decides what a {@link ReservationWait} takes over from earlier waits, and what it leaves to later ones: rules 10 and 11. It adds up
+ * times that each waiter has measured on its own monotonic clock, and stores the sum once a lease. The wait drives this machine.
+ *
+ * <p>This class is not final, so that tests can drop each rule.
+ */
+class TallyMachine implements ReservationAction.Answers {
+    /** The tally of an earlier wait of this process, whose text still stood at the time {@code at}. */
+    record Memory(WaitTally tally, long at) {
+        static final Memory NONE = new Memory(WaitTally.NONE, 0);
+    }
+
+    private final Reserving term;
+    private long now;
+
+    // The text with this hash had stood for so long at that time.
+    private String hash;
+    private long stood;
+    private long at;
+    private long reservingToken;
+
+    // The terms from the first to this one have only waited.
+    private long first;
+    private long previous;
+
+    // The record.
+    private String stored = "";
+    private boolean isKnown;
+    private boolean isAsking;
+    private boolean hasAnswer;
+    private long retryAt = Long.MIN_VALUE;
+
+    /**
+     * The time between two holds counts only since {@code connectedAt}. Before that, the holder may have renewed its reservation on a
+     * server that has since been replaced.
+     */
+    TallyMachine(Reserving term, OptionalLong previousToken, Memory memory, long connectedAt) {
+        this.term = term;
+        this.hash = memory.tally.hash();
+        this.stood = memory.tally.stood().toNanos();
+        this.at = Math.max(memory.at, connectedAt);
+        this.first = term.token();
+        this.previous = previousToken.orElse(0);
+        skip(memory.tally);
+    }
+
+    void advance(long time) {
+        now = time;
+    }
+
+    /** A read that was sent at {@code askedAt} has found {@code text}, which is the reservation of the term {@code token}. */
+    void saw(String text, long token, long askedAt) {
+        String seen = SharedRecord.nameOf(text);
+        if (!seen.equals(hash)) {
+            hash = seen;
+            stood = 0;
+            at = now;
+        } else if (askedAt > at) {
+            stood += askedAt - at;
+            at = askedAt;
+        }
+        reservingToken = token;
+    }
+
+    @Override
+    public void found(String text) {
+        if (isKnown) {
+            retryAt = now + term.lease().nanos(); // a write has met another text, or was refused
+        }
+        answered(true);
+        stored = text;
+        WaitTally other = WaitTally.parse(text).orElse(WaitTally.NONE);
+        if (other.hash().equals(hash) && now - other.stood().toNanos() < since()) {
+            stood = other.stood().toNanos();
+            at = now;
+        }
+        if (reservingToken < other.first()) { // none of them has started, or it would have freed this reservation
+            skip(other);
+        }
+    }
+
+    /** Rule 11. The row must have no gap, because a term that left no tally may be that of a node that ignores reservations. */
+    private void skip(WaitTally waiters) {
+        if (previous > 0
+                && waiters.first() <= previous
+                && previous <= waiters.last()
+                && waiters.last() < term.token()) {
+            first = waiters.first();
+            previous = waiters.previous();
+        }
+    }
+
+    @Override
+    public void written() {
+        answered(true);
+    }
+
+    @Override
+    public void failed(String why) {
+        answered(false);
+        retryAt = now + term.lease().nanos();
+    }
+
+    private void answered(boolean isStoredKnown) {
+        isAsking = false;
+        hasAnswer = true;
+        isKnown = isStoredKnown;
+    }
+
+    List<ReservationAction> step() {
+        if (isAsking || now < retryAt || (isKnown && !hasNews())) {
+            return List.of();
+        }
+        isAsking = true;
+        return List.of(isKnown ? write(memory().tally.text()) : new ReadTally());
+    }
+
+    /** A living holder renews more often than once a lease, so waiting for it costs only one write. */
+    private boolean hasNews() {
+        WaitTally old = WaitTally.parse(stored).orElse(WaitTally.NONE);
+        return old.last() != term.token()
+                || stood - (old.hash().equals(hash) ? old.stood().toNanos() : 0)
+                        >= term.lease().nanos();
+    }
+
+    /** Removes the record, because the wait is over. */
+    List<ReservationAction> end() {
+        return stored.isEmpty() ? List.of() : List.of(write(""));
+    }
+
+    private WriteTally write(String next) {
+        WriteTally write = new WriteTally(stored, next);
+        stored = next;
+        return write;
+    }
+
+    /** The time from which the wait for the latest text counts. */
+    long since() {
+        return at - stood;
+    }
+
+    /** Whether the first read has been answered, or has failed. */
+    boolean hasAnswer() {
+        return hasAnswer;
+    }
+
+    /** The previous token of the hold, without the terms that have only waited. */
+    OptionalLong previousToken() {
+        return previous == 0 ? OptionalLong.empty() : OptionalLong.of(previous);
+    }
+
+    /** True only as long as this term has not started. */
+    Memory memory() {
+        return new Memory(new WaitTally(hash, Duration.ofNanos(stood), first, term.token(), previous), at);
+    }
+}
