@@ -45,8 +45,8 @@ import picocli.CommandLine.Parameters;
                     + " output of the jobs goes to standard output, with the key before each line.",
             "",
             "SIGHUP reads the file again, and applies what has changed. A file with errors is refused, and the jobs go on."
-                    + " SIGTERM and SIGINT stop all jobs: each gets SIGTERM, and SIGKILL after its grace. To let scheduled"
-                    + " runs finish, drain the node first.%n",
+                    + " SIGTERM and SIGINT stop all jobs: each gets SIGTERM, and SIGKILL after its grace. A scheduled run"
+                    + " first has up to 30 s to finish, unless a second signal comes. For longer runs, drain the node first.%n",
         },
         exitCodeList = {
             "0:a signal has stopped the agent, or the file has passed --check",

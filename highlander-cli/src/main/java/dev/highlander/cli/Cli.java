@@ -109,6 +109,7 @@ final class Cli {
 
     private CommandLine described(Set<String> names) {
         CommandLine root = new CommandLine(new HighlanderCommand());
+        root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, HighlanderCommand::commandsByTask);
         commands.forEach((name, command) -> {
             if (names.contains(name)) {
                 Object made = command.get();

@@ -12,7 +12,8 @@ import picocli.CommandLine.Option;
             "Other nodes take over. The drain outlasts a restart if the lock service stores it, as SQL tables,"
                     + " Kubernetes, Redis, MongoDB, lock files and a Postgres with a ledger do.",
             "",
-            "A node that was given no name by --node goes by the name of its machine.%n",
+            "A node that was given no name by --node goes by the name of its machine. If a drained node never returns,"
+                    + " such as a pod that is replaced, end its drain with 'highlander forget --node NODE'.%n",
         },
         exitCodeList = {
             "0:the node runs nothing any more",

@@ -104,7 +104,7 @@ final class ForgetCommand extends RequestCommand implements Settings.Aware {
 
     /** The request also succeeds if it has only retired a dead standby. The job then keeps its output. */
     private void forgetFiles(Key forgotten) {
-        OutputFolder folder = new OutputFolder(outputs.directory(environment), where.namespace());
+        OutputFolder folder = outputs.folderOf(forgotten, where.namespace(), environment);
         List<Key> kept = LastOutput.placesOf(forgotten).stream()
                 .filter(each -> folder.read(each).isPresent())
                 .toList();

@@ -10,7 +10,9 @@ import dev.highlander.cli.place.Place;
 import dev.highlander.cli.report.Looks;
 import dev.highlander.internal.job.record.FailedRuns;
 import dev.highlander.internal.job.record.LastOutput;
+import dev.highlander.internal.request.Sentences;
 import dev.highlander.job.JobStatus;
+import dev.highlander.job.RunRecord;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.LocksUnavailableException;
@@ -86,7 +88,7 @@ final class LogsCommand extends PlaceCommand {
             throw FailedException.usage("There is no key. Give the key of a job.");
         }
         Place place = place();
-        OutputFolder folder = new OutputFolder(outputs.directory(environment), where.namespace());
+        OutputFolder folder = outputs.folderOf(wanted, where.namespace(), environment);
         Key kept = failed ? LastOutput.placeOfFailure(wanted) : wanted;
         List<FailedException> failures = new ArrayList<>();
         Optional<LastOutput> stored = tried(() -> place.output(kept), failures);
@@ -165,6 +167,9 @@ final class LogsCommand extends PlaceCommand {
         List<JobStatus> jobs =
                 place.history().only(Optional.of(key), Optional.empty()).jobs();
         if (!jobs.isEmpty()) {
+            if (failed) {
+                nameLostRun(jobs.get(0));
+            }
             return jobs.get(0).history().stream()
                     .filter(run -> run.began().isPresent() && (!failed || FailedRuns.hasFailedOrWasStopped(run)))
                     .findFirst()
@@ -175,6 +180,21 @@ final class LogsCommand extends PlaceCommand {
                 : place.held(key, gap -> tell("WARN", gap))
                         .flatMap(KeyDirectory.Entry::holder)
                         .map(holder -> new Start(holder.node(), holder.token(), Optional.empty(), Optional.empty()));
+    }
+
+    /** A lost run does not replace the kept failure, but it is probably the run that the user is looking for. */
+    private void nameLostRun(JobStatus job) {
+        job.history().stream()
+                .takeWhile(run -> !FailedRuns.hasFailedOrWasStopped(run))
+                .filter(run -> run.outcome() == RunRecord.Outcome.LOST)
+                .findFirst()
+                .ifPresent(run -> tell(
+                        "WARN",
+                        "The run of " + run.tick().truncatedTo(ChronoUnit.SECONDS) + " was lost on "
+                                + PrintableText.of(run.node()) + ", because " + run.detail()
+                                + ". That does not count as a failure, but "
+                                + Sentences.command("logs " + Sentences.word(job.key()))
+                                + " has its output until the next run."));
     }
 
     /** A terminal would obey the escape sequences in a job's output. */

@@ -1,7 +1,6 @@
 package dev.highlander.cli;
 
 import dev.highlander.cli.agent.OutputFiles;
-import dev.highlander.cli.agent.OutputFolder;
 import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.page.PageOptions;
@@ -67,8 +66,9 @@ final class PageCommand extends PlaceCommand {
         PageOptions.Access access = options.access();
         StatusServer server = HttpOptions.open(
                 address == null ? new InetSocketAddress(InetAddress.getLoopbackAddress(), PORT) : address);
-        OutputFolder folder = new OutputFolder(outputs.directory(environment), where.namespace());
-        PlaceSource source = new PlaceSource(place, folder, Optional.empty());
+
+        PlaceSource source =
+                new PlaceSource(place, key -> outputs.folderOf(key, where.namespace(), environment), Optional.empty());
         try (Page page = access.page(source, where.namespace(), ChronoUnit.FOREVER.getDuration())) {
             page.firstError().ifPresent(error -> {
                 throw new FailedException(ExitStatus.UNAVAILABLE, error);

@@ -324,10 +324,13 @@ class CliTest {
     }
 
     @Test
-    void help_has_a_line_for_each_command() {
+    void help_has_a_line_for_each_command_under_its_task() {
         run("--help");
 
-        assertThat(out()).containsPattern("Commands:\\R( {2}[a-z-]+ {2,}[A-Z].*\\.\\R){23}\\R");
+        assertThat(out()).containsPattern("(\\R[A-Z].*:\\R( {2}[a-z-]+ {2,}[A-Z].*\\.\\R)+){5}\\R");
+        assertThat(out().lines())
+                .filteredOn(line -> line.matches(" {2}[a-z-]+ {2,}[A-Z].*"))
+                .hasSize(23);
     }
 
     @ParameterizedTest

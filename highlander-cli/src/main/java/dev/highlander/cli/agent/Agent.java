@@ -12,6 +12,7 @@ import dev.highlander.internal.placement.Mobility;
 import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.internal.verdict.Listing;
+import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LocalLocks;
@@ -31,6 +32,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -114,7 +116,8 @@ public final class Agent {
         this.parts = parts;
 
         this.account = account;
-        this.publisher = new Publisher(parts, this::listing, this::isScheduled, this::claimed, this::renewTerms);
+        this.publisher =
+                new Publisher(parts, this::listing, this::isScheduled, this::claimed, this::moved, this::renewTerms);
         this.notices = new NoticeSender(
                 NoticeSender.LIMIT_SECONDS,
                 (key, line) -> parts.narrator.about(key.toString()).say(line),
@@ -267,14 +270,24 @@ public final class Agent {
         }
     }
 
-    /** Stops all jobs at the same time, and returns when their processes are dead and their keys are released. */
-    void stop() {
+    /**
+     * Stops all jobs at the same time, and returns when their processes are dead and their keys are released. Scheduled runs get a while to
+     * finish, unless {@code hurry} completes or the lock service is away. Their reservations end at once, because a kill may follow.
+     */
+    void stop(CompletableFuture<Void> hurry) {
         List<Slot> all;
         synchronized (this) {
             ending = true;
             all = List.copyOf(slots.values());
         }
-        all.forEach(slot -> slot.job.agentEnds());
+        Consumer<Condition> hurryIfAway = condition -> {
+            if (!condition.isReached()) {
+                hurry.complete(null);
+            }
+        };
+        var unusedUntilExit = parts.locks.listen(hurryIfAway);
+        hurryIfAway.accept(parts.locks.condition());
+        all.forEach(slot -> slot.job.agentEnds(hurry));
         closeQuietly(highlander);
         all.forEach(slot -> slot.singleton.closed().toCompletableFuture().join());
         var unused = CompletableFuture.allOf(
@@ -310,6 +323,17 @@ public final class Agent {
         Slot slot = slots.get(key.normal());
         return (job != null && job.timing().isPresent())
                 || (slot != null && slot.job.definition().timing().isPresent());
+    }
+
+    private synchronized void moved(Key key, String from) {
+        Slot slot = slots.get(key);
+        if (slot != null) {
+            slot.job
+                    .definition()
+                    .sameMachine()
+                    .flatMap(sharedKeys::tokenOf)
+                    .ifPresent(token -> slot.job.movedFrom(from, token));
+        }
     }
 
     private synchronized Set<Key> claimed() {

@@ -13,13 +13,16 @@ import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.run.ChangeHook;
 import dev.highlander.cli.run.Launch;
 import dev.highlander.internal.job.CommandRun;
+import dev.highlander.internal.job.record.FailedRuns;
 import dev.highlander.internal.job.record.Notice;
+import dev.highlander.internal.job.record.Suspicion;
 import dev.highlander.internal.placement.Mobility;
 import dev.highlander.internal.singleton.OfAgent;
 import dev.highlander.internal.singleton.SameMachineGroup;
 import dev.highlander.internal.verdict.Listing;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Run;
+import dev.highlander.job.RunRecord;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.CommandFailedException;
 import dev.highlander.supervisor.Shutdown;
@@ -28,11 +31,13 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** One version of one job, from the claim of its key to the end of its singleton. */
 final class AgentJob implements ScheduledCommand.Listener {
     private static final long OUTPUT_NANOS = 1_000_000_000L;
+    private static final long NOTICE_SECONDS = 3;
     /** A standby notices a free key within this time. */
     private static final Duration ASIDE = Duration.ofSeconds(2);
 
@@ -51,7 +56,9 @@ final class AgentJob implements ScheduledCommand.Listener {
     private volatile @Nullable ScheduledCommand scheduled;
     private volatile @Nullable Singleton singleton;
     private volatile Listing.Job listed;
-    private volatile Instant began = Instant.EPOCH;
+
+    /** Completes when the latest run has had its notice. In an outage, that may be just after the end of the singleton. */
+    private volatile CompletableFuture<Void> lastNotice = CompletableFuture.completedFuture(null);
 
     /** {@code whenListedAnew} runs after each change of {@link #listed()}. */
     AgentJob(Host.Setup setup, Agent.Parts parts, NoticeSender sender, Runnable whenListedAnew) {
@@ -60,7 +67,7 @@ final class AgentJob implements ScheduledCommand.Listener {
         this.listed = listed(job, Listing.Kind.READY, "");
         this.parts = parts;
         this.narrator = parts.narrator().about(job.key().toString());
-        this.notices = new JobNotices(job, sender);
+        this.notices = new JobNotices(job, parts.locks().node().name(), sender);
         this.surroundings = new JobSurroundings(setup, parts, narrator, this::holds, notices::copied);
         this.launch = job.child().launch(job.program(), job.words(), surroundings);
         GuardedCommand.Task task = GuardedCommand.Task.of(
@@ -181,25 +188,20 @@ final class AgentJob implements ScheduledCommand.Listener {
 
     @Override
     public void begins() {
-        began = Instant.now();
+        lastNotice = new CompletableFuture<>();
         pings.ifPresent(Pings::started);
     }
 
     /** A retry is left to another machine if one stands by, because the failure may be this machine's. */
     @Override
     public void ended(Run run, boolean succeeded) {
-        Instant since = began;
-        ((CommandRun) run)
-                .whenFailed(() ->
-                        parts.keeper().failed(job.key(), start -> !start.began().isBefore(since)));
+
         var unused = surroundings.flush();
         notices.ended(run);
         Timing timing = job.timing().orElseThrow();
         boolean hasTries =
                 !succeeded && !run.isByHand() && !((CommandRun) run).isStopped() && run.attempt() <= timing.retries();
-        if (!hasTries || timing.isRetryDisplaced(run.tick(), run.attempt(), began, Instant.now())) {
-            pings.ifPresent(monitor -> monitor.ended(succeeded));
-        }
+
         Singleton own = singleton;
         if (own != null && hasTries && job.sameMachine().isEmpty() && !job.keepsBackground()) {
             own.stepDown(ASIDE);
@@ -207,16 +209,39 @@ final class AgentJob implements ScheduledCommand.Listener {
     }
 
     @Override
-    public void recorded(Notice notice) {
+    public void noticed(Notice notice) {
         notices.give(notice, surroundings);
+        RunRecord run = notice.entry();
+        Instant began = run.began().orElse(null);
+        if (began == null) {
+            return;
+        }
+        if (notice.isNew() && FailedRuns.hasFailedOrWasStopped(run)) {
+            parts.keeper()
+                    .failed(
+                            job.key(),
+                            start -> start.token() == run.token()
+                                    && !start.began().isBefore(began));
+        }
+        if (notice.isGivenUp() || run.outcome() == RunRecord.Outcome.SUCCEEDED) {
+            pings.ifPresent(monitor -> monitor.ended(!notice.isGivenUp()));
+        }
+        lastNotice.complete(null);
     }
 
-    /** Stops a scheduled run, which the end of the singleton would wait for. */
-    void agentEnds() {
-        ScheduledCommand task = scheduled;
-        if (task != null) {
-            task.agentEnds();
-        }
+    @Override
+    public void suspected(Suspicion suspicion) {
+        notices.give(suspicion, surroundings);
+    }
+
+    /** The job has come from another machine, with the term {@code token} of its shared key. */
+    void movedFrom(String machine, long token) {
+        notices.moved(machine, token, surroundings);
+    }
+
+    /** Limits a scheduled run, which the end of the singleton would wait for. */
+    void agentEnds(CompletableFuture<Void> hurry) {
+        Optional.ofNullable(scheduled).ifPresent(task -> task.agentEnds(hurry));
     }
 
     void hurry() {
@@ -226,6 +251,7 @@ final class AgentJob implements ScheduledCommand.Listener {
     /** Call this after the end of the singleton. Blocks for the last script, and completes after the last ping and output. */
     CompletableFuture<?> finish() {
         launch.drain(OUTPUT_NANOS);
+        lastNotice.completeOnTimeout(null, NOTICE_SECONDS, TimeUnit.SECONDS).join();
         parts.keeper().closed(job.key());
         hook.ifPresent(ChangeHook::close);
         return CompletableFuture.allOf(

@@ -5,32 +5,43 @@ import dev.highlander.internal.access.LastTerm;
 import dev.highlander.internal.access.LastTerm.End;
 import dev.highlander.internal.access.NodeAccess;
 import dev.highlander.internal.job.record.KeyRecords;
+import dev.highlander.internal.request.NodeNames;
 import dev.highlander.internal.request.Requester;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
 import dev.highlander.spi.Access;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** The keys that this agent has claimed, with their latest terms. They are stored, so that they are missed if the agent dies. */
 final class AgentKeys {
     private final Agent.Parts parts;
     private final Supplier<Set<Key>> claimed;
     private final Runnable whenChanged;
+    private final BiConsumer<Key, String> whenMoved;
     private final Map<Key, LastTerm> terms = new ConcurrentHashMap<>();
 
     private volatile boolean hasStopped;
     private volatile boolean hasStore;
     private volatile List<LastTerm> replaced = List.of();
 
-    /** {@code whenChanged} runs when dead agents have been found, whose entries the next {@link #store} removes. */
-    AgentKeys(Agent.Parts parts, Supplier<Set<Key>> claimed, Runnable whenChanged) {
+    /**
+     * Creates the list, and stores nothing yet.
+     *
+     * @param whenChanged runs when dead agents have been found, whose entries the next {@link #store} removes
+     * @param whenMoved gets each key that has come here from another machine, with the name of that machine
+     */
+    AgentKeys(Agent.Parts parts, Supplier<Set<Key>> claimed, Runnable whenChanged, BiConsumer<Key, String> whenMoved) {
+        this.whenMoved = whenMoved;
         this.parts = parts;
         this.claimed = claimed;
         this.whenChanged = whenChanged;
@@ -72,10 +83,24 @@ final class AgentKeys {
                 Daemons.thread("highlander-replace", () -> findReplaced(records, keys))
                         .start();
             }
+            reportMoves(own, records.terms());
             records.publish(parts.file(), parts.locks().node().name(), own, this::hasEnded);
         });
         if (!replaced.isEmpty() && !hasStopped) {
             KeyRecords.read(store).ifPresent(records -> records.removeOutdated(replaced));
+        }
+    }
+
+    private void reportMoves(List<LastTerm> own, List<LastTerm> stored) {
+        Map<Key, List<LastTerm>> byKey = stored.stream().collect(Collectors.groupingBy(LastTerm::key));
+        for (LastTerm term : own) {
+            byKey.getOrDefault(term.key(), List.of()).stream()
+                    .max(Comparator.comparingLong(LastTerm::token))
+                    .filter(last -> 0 < last.token() && last.token() < term.token())
+                    .flatMap(LastTerm::node)
+                    .map(NodeNames::machineOf)
+                    .filter(machine -> !NodeNames.isCalled(parts.locks().node().name(), machine))
+                    .ifPresent(machine -> whenMoved.accept(term.key(), machine));
         }
     }
 

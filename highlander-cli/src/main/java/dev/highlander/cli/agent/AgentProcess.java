@@ -52,6 +52,8 @@ public final class AgentProcess {
     /** Completes with the exit status. */
     private final CompletableFuture<Integer> ends = new CompletableFuture<>();
 
+    private final CompletableFuture<Void> secondSignal = new CompletableFuture<>();
+
     /** The lock service of an agent, and its settings. */
     public record Connection(Place place, Namespace namespace, NodeOptions how) {}
 
@@ -115,21 +117,27 @@ public final class AgentProcess {
                     .say(
                             "HUP is ignored, so the job file can't be reloaded. Start the agent with setsid instead of nohup.");
         }
-        Signals.handle("TERM", signal -> ends.complete(ExitStatus.OK));
-        Signals.handle("INT", signal -> ends.complete(ExitStatus.OK));
+        Signals.handle("TERM", signal -> end());
+        Signals.handle("INT", signal -> end());
         parts.place().tellWait(locks, parts.narrator());
         follow(new FirstConnection(how.connectTimeout(parts.place())));
 
         int status = ends.join();
         parts.narrator().mention("stopping all jobs");
-        agent.stop();
+        agent.stop(secondSignal);
         parts.narrator().close();
         LogSetup.end();
         return status;
     }
 
+    private void end() {
+        if (!ends.complete(ExitStatus.OK)) {
+            secondSignal.complete(null);
+        }
+    }
+
     private void serve(Port port, Highlander highlander, AgentPage state, MetricsPage metrics) {
-        PlaceSource source = new PlaceSource(parts.place(), outputs, Optional.of(highlander));
+        PlaceSource source = new PlaceSource(parts.place(), key -> outputs, Optional.of(highlander));
         Page page = port.access.page(source, parts.namespace(), Page.LINGER_OF_NODE);
         port.server.add(port.access.routes(page, port.server));
         port.server.show(state, metrics);

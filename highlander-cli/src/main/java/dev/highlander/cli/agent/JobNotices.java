@@ -3,11 +3,15 @@ package dev.highlander.cli.agent;
 import dev.highlander.cli.agent.NoticeSender.Channel;
 import dev.highlander.cli.jobfile.JobDefinition;
 import dev.highlander.internal.job.record.Notice;
+import dev.highlander.internal.job.record.Suspicion;
 import dev.highlander.job.Run;
 import dev.highlander.job.RunRecord;
+import dev.highlander.job.RunRecord.Outcome;
+import dev.highlander.lock.Key;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the recorded outcomes of one job into mails and runs of {@code on-failure}. */
+/** Turns the outcomes and suspicions of one job into mails and runs of {@code on-failure}. */
 final class JobNotices {
     /** The script's output goes to the agent's log. */
     private static final String SHELL = "exec >&2; eval \"$1\"";
@@ -26,7 +30,9 @@ final class JobNotices {
             CompletableFuture.completedFuture(RunOutput.Copy.EMPTY);
 
     private final JobDefinition job;
+    private final String node;
     private final NoticeSender sender;
+    private final SilentFailures silent;
 
     // Guarded by this.
     private @Nullable RunOutput present;
@@ -35,7 +41,10 @@ final class JobNotices {
 
     private record Try(Instant tick, int attempt, boolean byHand) {}
 
-    JobNotices(JobDefinition job, NoticeSender sender) {
+    JobNotices(JobDefinition job, String node, NoticeSender sender) {
+        this.node = node;
+        this.silent =
+                new SilentFailures(job.timing().map(JobDefinition.Timing::zone).orElse(ZoneOffset.UTC));
         this.job = job;
         this.sender = sender;
     }
@@ -62,7 +71,7 @@ final class JobNotices {
         JobDefinition.Audience audience = job.audience();
         boolean mailsOutput =
                 !audience.mailsOnlyFailures() && notice.entry().began().isPresent();
-        if (notice.isNew() && !audience.mailTo().isEmpty() && (notice.isFailure() || mailsOutput)) {
+        if (notice.isNew() && !audience.mailTo().isEmpty() && (isBadNews(notice) || mailsOutput)) {
             sender.send(Channel.mailOf(job.key()), () -> mail(notice, output.join(), surroundings));
         }
         if (notice.isGivenUp() && audience.onFailure().isPresent()) {
@@ -79,6 +88,32 @@ final class JobNotices {
         }
     }
 
+    private static boolean isBadNews(Notice notice) {
+        return notice.isFailure() || notice.entry().outcome() == Outcome.UNKNOWN;
+    }
+
+    void give(Suspicion suspicion, JobSurroundings surroundings) {
+        List<String> to = job.audience().mailTo();
+        boolean isOfAllJobs = suspicion.kind() == Suspicion.Kind.OUTAGE;
+        send(
+                Mail.of(job.key(), node, suspicion),
+                isOfAllJobs ? sender.untold(to, suspicion.kind(), suspicion.since()) : to,
+                surroundings);
+    }
+
+    void moved(String from, long token, JobSurroundings surroundings) {
+        Key shared = job.sameMachine().orElseThrow();
+        send(Mail.ofMove(shared, from, node), sender.untold(job.audience().mailTo(), shared, token), surroundings);
+    }
+
+    private void send(Mail mail, List<String> to, JobSurroundings surroundings) {
+        if (!to.isEmpty()) {
+            sender.send(
+                    Channel.mailOf(job.key()),
+                    () -> Optional.of(surroundings.startMail(Mail.command(to), mail.text(to, RunOutput.Copy.EMPTY))));
+        }
+    }
+
     private synchronized CompletableFuture<RunOutput.Copy> outputOf(Notice notice) {
         Try run = new Try(
                 notice.entry().tick(), notice.entry().attempt(), notice.entry().byHand());
@@ -91,12 +126,20 @@ final class JobNotices {
 
     private Optional<Process> mail(Notice notice, RunOutput.Copy output, JobSurroundings surroundings)
             throws IOException {
-        if (!notice.isFailure() && output.bytes().length == 0) {
+        boolean isSilent = output.bytes().length == 0;
+        boolean isLimited = isSilent
+                && notice.entry().outcome() == Outcome.FAILED
+                && !job.audience().mailsOnlyFailures();
+        if (isLimited ? silent.leavesOut(notice) : isSilent && !isBadNews(notice)) {
             return Optional.empty();
         }
         List<String> to = job.audience().mailTo();
-        byte[] text = Mail.text(job.key().toString(), to, notice, output);
-        return Optional.of(surroundings.startMail(Mail.command(to), text));
+        Mail mail = Mail.of(job.key(), notice, isLimited ? silent.remark(notice) : "");
+        Process sendmail = surroundings.startMail(Mail.command(to), mail.text(to, output));
+        if (isLimited) {
+            silent.mailed(notice, () -> !sendmail.isAlive() && sendmail.exitValue() == 0);
+        }
+        return Optional.of(sendmail);
     }
 
     private Map<String, String> facts(RunRecord entry) {

@@ -9,12 +9,10 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Takes the output of one start of a command: passes its lines to the log, and its bytes to the keeper. A flood costs only this command: its
- * lines are left out of the log, and it is slowed down.
+ * Takes the output of one start of a command: passes its lines to the log, and its bytes to the keeper. A command that floods the log is
+ * slowed down.
  */
 final class JobOutput extends OutputStream {
-    static final int LINES_AT_ONCE = 2_000;
-    static final int LINES_PER_SECOND = 200;
 
     private static final int LONGEST_LINE = 8 * 1024;
     /** About 8 MB a second. */
@@ -31,8 +29,6 @@ final class JobOutput extends OutputStream {
 
     // Used by the thread that reads the command's output.
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
-    /** The time up to which the logged lines have used the allowance. */
-    private long linesUntil;
 
     private long bytesUntil;
     private long dropped;
@@ -45,7 +41,7 @@ final class JobOutput extends OutputStream {
         this.kept = kept;
         this.clock = clock;
         long now = clock.getAsLong();
-        linesUntil = now;
+
         bytesUntil = now;
         reportAt = now;
     }
@@ -60,11 +56,13 @@ final class JobOutput extends OutputStream {
         long now = clock.getAsLong();
         kept.write(bytes, from, length);
         int start = from;
+        long cost = length;
         for (int at = from; at < from + length; at++) {
             boolean isLong = line.size() + at - start >= LONGEST_LINE && (bytes[at] & 0xC0) != 0x80;
             if (bytes[at] == '\n' || isLong || line.size() + at - start >= 2 * LONGEST_LINE) {
                 line.write(bytes, start, at - start);
-                endLine(now);
+                endLine();
+                cost += OutputLog.OVERHEAD;
                 start = bytes[at] == '\n' ? at + 1 : at;
             }
         }
@@ -72,16 +70,12 @@ final class JobOutput extends OutputStream {
         if (now - reportAt >= 0) {
             report(now);
         }
-        bytesUntil = Math.max(bytesUntil - now, 0) + now + length * NANOS_PER_BYTE;
+        bytesUntil = Math.max(bytesUntil - now, 0) + now + cost * NANOS_PER_BYTE;
         LockSupport.parkNanos(bytesUntil - now - SECOND);
     }
 
-    private void endLine(long now) {
-        long used = Math.max(linesUntil - now, 0);
-        if (used < LINES_AT_ONCE * SECOND / LINES_PER_SECOND
-                && log.offer(key, line.toString(StandardCharsets.UTF_8).stripTrailing())) {
-            linesUntil = now + used + SECOND / LINES_PER_SECOND;
-        } else {
+    private void endLine() {
+        if (!log.offer(key, line.toString(StandardCharsets.UTF_8).stripTrailing())) {
             dropped++;
         }
         line.reset();
@@ -90,8 +84,9 @@ final class JobOutput extends OutputStream {
     private void report(long now) {
         if (dropped > 0) {
             log.countDropped(dropped);
-            news.accept(dropped + " lines of output are left out of the log, since they came faster than "
-                    + LINES_PER_SECOND + " a second or than the log is read. Let the job write to a file.");
+            news.accept(
+                    dropped
+                            + " lines of output are left out of the log, since they came faster than the log is read. Let the job write to a file.");
             dropped = 0;
             reportAt = now + REPORT_EVERY;
         }
@@ -101,7 +96,7 @@ final class JobOutput extends OutputStream {
     public void close() {
         long now = clock.getAsLong();
         if (line.size() > 0) {
-            endLine(now);
+            endLine();
         }
         report(now);
     }

@@ -5,9 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.highlander.cli.jobfile.JobDefinition;
 import dev.highlander.internal.job.record.Notice;
+import dev.highlander.internal.job.record.Suspicion;
+import dev.highlander.internal.request.NodeNames;
+import dev.highlander.internal.request.Sentences;
 import dev.highlander.job.RunRecord;
+import dev.highlander.lock.Key;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -18,8 +23,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The mail about one outcome. Unlike cron's, it does not show the command, which may hold secrets. */
-public final class Mail {
+/** A mail about a job. Unlike cron's, it does not show the command, which may hold secrets. */
+public record Mail(String subject, String facts) {
     /** The path is fixed, so that no variable chooses the program. */
     private static final String SENDMAIL = "/usr/sbin/sendmail";
 
@@ -28,8 +33,6 @@ public final class Mail {
     private static final Pattern WORD = Pattern.compile("(?s).{1,9}");
 
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
-
-    private Mail() {}
 
     /** Why this machine can't send the mail of {@code job}, as far as that is known without trying. */
     public static Optional<String> hindrance(JobDefinition job) {
@@ -46,13 +49,52 @@ public final class Mail {
                 .toList();
     }
 
-    /** Sendmail adds the sender and the date. */
-    static byte[] text(String key, List<String> recipients, Notice notice, RunOutput.Copy output) {
+    static Mail of(Key key, Notice notice, String remark) {
         RunRecord entry = notice.entry();
         String outcome = entry.outcome().name().toLowerCase(Locale.ROOT).replace('_', ' ');
         String subject = key + " on " + entry.node() + ": " + outcome;
-        String facts = subject + (entry.detail().isEmpty() ? "" : " (" + entry.detail() + ")") + "\n" + occasion(entry)
-                + (notice.isFailure() && !notice.isGivenUp() ? " A retry is planned." : "")
+        return new Mail(
+                subject,
+                subject + (entry.detail().isEmpty() ? "" : " (" + entry.detail() + ")") + "\n" + occasion(entry)
+                        + (notice.isFailure() && !notice.isGivenUp() ? " A retry is planned." : "") + remark);
+    }
+
+    static Mail of(Key key, String node, Suspicion suspicion) {
+        Instant since = suspicion.since().truncatedTo(ChronoUnit.SECONDS);
+        Instant tick = suspicion.tick().truncatedTo(ChronoUnit.SECONDS);
+        return switch (suspicion.kind()) {
+            case HANGS -> new Mail(key + " on " + node + ": hangs", """
+                    The run that began at %1$s has not ended, and no later tick can begin until it does.
+                    If it rightly takes this long, give the job a time-limit. Otherwise read its output, and end it:
+
+                      highlander logs %2$s
+                      highlander stop %2$s""".formatted(since, Sentences.word(key)));
+            case OUTAGE -> new Mail(node + " can't use the lock service", """
+                    %s was due at %s, but %s has been unable to use the lock service since %s.
+                    None of its jobs runs, unless another agent has taken over. This is its only mail about this outage.
+                    Its log has the cause. After the repair, see which ticks were missed:
+
+                      highlander status""".formatted(key, tick, node, since));
+            case OVERDUE -> new Mail(key + " on " + node + ": overdue", """
+                    No agent has begun the tick of %s, for example because all are drained. See why:
+
+                      highlander status --key %s""".formatted(tick, Sentences.word(key)));
+        };
+    }
+
+    static Mail ofMove(Key shared, String from, String node) {
+        String to = NodeNames.machineOf(node);
+        return new Mail(shared + " has moved from " + from + " to " + to, """
+                The jobs of %1$s now run on %2$s, but the files that they have written are still on %3$s.
+                If one job needs the file of another, run the first one again, or move the jobs back:
+
+                  highlander move %4$s --to %5$s""".formatted(
+                        shared, to, from, Sentences.word(shared), Sentences.word(from)));
+    }
+
+    /** Sendmail adds the sender and the date. */
+    byte[] text(List<String> recipients, RunOutput.Copy output) {
+        String body = facts
                 + (output.leftOut() > 0 ? "\nThe first " + output.leftOut() + " bytes of the output are left out." : "")
                 + "\n\n";
         return String.join(
@@ -64,7 +106,7 @@ public final class Mail {
                         "Content-Type: text/plain; charset=UTF-8",
                         "Content-Transfer-Encoding: quoted-printable",
                         "",
-                        quoted(facts.getBytes(UTF_8)) + quoted(output.bytes()))
+                        quoted(body.getBytes(UTF_8)) + quoted(output.bytes()))
                 .getBytes(US_ASCII);
     }
 

@@ -6,6 +6,7 @@ import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Key;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -45,6 +46,9 @@ final class NoticeSender {
 
     private final Set<Channel> failing = new LinkedHashSet<>();
 
+    /** The latest episode that each recipient was told of, by topic and recipient. */
+    private final Map<List<?>, Object> episodes = new HashMap<>();
+
     /** The notices of one channel keep their order. */
     record Channel(Key key, String setting) {
         static Channel mailOf(Key key) {
@@ -82,6 +86,13 @@ final class NoticeSender {
         }
         jobs.forEach(job -> Mail.hindrance(job).ifPresent(why -> failed(Channel.mailOf(job.key()), why)));
         whenChanged.run();
+    }
+
+    /** Returns the recipients whom no job has told of this episode yet, and counts them as told. */
+    synchronized List<String> untold(List<String> recipients, Object topic, Object episode) {
+        List<String> untold = new ArrayList<>(recipients);
+        untold.removeIf(recipient -> episode.equals(episodes.put(List.of(topic, recipient), episode)));
+        return untold;
     }
 
     /** Returns at once. */

@@ -6,20 +6,25 @@ import java.io.PrintStream;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Writes the lines of all jobs to the agent's standard output. It has its own thread, so that a slow reader blocks no job. */
+/** Writes the lines of all jobs to the agent's standard output. It has its own thread, so that a stuck reader blocks no job. */
 public final class OutputLog {
     private static final int MOST_WAITING_CHARS = 1 << 20;
     /** The memory of a waiting line beside its text, so that empty lines count too. */
-    private static final int OVERHEAD = 64;
+    static final int OVERHEAD = 64;
 
     private final PrintStream out;
     private final LogFormat format;
     private final AtomicInteger waitingChars = new AtomicInteger();
     private final AtomicLong dropped = new AtomicLong();
     private final ExecutorService thread = Executors.newSingleThreadExecutor(Daemons.factory("highlander-output"));
+
+    // Guarded by this.
+    private CompletableFuture<?> emptied = CompletableFuture.completedFuture(null);
+    private CompletableFuture<?> patience = emptied;
 
     public OutputLog(PrintStream out, LogFormat format) {
         this.out = out;
@@ -29,6 +34,9 @@ public final class OutputLog {
     /** Returns false if the reader is too slow for this line. */
     boolean offer(String key, String line) {
         int size = line.length() + OVERHEAD;
+        if (waitingChars.get() + size > MOST_WAITING_CHARS) {
+            room().join();
+        }
         if (waitingChars.addAndGet(size) > MOST_WAITING_CHARS) {
             waitingChars.addAndGet(-size);
             return false;
@@ -38,6 +46,15 @@ public final class OutputLog {
             waitingChars.addAndGet(-size);
         });
         return true;
+    }
+
+    /** A burst waits for the reader, but for at most a second until that has caught up. */
+    private synchronized CompletableFuture<?> room() {
+        if (emptied.isDone()) {
+            emptied = flushed();
+            patience = emptied.copy().completeOnTimeout(null, 1, TimeUnit.SECONDS);
+        }
+        return patience;
     }
 
     void countDropped(long lines) {

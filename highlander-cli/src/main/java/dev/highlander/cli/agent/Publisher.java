@@ -17,6 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -64,8 +65,9 @@ final class Publisher {
             Supplier<Listing> listing,
             Predicate<Key> isScheduled,
             Supplier<Set<Key>> claimed,
+            BiConsumer<Key, String> whenMoved,
             Runnable renewTerms) {
-        this.keys = new AgentKeys(parts, claimed, this::jobsChanged);
+        this.keys = new AgentKeys(parts, claimed, this::jobsChanged, whenMoved);
         this.renewTerms = renewTerms;
         this.parts = parts;
         this.listing = listing;

@@ -2,6 +2,7 @@ package dev.highlander.cli.agent;
 
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
+import dev.highlander.Term;
 import dev.highlander.cli.jobfile.JobDefinition;
 import dev.highlander.internal.placement.Mobility;
 import dev.highlander.internal.placement.Placement;
@@ -11,6 +12,7 @@ import dev.highlander.lock.Key;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Claims the key of each {@code same-machine} for as long as this agent has one of its jobs. Used under the agent's lock. */
@@ -27,6 +29,11 @@ final class SameMachineKeys {
 
     SameMachineGroup named(Key name) {
         return machines.computeIfAbsent(name, SameMachineGroup::new);
+    }
+
+    /** The token of the shared key's term on this agent, if it has one. */
+    Optional<Long> tokenOf(Key name) {
+        return Optional.ofNullable(claimed.get(name)).flatMap(Singleton::term).map(Term::token);
     }
 
     /**

@@ -8,7 +8,9 @@ import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.run.Launch;
 import dev.highlander.internal.job.CommandRun;
 import dev.highlander.internal.job.CutShortException;
+import dev.highlander.internal.job.OpenJob;
 import dev.highlander.internal.job.record.Notice;
+import dev.highlander.internal.job.record.Suspicion;
 import dev.highlander.job.JobTask;
 import dev.highlander.job.Run;
 import dev.highlander.lock.Lease;
@@ -21,6 +23,8 @@ import dev.highlander.time.DurationText;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -38,6 +42,9 @@ final class ScheduledCommand implements JobTask, Notice.Listener {
     /** Background work may keep the output open, so there is no end to wait for. */
     private static final long OPEN_OUTPUT_NANOS = 100_000_000L;
 
+    /** The units allow a stop 90 s, of which the records, the release and the notices may need 20. */
+    private static final Duration STOP_LIMIT = Duration.ofSeconds(70);
+
     private final JobDefinition job;
     private final GuardedCommand command;
     private final Launch launch;
@@ -45,12 +52,12 @@ final class ScheduledCommand implements JobTask, Notice.Listener {
     private final Narrator narrator;
     private final Listener listener;
     /** Wakes the thread of the present run. Each run has its own, so that no callbacks pile up. */
-    private volatile CompletableFuture<Void> wake = new CompletableFuture<>();
+    private volatile CompletableFuture<Void> wake = CompletableFuture.completedFuture(null);
 
     private volatile boolean agentEnds;
     private volatile boolean isHurried;
 
-    /** Hears of each run on its thread, and of each outcome once it is recorded. */
+    /** Hears of each run on its thread, and gets the notices of its job. */
     interface Listener extends Notice.Listener {
         void begins();
 
@@ -72,10 +79,26 @@ final class ScheduledCommand implements JobTask, Notice.Listener {
         this.listener = listener;
     }
 
-    /** Stops the present run, and any later one. */
-    void agentEnds() {
-        agentEnds = true;
-        wake.complete(null);
+    /** Stops the present run and any later one, after {@link #timeToFinish} or when {@code hurry} completes. */
+    void agentEnds(CompletableFuture<Void> hurry) {
+        Duration time = timeToFinish(job.child().grace(), job.keepsBackground());
+        if (!wake.isDone() && !hurry.isDone() && !time.isZero()) {
+            narrator.say("the run has " + DurationText.of(time) + " to finish. A second signal stops it now.");
+        }
+        var unused = hurry.copy()
+                .completeOnTimeout(null, time.toNanos(), TimeUnit.NANOSECONDS)
+                .thenRun(() -> {
+                    agentEnds = true;
+                    wake.complete(null);
+                });
+    }
+
+    /** The background work of earlier runs is stopped after the last run, and so takes a second grace. */
+    static Duration timeToFinish(Duration grace, boolean keepsBackground) {
+        Duration left = STOP_LIMIT.minus(grace.multipliedBy(keepsBackground ? 2 : 1));
+        return left.isNegative()
+                ? Duration.ZERO
+                : Collections.min(List.of(left, Duration.ofNanos(OpenJob.DEFAULT_GRACE.nanos())));
     }
 
     /** Stops the present run, for a drain that must not wait. */
@@ -92,13 +115,19 @@ final class ScheduledCommand implements JobTask, Notice.Listener {
             once(run);
             succeeded = true;
         } finally {
+            wake.complete(null);
             listener.ended(run, succeeded);
         }
     }
 
     @Override
-    public void recorded(Notice notice) {
-        listener.recorded(notice);
+    public void noticed(Notice notice) {
+        listener.noticed(notice);
+    }
+
+    @Override
+    public void suspected(Suspicion suspicion) {
+        listener.suspected(suspicion);
     }
 
     private void once(Run run) throws Exception {

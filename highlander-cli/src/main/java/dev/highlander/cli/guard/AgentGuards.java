@@ -134,5 +134,6 @@ public final class AgentGuards {
     /** Ends each guard if all its commands have ended. Otherwise it kills them when this process ends. */
     public synchronized void close() {
         present.values().forEach(SharedGuard::close);
+        present.values().forEach(SharedGuard::awaitEndIfClosed);
     }
 }

@@ -65,6 +65,9 @@ interface Guard {
     /** Tells the guard that nothing is left to guard. */
     default void done() {}
 
+    /** Call this after {@link #done}, before this process ends. Returns when the guard has ended or was killed. */
+    default void awaitEnd() {}
+
     /** Makes the guard kill the command, and returns when all of its processes are dead. */
     default void strike() throws InterruptedException {}
 }

@@ -32,6 +32,7 @@ final class GuardProcess {
 
     private static final System.Logger LOG = System.getLogger("dev.highlander.cli");
     private static final long LAST_WORDS_MILLIS = 200;
+    private static final long END_SECONDS = 2;
 
     private final Process process;
     private final OutputStream orders;
@@ -139,6 +140,13 @@ final class GuardProcess {
             LOG.log(Level.DEBUG, "The guard is gone.", e);
         }
         process.waitFor();
+    }
+
+    /** Kills the guard unless it ends soon. On a busy machine, its last order may wait behind many outdated deadlines. */
+    void awaitEnd() {
+        if (!Program.endsWithin(process, END_SECONDS)) {
+            LOG.log(Level.DEBUG, "The guard was killed, because it was behind with its orders.");
+        }
     }
 
     @Override

@@ -111,6 +111,12 @@ final class SharedGuard {
         }
     }
 
+    void awaitEndIfClosed() {
+        if (isClosed) {
+            guard.awaitEnd();
+        }
+    }
+
     private final class Share implements Guard {
         private final long run = runs.begin();
         private final CompletableFuture<String> failed = new CompletableFuture<>();

@@ -90,6 +90,11 @@ final class ShellGuard implements Guard {
     }
 
     @Override
+    public void awaitEnd() {
+        process.awaitEnd();
+    }
+
+    @Override
     public void strike() throws InterruptedException {
         process.strike();
     }

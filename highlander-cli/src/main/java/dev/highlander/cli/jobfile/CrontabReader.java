@@ -35,6 +35,8 @@ final class CrontabReader {
     private static final Pattern USER_NAME = Pattern.compile(
             "(?!(cd|if|for|while|case|set|exec|eval|export|source|command|umask|ulimit|highlander)$)[A-Za-z_][\\w.-]*");
 
+    private static final Pattern DUMP = Pattern.compile("\\b(mysqldump|mariadb-dump)\\b");
+
     private static final Set<String> OF_CRON =
             Set.of("MAILFROM", "CONTENT_TYPE", "CONTENT_TRANSFER_ENCODING", "RANDOM_DELAY");
     private static final Set<String> OF_RUN =
@@ -49,9 +51,10 @@ final class CrontabReader {
             "Unlike cron, a job skips a tick while its previous run goes on, so give each job a time-limit. Add"
                     + " overlap: wait to run that tick afterwards.",
             "Only the exit status makes a run fail, so pg_dump | gzip succeeds even if pg_dump fails. Run such a line"
-                    + " with bash -o pipefail.",
-            "Unlike cron, the agent does not read /etc/environment or limits.conf. If a line needs them, use environment-file"
-                    + " and the limits of the agent's unit.");
+                    + " with bash -o pipefail. And test && work fails whenever there is no work, so write: if test; then work; fi",
+            "Unlike under cron, a job gets neither the variables of /etc/environment or of its container, nor the limits of limits.conf."
+                    + " If a line needs them, add \"environment-file: /etc/environment\" to defaults, write the container's variables"
+                    + " to that file, and set the limits in the agent's unit.");
 
     private final String file;
     private final String user;
@@ -151,25 +154,24 @@ final class CrontabReader {
         if (!Values.VARIABLE.matcher(name).matches()) {
             remarks.add(
                     line, "The variable is dropped, because its name is not valid in a shell. " + Values.VARIABLE_RULE);
-        } else if (name.equals("MAILTO")) {
+            return;
+        }
+        variables.put(name, value);
+        if (name.equals("MAILTO")) {
             mailTo = Optional.of(recipients(line, value));
         } else if (OF_CRON.contains(name)) {
             remarks.add(
                     line,
-                    name + " is dropped. "
+                    name + " reaches only the commands. "
                             + (name.equals("RANDOM_DELAY")
                                     ? "Jobs start at their ticks, so change the minutes to spread them."
                                     : "The agent's mail comes from the job's user, as plain text in UTF-8."));
-        } else {
-            variables.put(name, value);
-            if (OF_RUN.contains(name)) {
-                remarks.add(
-                        line, name + " is left out of the jobs' environment, because it is an option of highlander.");
-            } else if (name.equals("CRON_TZ")) {
-                remarks.add(
-                        line,
-                        "CRON_TZ becomes the zone of the next jobs. Debian's cron ignores it, so correct zone if the lines ran there.");
-            }
+        } else if (OF_RUN.contains(name)) {
+            remarks.add(line, name + " is left out of the jobs' environment, because it is an option of highlander.");
+        } else if (name.equals("CRON_TZ")) {
+            remarks.add(
+                    line,
+                    "CRON_TZ becomes the zone of the next jobs. Debian's cron ignores it, so correct zone if the lines ran there.");
         }
     }
 
@@ -236,6 +238,12 @@ final class CrontabReader {
             checkOptionsOfCron(line, said);
             command(job, line, said);
             mail(job, line, hasUser ? line.user() : user, said);
+            if (DUMP.matcher(text).find()
+                    && !text.contains("--single-transaction")
+                    && !text.contains("--skip-lock-tables")) {
+                said.add(
+                        "This dump locks its tables. If the keys are in that database, add --single-transaction, or a long dump stops all jobs, and itself.");
+            }
             if (text.contains("\\\\")) {
                 said.add(
                         "Two backslashes in the command become one, as in Debian's cron. Double them again if your cron keeps both.");
@@ -351,7 +359,7 @@ final class CrontabReader {
             job.set(Setting.WORKING_DIRECTORY, variables.get("HOME")); // Cron starts there.
         }
         variables.forEach((name, value) -> {
-            if (!OF_RUN.contains(name) && !name.equals("CRON_TZ")) {
+            if (!OF_RUN.contains(name)) {
                 job.environment.put(name, ImportedJob.scalar(value));
             }
         });

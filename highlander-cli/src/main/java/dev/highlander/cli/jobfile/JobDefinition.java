@@ -7,7 +7,6 @@ import dev.highlander.lock.Key;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
@@ -83,16 +82,5 @@ public record JobDefinition(
             Optional<Duration> catchUp,
             JobSpec.Overlap overlap,
             boolean startedByAnybody,
-            Optional<URI> ping) {
-        /** Whether a later tick takes the place of the retry that would follow a failed try of {@code tick}. */
-        public boolean isRetryDisplaced(Instant tick, int attempt, Instant began, Instant ended) {
-            // Only a first try skips the ticks that are due while it runs.
-            Instant passed = overlap == JobSpec.Overlap.SKIP && attempt == 1 ? ended : began;
-            Optional<Instant> next = schedule.next(tick);
-            while (next.isPresent() && !next.get().isAfter(passed)) {
-                next = schedule.next(next.get());
-            }
-            return next.isPresent() && !next.get().isAfter(ended.plus(retryPause));
-        }
-    }
+            Optional<URI> ping) {}
 }

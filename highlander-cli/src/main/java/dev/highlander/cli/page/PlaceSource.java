@@ -14,15 +14,17 @@ import dev.highlander.page.internal.Source;
 import dev.highlander.spi.Access;
 import dev.highlander.spi.OutputStore;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
  * Reads the lock service as {@code highlander status} does. A reading never uses the connection that holds an agent's keys.
  *
- * @param folder has the output of this machine's jobs
+ * @param folder finds the output of a job of this machine
  * @param agent the agent that serves the page, if there is one
  */
-public record PlaceSource(Place place, OutputStore folder, Optional<Highlander> agent) implements Source {
+public record PlaceSource(Place place, Function<Key, OutputStore> folder, Optional<Highlander> agent)
+        implements Source {
     @Override
     public Access open() {
         return ask(place::visit);
@@ -45,7 +47,7 @@ public record PlaceSource(Place place, OutputStore folder, Optional<Highlander> 
 
     @Override
     public Optional<LastOutput> output(Key key, String job) {
-        return ask(() -> place.output(key)).or(() -> LastOutput.read(folder, key));
+        return ask(() -> place.output(key)).or(() -> LastOutput.read(folder.apply(key), key));
     }
 
     private static <T> T ask(Supplier<T> question) {

@@ -88,8 +88,7 @@ class AgentTablesTest extends Agents {
         agent.awaitOutCount("cret", 2);
         startByHand("report");
         agent.awaitOut("report: up");
-        agent.signal("TERM");
-        assertThat(agent.await()).isZero();
+        stopAtOnce(agent);
         assertThat(execute("select count(*) from highlander_outputs")).isEqualTo("1");
         assertThat(Path.of(outputOf("a"))).isDirectoryNotContaining("glob:**/relay*");
         assertThat(logs(0, "report", "b")).contains("last words");
@@ -171,8 +170,7 @@ class AgentTablesTest extends Agents {
         for (String key : causes.keySet()) {
             agent.awaitOut(key + ": fine");
         }
-        agent.signal("TERM"); // the run of orders is lost, which is not a failure
-        assertThat(agent.await()).isZero();
+        stopAtOnce(agent); // the run of orders is lost, which is not a failure
 
         causes.forEach((key, cause) -> assertThat(askHere("logs", key, "--failed", "--output-directory", outputOf("b")))
                 .contains(cause));

@@ -129,6 +129,14 @@ public abstract class Agents {
                 .untilAsserted(assertion);
     }
 
+    /** Ends an agent without the wait for its runs. Two signals in a row might arrive as one. */
+    protected static void stopAtOnce(Wrapper agent) throws IOException, InterruptedException {
+        agent.signal("TERM");
+        agent.awaitErr("A second signal");
+        agent.signal("TERM");
+        assertThat(agent.await()).isZero();
+    }
+
     protected final void startByHand(String key) {
         eventually(() -> askHere("start", key));
     }

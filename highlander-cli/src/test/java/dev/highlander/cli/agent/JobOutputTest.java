@@ -11,7 +11,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class JobOutputTest {
@@ -53,14 +52,21 @@ class JobOutputTest {
     }
 
     @Test
-    void a_flood_is_counted_and_the_allowance_returns() throws IOException {
-        write("x\n".repeat(JobOutput.LINES_AT_ONCE + 500));
-        now += TimeUnit.SECONDS.toNanos(1);
-        write("y\n".repeat(JobOutput.LINES_PER_SECOND + 7));
+    void a_long_listing_reaches_the_log_whole() throws IOException {
+        write("copied /srv/files/000001.jpg\n".repeat(10_000));
 
-        assertThat(logged()).hasSize(JobOutput.LINES_AT_ONCE + JobOutput.LINES_PER_SECOND);
-        assertThat(log.dropped()).isEqualTo(507);
-        assertThat(news).hasSize(2).first().asString().startsWith("500 lines");
+        assertThat(logged()).hasSize(10_000);
+        assertThat(news).isEmpty();
+    }
+
+    @Test
+    void lines_that_nobody_reads_are_counted_and_do_not_block_the_job() throws IOException {
+        synchronized (written) { // blocks the thread of the log
+            write("x\n".repeat(20_000));
+        }
+
+        assertThat(logged().size() + log.dropped()).isEqualTo(20_000);
+        assertThat(news).singleElement().asString().startsWith(log.dropped() + " lines");
     }
 
     @Test

@@ -9,9 +9,12 @@ import dev.highlander.cli.run.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -37,19 +40,30 @@ class MailTest extends Agents {
             exec env --default-signal=HUP "$@"
             """;
 
+    private Path dma;
+
+    @BeforeEach
+    void needDma() throws Exception {
+        Machine.assumeRoot();
+        Optional<Path> found = Program.find("dma", System.getenv());
+        assumeTrue(found.isPresent(), "There is no dma on the PATH (Debian's package dma has it).");
+        dma = found.get();
+        Machine.assumeWorks("unshare", "-mn", "sh", "-c", ISOLATE, directory.toString(), "true");
+    }
+
+    private Wrapper isolated(String node) throws IOException {
+        return agentBy(List.of("unshare", "-mn", "sh", "-c", ISOLATE, directory.toString()), node);
+    }
+
     @Test
     void output_and_failures_are_mailed_and_a_missing_sendmail_is_a_concern() throws Exception {
-        Machine.assumeRoot();
-        Optional<Path> dma = Program.find("dma", System.getenv());
-        assumeTrue(dma.isPresent(), "There is no dma on the PATH (Debian's package dma has it).");
-        Machine.assumeWorks("unshare", "-mn", "sh", "-c", ISOLATE, directory.toString(), "true");
         write("early: {shell: 'true', every: 1d, mail-to: root}");
-        Wrapper agent = agentBy(List.of("unshare", "-mn", "sh", "-c", ISOLATE, directory.toString()), "a");
+        Wrapper agent = isolated("a");
         agent.awaitErr("/usr/sbin/sendmail");
         agent.awaitErr("early: the run has succeeded");
         eventually(() -> assertThat(askHere("status")).contains("mail-to"));
 
-        Files.copy(dma.get(), directory.resolve("sbin/sendmail"));
+        Files.copy(dma, directory.resolve("sbin/sendmail"));
         Files.createDirectory(directory.resolve("volume"));
         Files.writeString(directory.resolve("volume/env"), "A=1\n");
         write("""
@@ -83,6 +97,42 @@ class MailTest extends Agents {
                         mail -> assertThat(mail).contains("] unmounted on a: failed\n"),
                         mail -> assertThat(mail).contains("Subject: =?UTF-8?B?", "encoded")));
         assertThat(directory.resolve("mail/nobody")).isEmptyFile();
+    }
+
+    @Test
+    void a_silent_failure_is_mailed_once_and_so_is_the_move_of_a_crontab() throws Exception {
+        Files.copy(dma, directory.resolve("sbin/sendmail"));
+        String crontab = """
+                dump: {shell: 'true', every: 1d, same-machine: shop, mail-to: root}
+                upload: {shell: 'true', every: 1d, same-machine: shop, mail-to: root}
+                """;
+        int hoursToNoon = 12 - LocalTime.now(ZoneOffset.UTC).getHour();
+        write(crontab
+                + "poll: {shell: 'false', schedule: '0 0 29 2 *', mail-to: root, zone: 'Etc/GMT%+d'}"
+                        .formatted(-hoursToNoon));
+        Wrapper first = isolated("a");
+        startByHand("poll");
+        awaitHistory("poll", "failed");
+        startByHand("poll");
+        eventually(() -> assertThat(askHere("history", "poll")).containsPattern("exit status 1.*exit status 1"));
+        awaitHistory("dump", "succeeded");
+        awaitHistory("upload", "succeeded");
+        first.signal("TERM");
+        assertThat(first.await()).isZero();
+
+        for (int starts = 0; starts < 2; starts++) {
+            Wrapper next = isolated("b");
+            eventually(() -> assertThat(askHere("status")).contains("dump idle b", "upload idle b"));
+            eventually(() -> assertThat(mails()).hasSizeGreaterThan(1));
+            next.signal("TERM");
+            assertThat(next.await()).isZero();
+        }
+
+        assertThat(mails())
+                .satisfiesExactlyInAnyOrder(
+                        mail -> assertThat(mail.replace("=\n", "")).contains("] poll on a: failed\n", "once a day"),
+                        mail -> assertThat(mail)
+                                .contains("] shop has moved from a to b\n", "highlander move shop --to a"));
     }
 
     private List<String> mails() throws IOException {

@@ -68,4 +68,11 @@ class NoticeSenderTest {
                 () -> assertThat(log).hasSizeGreaterThan(300));
         hung.complete(Optional.empty());
     }
+
+    @Test
+    void each_recipient_hears_of_an_outage_from_only_one_job() {
+        assertThat(sender.untold(List.of("ops"), "outage", 1)).containsExactly("ops");
+        assertThat(sender.untold(List.of("ops", "dba"), "outage", 1)).containsExactly("dba");
+        assertThat(sender.untold(List.of("ops"), "outage", 2)).containsExactly("ops");
+    }
 }

@@ -40,8 +40,7 @@ class OnFailureTest extends Agents {
         eventually(() -> assertThat(Files.readAllLines(told)).hasSize(3));
         startByHand("long");
         second.awaitOut("long: up");
-        second.signal("TERM");
-        assertThat(second.await()).isZero();
+        stopAtOnce(second);
 
         assertThat(Files.readAllLines(told))
                 .containsExactlyInAnyOrder("fails failed 2 a", "hangs timed_out 1 a", "long lost 1 a", "long lost 1 b");

@@ -6,12 +6,20 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpServer;
 import dev.highlander.cli.Wrapper;
 import dev.highlander.cli.guard.Tree;
+import dev.highlander.embedded.PostgresServer;
+import dev.highlander.internal.job.record.KeyRecords;
+import dev.highlander.internal.reservation.Reservation;
+import dev.highlander.lock.LockSettings;
+import dev.highlander.spi.Access;
+import dev.highlander.spi.LockServiceProvider.Context;
+import dev.highlander.spi.LockServices;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -102,7 +110,7 @@ class ScheduledCommandsTest extends Agents {
     }
 
     @Test
-    void a_drain_and_a_reload_let_a_run_finish_and_the_end_of_the_agent_does_not() throws Exception {
+    void a_drain_and_a_reload_let_a_run_finish_and_a_second_signal_does_not() throws Exception {
         String job =
                 "slow: {shell: 'echo %s; until [ -e DIR/%1$s ]; do sleep 0.1; done', grace: 100ms, " + SELDOM + "}";
         write(job.formatted("first"));
@@ -121,8 +129,7 @@ class ScheduledCommandsTest extends Agents {
         eventually(() -> askHere("undrain", "a"));
         startByHand("slow");
         agent.awaitOut("slow: second");
-        agent.signal("TERM");
-        assertThat(agent.await()).isZero();
+        stopAtOnce(agent);
         awaitHistory("slow", "succeeded", "lost", "its agent was stopped");
     }
 
@@ -144,6 +151,88 @@ class ScheduledCommandsTest extends Agents {
         agent.guard().destroyForcibly();
         awaitHistory("second", "lost", "guard");
         assertThat(Tree.lives(unguarded)).isFalse();
+    }
+
+    @Test
+    void term_stops_daemons_at_once_and_lets_a_run_finish_unless_its_grace_needs_the_time() throws Exception {
+        write("""
+                short: {shell: 'echo up; until [ -e DIR/go ]; do sleep 0.1; done', every: 1s, overlap: wait, same-machine: m}
+                slow: {shell: 'echo up; exec sleep 600', every: 1d, grace: 69s}
+                relay: {shell: 'echo up $$; exec sleep 600', restart: always}
+                """);
+        Wrapper agent = agent("a");
+        ProcessHandle daemon = processOf(agent.awaitOut("relay: up"));
+        agent.awaitOut("short: up");
+        agent.awaitOut("slow: up");
+
+        agent.signal("TERM");
+        agent.awaitErr("slow: the run was stopped");
+        eventually(() -> assertThat(Tree.lives(daemon)).isFalse());
+        Files.createFile(directory.resolve("go"));
+
+        assertThat(agent.await()).isZero();
+        assertThat(askHere("history", "short")).contains("succeeded").doesNotContain("lost");
+        assertThat(agent.out()).containsOnlyOnce("short: up");
+    }
+
+    @Test
+    void an_agent_that_is_killed_while_it_waits_for_a_run_leaves_no_reservation() throws Exception {
+        PostgresServer server = PostgresServer.shared(18);
+        String database = server.newDatabase();
+        use(server.libpqUrl(database), "8s");
+        write("backup: {shell: 'echo up $$; exec sleep 600', every: 1d, same-machine: m}");
+        Wrapper agent = agent("a");
+        ProcessHandle run = processOf(agent.awaitOut("backup: up"));
+        try (Access access = LockServices.of(Context.PLAIN)
+                .find(LockSettings.of(server.url(database)))
+                .visit()) {
+            Callable<List<Reservation>> reserved = () -> Reservation.openIn(access.withJobRecords(KeyRecords::read)
+                    .orElseThrow()
+                    .texts()
+                    .values());
+            eventually(() -> assertThat(reserved.call()).hasSize(2));
+
+            agent.signal("TERM");
+            eventually(() -> assertThat(reserved.call()).isEmpty());
+            assertThat(Tree.lives(run)).isTrue();
+        }
+    }
+
+    @Test
+    void the_successor_of_a_killed_agent_pings_the_failure_and_the_logs_name_the_lost_run() throws Exception {
+        HttpServer monitor = monitor();
+        try {
+            write("backup: {shell: 'echo up; exec sleep 600', every: 1d, ping: 'http://127.0.0.1:"
+                    + monitor.getAddress().getPort() + "/id'}");
+            Wrapper first = agent("a");
+            first.awaitOut("backup: up");
+            eventually(() -> assertThat(pings).containsExactly("/id/start"));
+            first.kill();
+            agent("b");
+
+            eventually(() -> assertThat(pings).containsExactly("/id/start", "/id/fail"));
+            assertThat(askHere(1, "logs", "backup", "--failed", "--output-directory", outputOf("a")))
+                    .contains("lost on a");
+        } finally {
+            monitor.stop(0);
+        }
+    }
+
+    @Test
+    void a_guard_that_is_behind_with_its_orders_does_not_outlive_its_agent() throws Exception {
+        write("once: {shell: 'true', every: 1d}");
+        Wrapper agent = agent("a");
+        agent.awaitErr("the run has succeeded");
+        ProcessHandle guard = agent.guard();
+        try {
+            Wrapper.signal("STOP", guard.pid());
+            agent.signal("TERM");
+
+            assertThat(agent.await()).isZero();
+            eventually(() -> assertThat(Tree.lives(guard)).isFalse());
+        } finally {
+            guard.destroyForcibly();
+        }
     }
 
     /** Waits for a full minute. */

@@ -129,4 +129,19 @@ class StatusOfAgentsTest extends Agents {
         awaitStatus(status -> assertThat(status).doesNotContain("other"));
         askHere(1, "forget", "--node", "c"); // it is alive, although it claims no key
     }
+
+    @Test
+    void a_job_that_a_living_agent_waits_for_is_not_to_be_forgotten_with_a_dead_one() throws Exception {
+        write(STAYS);
+        Wrapper a = agent("a");
+        awaitStatus(status -> assertThat(status).contains("stays idle a"));
+        awaitKeyRecord("stays [1-9]\\d* OPEN a ");
+        eventually(() -> askHere("pause", "stays"));
+        agent("b");
+        awaitKeyRecord("stays 0 OPEN b ");
+        a.kill();
+        a.await();
+
+        assertThat(askHere("forget", "--node", "a")).doesNotContain("highlander forget");
+    }
 }

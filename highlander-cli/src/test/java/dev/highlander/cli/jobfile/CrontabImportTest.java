@@ -74,6 +74,7 @@ class CrontabImportTest {
                   background: keep
                   user: app
                   environment:
+                    MAILFROM: ops@example.com
                     PATH: "/opt/bin:/bin"
 
                 jobs:
@@ -103,17 +104,19 @@ class CrontabImportTest {
                     working-directory: /srv
                     environment:
                       SHELL: /bin/bash
+                      CRON_TZ: Europe/Berlin
                       HOME: /srv
                 """);
         assertThat(String.join("\n", imported.remarks()))
                 .contains(
                         "secrets",
                         "overlap",
-                        "/etc/environment",
+                        "environment-file: /etc/environment",
+                        "test && work",
                         "crontab:11: CRON_TZ",
                         "time-limit",
                         "pipefail",
-                        "crontab:1: MAILFROM is dropped",
+                        "crontab:1: MAILFROM reaches only",
                         "crontab:3: HIGHLANDER_LOCKS is left out",
                         "no use for them: --once-per.",
                         "to the agent itself: --ledger, --locks, --verbose.",
@@ -504,5 +507,21 @@ class CrontabImportTest {
             assertThat(jobs.get(0).words().get(2)).isEqualTo(command.strip().replace("\\\\", "\\"));
             assertThat(jobs.get(0).environment()).containsEntry("V", text);
         }
+    }
+
+    @Test
+    void a_command_keeps_the_variables_that_cron_itself_reads() throws IOException {
+        assertThat(jobs(convert("MAILTO=ops\nRANDOM_DELAY=5\n@daily /a")).get(0).environment())
+                .isEqualTo(Map.of("MAILTO", "ops", "RANDOM_DELAY", "5"));
+    }
+
+    @Test
+    void a_dump_that_would_lock_the_tables_of_the_keys_gets_a_remark() {
+        assertThat(convert("@daily /bin/mysqldump app\n@daily mariadb-dump --single-transaction app")
+                        .remarks())
+                .filteredOn(remark -> remark.contains("--single-transaction"))
+                .singleElement()
+                .asString()
+                .startsWith("crontab:1:");
     }
 }

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -458,18 +457,5 @@ class JobFileTest {
                 .singleElement()
                 .asString()
                 .startsWith("jobs.yaml:4: ");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"skip,1,5,false", "skip,1,55,true", "skip,1,65,false", "wait,1,65,true", "skip,2,65,true"})
-    void the_next_tick_ends_the_retries(String overlap, int attempt, int seconds, boolean isDisplaced)
-            throws IOException {
-        JobDefinition job =
-                fileWith("every: 1m\nretries: 5\noverlap: " + overlap).jobs().get(0);
-
-        assertThat(job.timing()
-                        .orElseThrow()
-                        .isRetryDisplaced(Instant.EPOCH, attempt, Instant.EPOCH, Instant.ofEpochSecond(seconds)))
-                .isEqualTo(isDisplaced);
     }
 }

@@ -154,14 +154,13 @@ class MissingKeysTest {
         Map<String, String> locks =
                 Map.of("HIGHLANDER_LOCKS", (kind.equals("tables") ? "tables:" : "") + server.url(database));
         try (Highlander node = Highlander.connect(settings)) {
-            try (var unused = node.start(node.jobs("shop", stays, old))) {
-                InProcess.ask(
-                        answer ->
-                                answer.status() == 1 && answer.out().toString().contains("start shop --job old"),
-                        locks,
-                        "status",
-                        "--check");
-            }
+            var before = node.start(node.jobs("shop", stays, old));
+            InProcess.ask(
+                    answer -> answer.status() == 1 && answer.out().toString().contains("start shop --job old"),
+                    locks,
+                    "status",
+                    "--check");
+            before.close();
             var unused = node.start(node.jobs("shop", stays));
 
             assertThat(InProcess.ask(answer -> answer.status() == 0, locks, "status", "--check")

@@ -10,9 +10,6 @@ public interface CommandRun {
      */
     void leaveInBackground(Child work);
 
-    /** Calls {@code action} if this run ends as the job's last failure, before the next run begins. The action must not block. */
-    void whenFailed(Runnable action);
-
     /** Notes in the run's record that the processes which the command left behind were killed. */
     void noteKilledBackground();
 

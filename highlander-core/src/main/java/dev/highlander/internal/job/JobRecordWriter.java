@@ -126,7 +126,7 @@ final class JobRecordWriter {
             store(write, mayBegin, written, conflict);
             return;
         }
-        job.recorded(() -> told().flatMap(Found::record), write.record());
+        job.notifier().recorded(() -> told().flatMap(Found::record), write.record());
         boolean isSent = term.isHeld() && storage.tell(job, write.record());
         if (write.begins().isPresent() && job.spec().formerId().isPresent()) {
             storage.insist(true, mayBegin, isOver, written);
@@ -168,7 +168,7 @@ final class JobRecordWriter {
         };
         storage.insist(write.begins().isPresent(), attempt, isOver, writing -> {
             if (writing.other.isEmpty()) {
-                job.recorded(() -> handedOver().or(() -> JobRecord.parse(before)), write.record());
+                job.notifier().recorded(() -> handedOver().or(() -> JobRecord.parse(before)), write.record());
                 expect(text);
                 written.accept(writing.mayBegin);
             } else if (term.isHeld()) { // only the holder may write over the record of somebody else

@@ -224,13 +224,12 @@ final class JobRunner {
                 run,
                 () -> on(() -> {
                     limit.cancel();
-                    if (outcome == Outcome.FAILED || isOverLimit() || (outcome == Outcome.LOST && run.isStopped())) {
-                        run.whenFailed.run();
-                    }
+
                     machine.ended(outcome, detail, end);
                     if (work != null || run.hasKilledBackground) {
                         machine.background(run.entry, work != null ? BackgroundWork.GOES_ON : BackgroundWork.KILLED);
                     }
+                    job.notifier().ended(RunId.of(run.entry), machine.record().orElseThrow());
                     if (work == null) {
                         run.stopAnswers.forEach(Runnable::run);
                     } else if (run.isStopped()) {
@@ -241,13 +240,6 @@ final class JobRunner {
         if (work != null) {
             work.ended().thenAccept(exit -> child.leaveBackground(work, () -> on(() -> backgroundEnded(run, exit))));
         }
-    }
-
-    private boolean isOverLimit() {
-        return machine.record()
-                .flatMap(JobRecord::open)
-                .filter(FailedRuns::hasFailed)
-                .isPresent();
     }
 
     private void backgroundEnded(RunThread run, Exit exit) {

@@ -116,6 +116,7 @@ public final class NodeJobs {
         private final List<Subscription> subscriptions = new ArrayList<>();
         private final Map<String, Long> remindAt = new HashMap<>();
         private boolean reached;
+        private Optional<Instant> awaySince = Optional.empty();
         private boolean reading;
         private long nextPoll = locks.time().nanos();
 
@@ -165,6 +166,9 @@ public final class NodeJobs {
                 pollAcknowledgements();
                 remindAt.values().removeIf(at -> at <= locks.time().nanos());
                 open().forEach(this::reportIfOverdue);
+                boolean isAway = !reached || storage.failure().isPresent();
+                awaySince = isAway ? Optional.of(awaySince.orElseGet(locks.time()::instant)) : Optional.empty();
+                open().forEach(job -> job.watch(awaySince));
             });
         }
 

@@ -7,8 +7,6 @@ import dev.highlander.internal.job.record.AgentRecords;
 import dev.highlander.internal.job.record.FailedRuns;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.LastOutput;
-import dev.highlander.internal.job.record.Notice;
-import dev.highlander.internal.job.record.Notices;
 import dev.highlander.internal.job.record.RunId;
 import dev.highlander.internal.job.record.Ticks;
 import dev.highlander.internal.job.schedule.ByHand;
@@ -58,7 +56,7 @@ public final class OpenJob {
     private final JobSpec spec;
     private final String id;
     private final Settings settings;
-    private final Notices notices;
+    private final JobNotifier notifier;
     private final Map<Outcome, Long> counts = new ConcurrentHashMap<>();
 
     /** The latest record from any source, or a guess until there is one. */
@@ -96,7 +94,7 @@ public final class OpenJob {
         this.storage = storage;
         this.key = key;
         this.spec = spec;
-        this.notices = new Notices(new Ticks(spec.schedule()));
+        this.notifier = new JobNotifier(spec, storage);
         this.id = JobRecord.idOf(key, spec.name());
         this.settings = settings;
         Schedule schedule = spec.schedule();
@@ -343,6 +341,7 @@ public final class OpenJob {
     boolean takeStale() {
         JobRecord record = shown;
         boolean stale = isStale
+                || owesReports() // until the record shows a successor
                 || record.term() == 0
                 || record.open().isPresent()
                 || Math.min(record.due(), record.retryAt()) <= now();
@@ -387,12 +386,27 @@ public final class OpenJob {
         remembered = last;
     }
 
-    /** Gives notice of the outcomes that {@code written} has, and the {@code earlier} record lacks. */
-    void recorded(Supplier<Optional<JobRecord>> earlier, JobRecord written) {
-        if (spec.task() instanceof Notice.Listener listener) {
-            earlier.get().ifPresent(notices::found);
-            notices.written(written).forEach(listener::recorded);
+    JobNotifier notifier() {
+        return notifier;
+    }
+
+    /** Reports work that may not happen. Call this every few seconds. */
+    void watch(Optional<Instant> awaySince) {
+        JobRecord record = shown;
+        boolean runs = presentRun().isPresent();
+        if (runs && !isPaused()) {
+            notifier.watchRun(this::status);
         }
+        // The holder shows a run as open while it still waits for the write of its beginning.
+        long due = record.open()
+                .filter(run -> isHere())
+                .map(run -> run.tick().toEpochMilli())
+                .orElse(Math.min(record.due(), record.retryAt()));
+        notifier.watchWait(!runs && owesReports() ? due : JobRecord.NEVER, awaySince);
+    }
+
+    private boolean owesReports() {
+        return notifier.isLastHolder(shown) && !isPaused();
     }
 
     void count(RunRecord entry) {
@@ -404,10 +418,12 @@ public final class OpenJob {
 
     void runBy(JobRunner next) {
         runner = next;
+        notifier.termBegins(next.token());
     }
 
     void leftBy(JobRunner last) {
         runner = runner == last ? null : runner;
+        notifier.giveUnwritten();
     }
 
     /** The latest record that any node has told, this one included. */

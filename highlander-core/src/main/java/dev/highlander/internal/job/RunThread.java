@@ -28,7 +28,7 @@ final class RunThread implements Run, CommandRun {
     private final RunTerm term;
     private final Listener listener;
     private final Set<Thread> adopted = ConcurrentHashMap.newKeySet();
-    volatile Runnable whenFailed = () -> {};
+
     volatile @Nullable Child background;
     volatile boolean hasKilledBackground;
 
@@ -180,11 +180,6 @@ final class RunThread implements Run, CommandRun {
     @Override
     public void leaveInBackground(Child work) {
         background = work;
-    }
-
-    @Override
-    public void whenFailed(Runnable action) {
-        whenFailed = action;
     }
 
     @Override

@@ -28,7 +28,7 @@ function rowsOf(keys) {
 // Groups the rows that match the filter. The chosen group stays when it becomes empty.
 function groupsOf(all) {
   const word = state.filter.trim().toLowerCase();
-  const wordsOf = row => [row.name, row.key.holder?.node, labelOf(row.state), row.job && OUTCOMES[lastRun(row.job)?.outcome]?.[0]];
+  const wordsOf = row => [row.name, row.key.holder?.node, labelOf(row.state), row.job && outcomeOf(row.job, lastRun(row.job))?.[0]];
   const rows = all.filter(row => wordsOf(row).some(text => text?.toLowerCase().includes(word)));
   return [
     { id: 'all', label: 'All', rows },
@@ -130,10 +130,10 @@ function standbys(key) {
 function lastRunOf(key, job) {
   const run = lastRun(job);
   if (!run) return faint('never');
-  const [outcome, tone] = OUTCOMES[run.outcome];
+  const [outcome, tone] = outcomeOf(job, run);
   return h('div',
     h('a.outcome.' + tone, { href: linkTo(key.key, job, run) }, outcome),
-    h('span.recent', { 'aria-hidden': 'true' }, job.runs.slice(0, 8).reverse().map(each => h('i.' + OUTCOMES[each.outcome][1]))),
+    h('span.recent', { 'aria-hidden': 'true' }, job.runs.slice(0, 8).reverse().map(each => h('i.' + outcomeOf(job, each)[1]))),
     below(relative(timeOfRun(run))));
 }
 

@@ -95,7 +95,7 @@ function gaps(key, scale) {
 
 function runs(key, scale, node) {
   return key.jobs.flatMap(job => job.runs.filter(run => !node || run.node === node).flatMap(run => {
-    const [outcome, tone] = OUTCOMES[run.outcome];
+    const [outcome, tone] = outcomeOf(job, run);
     const from = Date.parse(run.began ?? run.tick);
     const to = run.began && (run.ended || run.outcome !== 'lost') ? endTime(run) : from;
     const title = `${job.name} at ${clock(from)} on ${run.node}: ${outcome}`;

@@ -112,7 +112,7 @@ function jobCard(key, job) {
       const isOpen = state.route.job === job.name && state.route.run === idOfRun(run);
       return h('li', { 'data-id': idOfRun(run) },
         h('a.line', { href: isOpen ? linkTo(key.key) : linkTo(key.key, job, run), 'aria-expanded': String(isOpen) },
-          badge(OUTCOMES[run.outcome]), h('span.whole', clock(timeOfRun(run))), nodeName(run.node), faint(h('bdi', remarksOn(run)))),
+          badge(outcomeOf(job, run)), h('span.whole', clock(timeOfRun(run))), nodeName(run.node), faint(h('bdi', remarksOn(run)))),
         isOpen && h('div.opened',
           factList([
             ['Tick', !run.byHand && clock(run.tick)],

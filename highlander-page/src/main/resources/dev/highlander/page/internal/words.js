@@ -35,11 +35,14 @@ const OUTCOMES = {
   succeeded: ['Succeeded', 'good'],
   failed: ['Failed', 'bad'],
   timed_out: ['Timed out', 'bad'],
-  lost: ['Cut short', 'warn'],
+  lost: ['Lost', 'warn'],
   skipped: ['Skipped', 'plain'],
   missed: ['Missed', 'warn'],
   unknown: ['Unknown', 'warn'],
 };
+// The record of a run stays open when its node dies, until a successor closes it.
+const outcomeOf = (job, run) => OUTCOMES[run?.outcome === 'running' && (job.state ?? 'running') !== 'running' ? 'unknown' : run?.outcome];
+
 const PRESENCES = { up: ['Up', 'good'], silent: ['Silent', 'busy'], refused: ['Refused', 'bad'], gone: ['Gone', 'plain'] };
 
 const badge = ([label, tone, meaning]) => h('span.badge.' + tone, { title: meaning }, label);

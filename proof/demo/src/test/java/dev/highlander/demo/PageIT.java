@@ -167,6 +167,19 @@ class PageIT {
     }
 
     @Test
+    void a_lost_run_has_the_word_of_the_history_and_that_of_a_dead_node_is_not_running() throws Exception {
+        open();
+        showTwoHundredJobs("""
+                const run = { tick: ago(2), began: ago(2), attempt: 1, node: 'c' };
+                keys[0].jobs[0].runs = [{ ...run, outcome: 'lost' }];
+                keys[1].jobs[0].runs = [{ ...run, outcome: 'running' }];
+                addConcern('note', 'wanted', 1);
+                """);
+
+        assertThat(browser.text(".keys a.outcome")).isEqualTo("Unknown Lost");
+    }
+
+    @Test
     void a_takeover_of_150_keys_looks_calm_and_the_balance_hides_no_crash() throws Exception {
         open();
         showTwoHundredJobs("addConcern('note', 'wanted', 50, 199)");

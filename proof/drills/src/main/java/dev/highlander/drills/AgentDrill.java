@@ -367,6 +367,9 @@ public final class AgentDrill implements AutoCloseable {
     private void end(Agent agent, String signal) throws InterruptedException {
         agent.process.descendants().forEach(orphans::add);
         Signals.send(signal, agent.process.pid());
+        if (!agent.process.waitFor(1, TimeUnit.SECONDS)) {
+            agent.process.toHandle().destroy(); // a second signal ends the wait for the runs
+        }
         if (!agent.process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
             throw new DrillException(agent.name + " does not end after " + signal + ".");
         }

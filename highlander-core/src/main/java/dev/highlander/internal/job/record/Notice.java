@@ -4,16 +4,18 @@ import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
 
 /**
- * An outcome that this node has recorded.
+ * An outcome that this node has recorded, or that of its own run if it can't record that in time.
  *
- * @param isNew false if the entry was recorded earlier, and only the end of its retries is new
+ * @param isNew false if the entry has had a notice already, and only {@code isGivenUp} is new
  * @param isGivenUp whether the entry is a failure, and no try is left
  */
 public record Notice(RunRecord entry, boolean isNew, boolean isGivenUp) {
-    /** A job's task implements this to get the notices of its job. */
+    /** A job's task implements this to hear of its job. The methods run on the agenda of the jobs, and must not block. */
     public interface Listener {
-        /** Runs on the agenda of the jobs, before the job's next run starts. It must not block. */
-        void recorded(Notice notice);
+        /** The notice of a run comes before the job's next run starts. */
+        void noticed(Notice notice);
+
+        void suspected(Suspicion suspicion);
     }
 
     public boolean isFailure() {

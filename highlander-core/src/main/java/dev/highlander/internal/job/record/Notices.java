@@ -42,10 +42,12 @@ public final class Notices {
             notices.add(new Notice(earlier, false, true));
         }
         List<RunRecord> ended = ended(record);
+        // A tick in the wait of a very first start is unknown only because the node can't tell that it is the first.
+        boolean isNewJob = ended.size() == 1;
         for (int i = ended.size() - 1; i >= 0; i--) {
             newPartOf(ended.get(i))
-                    .ifPresent(entry -> notices.add(
-                            new Notice(entry, true, Notice.isFailure(entry.outcome()) && givesUp(entry, record))));
+                    .filter(entry -> !isNewJob || entry.outcome() != RunRecord.Outcome.UNKNOWN)
+                    .ifPresent(entry -> notices.add(noticeOf(entry, record)));
         }
         // An entry returns to the history if the run that has pushed it out is taken back, so remember more.
         known.removeAll(ended);
@@ -54,6 +56,20 @@ public final class Notices {
                 .clear();
         term = record.term();
         return notices;
+    }
+
+    /** Returns the notice for a run of this node, unless it has had one. {@code record} is that at the run's end, and may never be stored. */
+    public Optional<Notice> unwritten(RunId run, JobRecord record) {
+        Optional<RunRecord> entry = ended(record).stream()
+                .filter(each -> each.began().isPresent() && RunId.of(each).equals(run))
+                .findFirst()
+                .flatMap(this::newPartOf);
+        entry.ifPresent(each -> known.add(0, each));
+        return entry.map(each -> noticeOf(each, record));
+    }
+
+    private Notice noticeOf(RunRecord entry, JobRecord record) {
+        return new Notice(entry, true, Notice.isFailure(entry.outcome()) && givesUp(entry, record));
     }
 
     private static List<RunRecord> ended(JobRecord record) {
@@ -70,7 +86,7 @@ public final class Notices {
                 .findFirst()
                 .orElse(failed);
         boolean hasRetry = latest.attempt() > failed.attempt();
-        if (hasRetry ? latest.isOpen() : record.retryAt() != JobRecord.NEVER) {
+        if (latest.isOpen() || (!hasRetry && record.retryAt() != JobRecord.NEVER)) {
             retried = failed;
             return false;
         }

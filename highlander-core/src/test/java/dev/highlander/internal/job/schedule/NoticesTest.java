@@ -10,7 +10,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.Notice;
 import dev.highlander.internal.job.record.Notices;
+import dev.highlander.internal.job.record.RunId;
 import dev.highlander.internal.job.record.Ticks;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class NoticesTest {
@@ -77,5 +79,26 @@ class NoticesTest {
         assertThat(notices.written(job.termAt(70).record())).singleElement().matches(Notice::isGivenUp);
         notices.found(open);
         assertThat(notices.written(job.record())).isEmpty();
+    }
+
+    @Test
+    void a_late_answer_to_an_earlier_write_does_not_give_up_a_try_that_was_noticed_without_its_record() {
+        OneJob job = new OneJob(EACH_MINUTE.retries(1, ofSeconds(10))).until(60);
+        JobRecord open = job.record();
+        Notices notices = new Notices(new Ticks(EACH_MINUTE.schedule()));
+
+        assertThat(notices.unwritten(
+                        RunId.of(open.open().orElseThrow()), job.end(FAILED).record()))
+                .isPresent();
+        assertThat(notices.written(open)).isEmpty();
+        assertThat(notices.written(job.record())).isEmpty();
+    }
+
+    @Test
+    void an_unknown_tick_gets_a_notice_unless_the_job_is_new() {
+        assertThat(new OneJob(EACH_MINUTE).termAt(70, 3, OptionalLong.of(2)).noticed)
+                .isEmpty();
+        assertThat(new OneJob(EACH_MINUTE).until(60).succeed().termAt(130, 3, OptionalLong.of(2)).noticed)
+                .endsWith("120 UNKNOWN");
     }
 }
