@@ -34,6 +34,9 @@ public sealed interface Action {
      */
     record Wait(long until, Server server, boolean rowsAreLost) implements Action {}
 
+    /** The key called {@code name} is not taken before {@code until}, because its row or that of its holder has vanished. */
+    record Doubt(String name, long until) implements Action {}
+
     /** The first heartbeat of a life reached another server than the {@link Request.Look} before it. */
     record Stray() implements Action {}
 

@@ -2,6 +2,7 @@ package dev.highlander.jdbc.internal.protocol;
 
 import dev.highlander.jdbc.internal.protocol.Reply.NodeRow;
 import dev.highlander.spi.Moment;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,11 @@ public final class Beats {
     private final TableRules rules;
     private final Map<String, Seen> seen = new LinkedHashMap<>();
 
-    private record Seen(NodeRow row, long since) {}
+    /** The lives whose rows have vanished, with the times until which their children may run (rule 16). */
+    private final Map<String, Long> vanished = new HashMap<>();
+
+    /** A life {@code isSilent} until its beat first changes, and again when its fence comes near. */
+    private record Seen(NodeRow row, long since, boolean isSilent) {}
 
     public Beats(TableRules rules) {
         this.rules = rules;
@@ -26,12 +31,26 @@ public final class Beats {
         for (NodeRow row : rows) {
             Seen before = seen.get(row.life());
             if (before == null || !rules.standsStill(before.row.beat(), row.beat())) {
-                seen.put(row.life(), new Seen(row, rules.watchedFrom(sent, received)));
+                seen.put(row.life(), new Seen(row, rules.watchedFrom(sent, received), before == null));
+            } else if (rules.isSilent(sent.at() - before.since, row.lease())) {
+                seen.put(row.life(), new Seen(before.row, before.since, true));
             }
             freed |= before != null && before.row.freed() != row.freed();
         }
         Set<String> present = rows.stream().map(NodeRow::life).collect(Collectors.toSet());
+        vanished.keySet().removeAll(present);
+        vanished.values().removeIf(until -> until <= received.at());
+        seen.keySet().stream().filter(life -> !present.contains(life)).forEach(life -> missing(life, received.at()));
         return seen.keySet().retainAll(present) || freed;
+    }
+
+    /** Records that a life has no row. Returns the time until which its children may run, as far as this node has watched it. */
+    long missing(String life, long now) {
+        Seen last = seen.get(life);
+        if (last != null) {
+            vanished.putIfAbsent(life, rules.deadAfterDeletion(deadAt(last), last.isSilent, last.row.lease(), now));
+        }
+        return vanished.getOrDefault(life, now);
     }
 
     boolean areThereOthers() {
@@ -69,6 +88,7 @@ public final class Beats {
     }
 
     void forget(String life) {
+        vanished.remove(life);
         seen.remove(life);
     }
 

@@ -21,12 +21,31 @@ final class Contest {
     /** The token of the last term whose end a release or a certificate has proved. */
     long ended;
 
+    /** The highest token that this node has seen, which a deleted row would forget. */
+    long highest;
+
+    /** The incarnation on which this node has seen that the key has had a term (rule 16). */
+    @Nullable
+    String usedOn;
+
+    /** The end of the wait for the holder of a deleted row; zero unless the row was deleted. */
+    long deletedUntil;
+
+    /** How many reads in a row have shown the key as free while this node waits by rule 16. */
+    int doubts;
+
     /** A key of this node, from the reply to its take to its release. */
     record Tenure(long id, long claim, Contest contest, Life life, long token, OptionalLong previous) {}
 
     Contest(String key, String name) {
         this.key = key;
         this.name = name;
+    }
+
+    void sawTerm(long token, Server server) {
+        highest = Math.max(highest, token);
+        usedOn = server.incarnation();
+        deletedUntil = 0;
     }
 
     boolean isOpen() {

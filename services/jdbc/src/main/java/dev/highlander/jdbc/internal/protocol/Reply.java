@@ -5,7 +5,6 @@ import dev.highlander.lock.Holder;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** The reply to a {@link Request}. */
 public sealed interface Reply {
@@ -23,14 +22,15 @@ public sealed interface Reply {
     /**
      * Keys with their tokens. Depending on the request, the keys are free, were just taken, or belong to the life.
      *
-     * @param holders the lives that hold the other keys of a {@link Request.Find}
-     * @param released the free keys of a {@link Request.Find} whose rows name no holder, not even a dead one
+     * @param named the rows of a {@link Request.Find} that name a holder. The key is also free if that life has no row
      */
-    record Keys(Map<String, Long> tokens, Map<String, String> holders, Set<String> released) implements Reply {
+    record Keys(Map<String, Long> tokens, Map<String, HeldRow> named) implements Reply {
         public Keys(Map<String, Long> tokens) {
-            this(tokens, Map.of(), Set.of());
+            this(tokens, Map.of());
         }
     }
+
+    record HeldRow(String life, long token) {}
 
     /** Announced terms, by their keys. */
     record Terms(Map<String, TermRow> rows) implements Reply {}

@@ -127,7 +127,7 @@ public final class TableProtocol {
         this.mailbox = new Mailbox(newLifeId);
         this.setbacks = new Setbacks(rules);
         this.watchlist = new Watchlist(rules, setbacks, processes != null);
-        this.wanted = new WantedKeys(rules, watchlist);
+        this.wanted = new WantedKeys(rules, watchlist, beats);
         this.announcer = new Announcer(rules, processes == null ? () -> null : processes);
     }
 
@@ -328,6 +328,7 @@ public final class TableProtocol {
     /** Rule 10: other nodes may still run keys that the table shows as free. */
     private void endForLostRows(Life present) {
         doubted = rules.waitsAfterLostRows() ? present.server.incarnation() : null;
+        holdsOf(present).forEach(held -> held.contest().usedOn = null); // rule 16: no other holder has to notice
         end(present, Loss.REVOKED);
     }
 
@@ -562,7 +563,8 @@ public final class TableProtocol {
     }
 
     /** Rule 4: a failover may lose the latest token, so the clock keeps tokens rising. */
-    private long nextToken(Life present, String key, long seen) {
+    private long nextToken(Life present, String key, long inRow) {
+        long seen = inRow == 0 ? wanted.contest(key).highest : inRow;
         long clock = now.wallMicros() / 1000;
         long sent = present.raisedTokens.getOrDefault(key, seen);
         long token = rules.nextToken(present.hasMoved ? rules.lastTokenAfterMove(seen, sent) : seen, clock);
@@ -643,6 +645,7 @@ public final class TableProtocol {
             readFreeAt = now.at();
         } else if (request instanceof Request.Leave leave && reply instanceof Reply.Rows) {
             over.removeIf(each -> each.id.equals(leave.life()));
+            beats.forget(leave.life());
             readFreeAt = now.at();
             actions.add(new Action.Nudge());
         } else if (request instanceof Request.Settle && reply instanceof Reply.Rows) {
@@ -657,8 +660,14 @@ public final class TableProtocol {
 
     private boolean repliedAboutKeys(Request request, Reply reply) {
         if (request instanceof Request.Find find && reply instanceof Reply.Keys keys) {
-            wanted.found(find, keys);
-            keys.holders().forEach(this::noteHolder);
+            if (life != null) { // the next life reads all keys again
+                readFreeAt = Math.min(readFreeAt, wanted.found(find, keys, life.server, now.at(), actions));
+            }
+            keys.named().forEach((key, row) -> {
+                if (!keys.tokens().containsKey(key)) {
+                    noteHolder(key, row.life());
+                }
+            });
         } else if (request instanceof Request.Take take && reply instanceof Reply.Keys keys) {
             took(take, keys.tokens());
         } else if (request instanceof Request.Release release && reply instanceof Reply.Rows) {
@@ -838,6 +847,7 @@ public final class TableProtocol {
                 }
             }
         }
+        ours.forEach(beats::forget);
         List<NodeRow> others =
                 rows.stream().filter(row -> !ours.contains(row.life())).toList();
         if (beats.read(others, sent, now)) {
@@ -879,6 +889,7 @@ public final class TableProtocol {
             }
             Tenure held = new Tenure(++lastHold, contest.claims.element(), contest, life, each.getValue(), previous);
             contest.held = held;
+            contest.sawTerm(held.token(), life.server);
             life.holds++;
             holds.put(held.id(), held);
             wanted.reopen(contest);

@@ -159,6 +159,21 @@ public class TableRules {
         return namesNoHolder;
     }
 
+    /** Rule 16: the holder of a deleted key finds that out at its next count, and then has a lease to stop. */
+    long waitAfterDeletedKey(Server server) {
+        return 3 * deadAfter(server.longestLease());
+    }
+
+    /** Rule 16: whether a life whose beat has stood still for this long may be fenced by another node before the next poll. */
+    final boolean isSilent(long stillFor, long itsLease) {
+        return stillFor >= itsLease / 4 * 3;
+    }
+
+    /** Rule 16: a life that was not silent may have had a heartbeat just before somebody deleted its row. */
+    long deadAfterDeletion(long deadAt, boolean wasSilent, long itsLease, long now) {
+        return wasSilent ? deadAt : now + deadAfter(itsLease);
+    }
+
     // Times that safety does not rest on.
 
     /** The time between two polls: a tenth of the lease, at most a second. */

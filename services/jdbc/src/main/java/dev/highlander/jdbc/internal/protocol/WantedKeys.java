@@ -15,12 +15,13 @@ import org.jspecify.annotations.Nullable;
  * The keys that this node claims or holds, and what it has last read about them. Part of a {@link TableProtocol}.
  *
  * <p>That knowledge may be outdated at any time. It only chooses which takes are worth sending, because the table itself judges each take
- * (rule 4).
+ * (rule 4). The exception is a row that a person has deleted, which only this knowledge reveals (rule 16).
  */
 final class WantedKeys {
 
     private final TableRules rules;
     private final Watchlist watchlist;
+    private final Beats beats;
     private final Map<String, Contest> contests = new HashMap<>();
     private final Map<Long, Contest> claims = new HashMap<>();
 
@@ -33,7 +34,8 @@ final class WantedKeys {
     /** Open keys that had no living holder when they were last read, with their tokens. */
     private final SortedMap<String, Long> free = new TreeMap<>();
 
-    WantedKeys(TableRules rules, Watchlist watchlist) {
+    WantedKeys(TableRules rules, Watchlist watchlist, Beats beats) {
+        this.beats = beats;
         this.rules = rules;
         this.watchlist = watchlist;
     }
@@ -130,15 +132,52 @@ final class WantedKeys {
         open.forEach(key -> unknown.put(key, contest(key).name));
     }
 
-    void found(Request.Find find, Reply.Keys keys) {
+    /** Returns when to read the keys again because one of them waits by rule 16, or {@link Long#MAX_VALUE}. */
+    long found(Request.Find find, Reply.Keys keys, Server server, long now, List<Action> actions) {
         unknown.keySet().removeAll(find.keys().keySet());
         free.keySet().removeAll(find.keys().keySet());
-        keys.tokens().forEach((key, token) -> {
-            markFree(key, token);
-            if (open.contains(key) && rules.provesEnd(keys.released().contains(key))) {
-                contest(key).ended = token;
+        long readAt = Long.MAX_VALUE;
+        for (String key : find.keys().keySet()) {
+            if (!open.contains(key)) {
+                continue;
             }
-        });
+            Contest contest = contest(key);
+            Reply.HeldRow named = keys.named().get(key);
+            long token = keys.tokens().getOrDefault(key, named == null ? 0 : named.token());
+            if (token != 0) {
+                contest.sawTerm(token, server);
+            }
+            boolean isFree = keys.tokens().containsKey(key);
+            long freeFrom = isFree ? freeFrom(contest, named, token, server, now) : now;
+            contest.doubts = now < freeFrom ? contest.doubts + 1 : 0;
+            if (contest.doubts == 2) { // the first read may have come between the two statements of a leave
+                actions.add(new Action.Doubt(contest.name, freeFrom));
+            }
+            if (now < freeFrom) {
+                readAt = Math.min(readAt, Math.min(freeFrom, now + rules.poll()));
+            } else if (isFree) {
+                markFree(key, token);
+                contest.ended = rules.provesEnd(named == null) ? token : contest.ended;
+            }
+        }
+        return readAt;
+    }
+
+    /** Rule 16: the time from which no child runs under a key that the table shows as free. */
+    private long freeFrom(Contest contest, Reply.@Nullable HeldRow named, long token, Server server, long now) {
+        if (named != null) {
+            return beats.missing(named.life(), now);
+        }
+        boolean mayBeSameServer =
+                server.incarnationMayReturn() || server.incarnation().equals(contest.usedOn);
+        if (token != 0 || contest.usedOn == null || !mayBeSameServer) {
+            return now;
+        }
+        if (contest.deletedUntil == 0) {
+            contest.deletedUntil = now + rules.waitAfterDeletedKey(server);
+            contest.lastHolder = null;
+        }
+        return contest.deletedUntil;
     }
 
     /** Looks for the announcement of the key's present term, so that a certificate can end it. */

@@ -376,6 +376,11 @@ public final class JdbcSession {
                     wait.rowsAreLost(),
                     identity.isPortable());
             LOG.log(Level.INFO, "{0}", firstWait);
+        } else if (action instanceof Action.Doubt doubt) {
+            LOG.log(
+                    Level.WARNING,
+                    "{0}",
+                    Problems.vanishedRow(doubt.name(), Duration.ofNanos(doubt.until() - time.nanos())));
         } else if (action instanceof Action.Answer answer) {
             Asked asked = questions.remove(answer.question());
             if (asked != null) {

@@ -315,6 +315,12 @@ public final class Problems {
                 "There is nothing to do: this happens once after each start of the server.");
     }
 
+    public static String vanishedRow(String key, Duration wait) {
+        return "This node leaves the key " + key + " alone for " + DurationText.of(wait)
+                + ", because its row or that of its holder"
+                + " has vanished, and a copy may still run. To move a key, use \"highlander step-down\" instead of deleting a row.";
+    }
+
     static String text(Throwable e) {
         // Derby only says "see the next exception" if it can't open or create a database.
         if (e instanceof SQLException sql

@@ -14,12 +14,10 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -47,14 +45,14 @@ public final class Tables {
 
     /** A row of {@link TableSql#read}. {@code life} is null unless the holder has a row. */
     record KeyRow(
-            String key, long token, String name, @Nullable String life, boolean isReleased) {
+            String key, long token, String name, @Nullable String life, String holder) {
         static KeyRow read(ResultSet row) throws SQLException {
             return new KeyRow(
                     row.getString(1),
                     row.getLong(2),
                     AsciiText.read(row.getString(3)),
                     row.getString(4),
-                    row.getString(5).equals("-"));
+                    row.getString(5));
         }
     }
 
@@ -318,17 +316,14 @@ public final class Tables {
     private Reply find(Map<String, String> names) throws SQLException {
         Map<String, String> missing = new TreeMap<>(names);
         Map<String, Long> free = new TreeMap<>();
-        Map<String, String> holders = new TreeMap<>();
-        Set<String> released = new HashSet<>();
+        Map<String, Reply.HeldRow> named = new TreeMap<>();
         for (KeyRow row : statements.query(TableSql.read(names.keySet()), KeyRow::read)) {
             missing.remove(row.key);
-            if (row.isReleased) {
-                released.add(row.key);
+            if (!row.holder.equals("-")) {
+                named.put(row.key, new Reply.HeldRow(row.holder, row.token));
             }
             if (row.life == null) {
                 free.put(row.key, row.token);
-            } else {
-                holders.put(row.key, row.life);
             }
         }
         if (!missing.isEmpty()) {
@@ -336,7 +331,7 @@ public final class Tables {
             statements.update(sql.create(missing));
             missing.keySet().forEach(key -> free.put(key, 0L));
         }
-        return new Reply.Keys(free, holders, released);
+        return new Reply.Keys(free, named);
     }
 
     /** The statement only returns how many keys it took. If it took some but not all, a second statement reads which ones. */

@@ -77,20 +77,22 @@ final class ExploreImage extends Image {
                     "Beats.rules",
                     "WantedKeys.rules",
                     "WantedKeys.watchlist",
+                    "WantedKeys.beats",
+                    "Contest.doubts",
                     "Watchlist.rules",
                     "Watchlist.setbacks",
                     "Announcer.rules",
                     "Announcer.processes",
                     "Grant.previous",
-                    "Grant.ended", // this and the next three only matter for reservations
+                    "Grant.ended", // this and the next two only matter for reservations
                     "Contest.ended",
-                    "Keys.released",
                     "TableProtocol.mark",
                     "Setbacks.rules",
                     "Life.lowestBeat",
                     "Life.lastBeat",
                     "Beat.number",
-                    "Life.raisedTokens", // this and the next only matter for tokens above the clock
+                    "Life.raisedTokens", // this and the next two only matter for tokens above the clock
+                    "Contest.highest",
                     "Life.hasMoved",
                     "Life.unproven", // this and the next six only decide about the previous token
                     "Life.hasWaited",
@@ -112,9 +114,15 @@ final class ExploreImage extends Image {
                     "Life.takesFrom",
                     "Watchlist.rereadAt",
                     "Flight.limit",
+                    "Contest.deletedUntil",
                     "Contest.leftUntil" -> due((Long) value);
             // The protocol plans its next event by what the machine had slept at the last one.
             case "TableProtocol.now" -> write((node.leap() - ((Moment) value).leap()) / node.step());
+            case "Beats.vanished" ->
+                new TreeMap<>((Map<?, ?>) value).forEach((life, until) -> {
+                    any(life);
+                    due((Long) until);
+                });
             case "Seen.since" -> due((Long) value + node.rules.deadAfter(ExploreNode.LEASE.nanos()));
             case "Life.trust", "Flight.sent" -> moment((Moment) value);
             case "TableProtocol.failures" ->

@@ -297,6 +297,18 @@ enum Mutant {
         boolean eachConnectionHasItsOwnLiteral() {
             return false;
         }
+    }),
+    RULE_16_HAS_ONLY_A_FIRST_WAIT_FOR_A_DELETED_KEY(1, lease -> new TableRules(lease) {
+        @Override
+        long waitAfterDeletedKey(Server server) {
+            return firstWait(server);
+        }
+    }),
+    RULE_16_TAKES_EACH_MISSING_LIFE_FOR_FENCED(1, lease -> new TableRules(lease) {
+        @Override
+        long deadAfterDeletion(long deadAt, boolean wasSilent, long itsLease, long now) {
+            return now;
+        }
     });
 
     final long seed;

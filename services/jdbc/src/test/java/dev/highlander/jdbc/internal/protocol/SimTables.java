@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The tables as far as their statements go, with the history that a failover needs. */
@@ -77,6 +76,10 @@ final class SimTables {
     /** Somebody has raised the tokens above all clocks. A token that a failover has lost is then given again. */
     void raiseTokens() {
         firstToken = Long.MAX_VALUE / 2;
+    }
+
+    void stopRaisingTokens() {
+        firstToken = 0;
     }
 
     /** How many terms were freed by a certificate. */
@@ -156,7 +159,11 @@ final class SimTables {
             boolean stands = row != null && (row.beat() == fence.beat() || !rules.fenceComparesTheBeat());
             return stands ? delete(now, fence.life()) : new Reply.Rows(0);
         } else if (request instanceof Request.Leave leave) {
-            return delete(now, leave.life());
+            Reply deleted = delete(now, leave.life());
+            if (deleted.equals(new Reply.Rows(1))) {
+                own(state, leave.life()).forEach((key, token) -> put(now, key, new KeyRow(NOBODY, token)));
+            }
+            return deleted;
         } else if (request instanceof Request.Find find) {
             return find(now, find);
         } else if (request instanceof Request.Take take) {
@@ -246,23 +253,20 @@ final class SimTables {
 
     private Reply find(long now, Request.Find find) {
         Map<String, Long> free = new TreeMap<>();
-        Map<String, String> holders = new TreeMap<>();
-        Set<String> released = new TreeSet<>();
+        Map<String, Reply.HeldRow> named = new TreeMap<>();
         for (String key : find.keys().keySet()) {
             if (!state.keys.containsKey(key)) {
                 put(now, key, new KeyRow(NOBODY, firstToken));
             }
             KeyRow row = state.keys.get(key);
-            if (row.holder.equals(NOBODY)) {
-                released.add(key);
+            if (!row.holder.equals(NOBODY) && rules.takesOnlyFreeKeys()) {
+                named.put(key, new Reply.HeldRow(row.holder, row.token));
             }
             if (!state.nodes.containsKey(row.holder) || !rules.takesOnlyFreeKeys()) {
                 free.put(key, row.token);
-            } else {
-                holders.put(key, row.holder);
             }
         }
-        return new Reply.Keys(free, holders, released);
+        return new Reply.Keys(free, named);
     }
 
     private Reply take(long now, Request.Take take, Set<String> livesAtItsBegin, String here) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -48,6 +49,7 @@ final class SimWorld {
 
     private boolean calm;
     private boolean outlasts;
+    private boolean deletes;
     private int lastRun;
     private long lastFailover;
     private Slow slow = Slow.BOTH;
@@ -108,6 +110,12 @@ final class SimWorld {
         return this;
     }
 
+    /** Replaces all faults by deletions of rows. */
+    SimWorld deleting() {
+        deletes = true;
+        return this;
+    }
+
     /** Makes each new node portable with a probability of {@code share}. */
     SimWorld portable(double share) {
         portableShare = share;
@@ -135,6 +143,9 @@ final class SimWorld {
             nodes.add(null);
             begin(i);
         }
+        if (deletes) {
+            return deleteRows(leases);
+        }
         fault();
         passUntil(now() + leases * L);
         calm = true;
@@ -155,6 +166,36 @@ final class SimWorld {
         passUntil(now() + 3 * L);
         expected.forEach(key -> judge.expectRunSince(key, since));
         return judge;
+    }
+
+    /** No node starts meanwhile, and each has seen the keys held: see rule 16. */
+    private SimJudge deleteRows(int leases) {
+        calm = true;
+        passUntil(now() + 4 * L);
+        tables.stopRaisingTokens();
+        for (int round = 0; round < leases / 12; round++) {
+            passUntil(now() + (long) (random.nextDouble() * L));
+            if (chance(0.3)) {
+                nodes.get(random.nextInt(nodes.size())).freeze((long) (random.nextDouble() * L / 2), false);
+            }
+            State all = tables.state();
+            String settled = chance(0.3) ? SimTables.NOBODY : all.settled();
+            tables.restore(
+                    new State(now(), someOf(all.nodes()), someOf(all.keys()), settled, all.deleted(), all.terms()));
+            trace(() -> "a person leaves only " + tables.state());
+            passUntil(now() + 7 * L);
+            long since = now();
+            passUntil(now() + 4 * L);
+            keys.forEach(key -> judge.expectRunSince(key, since));
+        }
+        return judge;
+    }
+
+    private <T> Map<String, T> someOf(Map<String, T> rows) {
+        double share = random.nextInt(3) / 2.0;
+        Map<String, T> left = new TreeMap<>(rows);
+        left.keySet().removeIf(any -> chance(share));
+        return left;
     }
 
     /** Two outages in a row that keep all rows. Each lasts for up to 0.3 leases by the fastest clock. */

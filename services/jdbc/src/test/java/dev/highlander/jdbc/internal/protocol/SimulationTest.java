@@ -27,6 +27,17 @@ final class SimulationTest {
         run(Long.getLong("sim.seed", 1), Integer.getInteger("sim.seeds", Seeds.count(100, 600)), listens, share);
     }
 
+    @Test
+    void never_two_copies_if_a_person_deletes_rows() {
+        for (long seed = 1; seed <= Seeds.count(100, 600); seed++) {
+            SimWorld world = new SimWorld(seed, new Mistakes(), TableRules::new, seed % 2 == 0);
+            SimJudge judge = world.portable(seed % 3 / 2.0).deleting().run(60);
+            assertThat(judge.violation()).as("seed %s", seed).isEmpty();
+            assertThat(judge.idle()).as("seed %s", seed).isEmpty();
+            assertThat(judge.wrongPrevious()).as("seed %s", seed).isEmpty();
+        }
+    }
+
     /** {@code -Dsim.seed=7 -Dsim.seeds=1 -Dsim.trace=true} shows one world. */
     private static void run(long first, int count, boolean listens, double portableShare) {
         int terms = 0;

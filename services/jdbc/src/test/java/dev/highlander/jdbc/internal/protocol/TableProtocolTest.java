@@ -19,6 +19,8 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One node, step by step, on a table that answers at once unless a test says otherwise. */
 final class TableProtocolTest {
@@ -872,5 +874,44 @@ final class TableProtocolTest {
         on(new Event.Ask(new Request.Ask(1, "a")));
 
         assertThat(all(Action.Answer.class)).containsExactly(new Action.Answer(1, new Reply.None()));
+    }
+
+    @Test
+    void a_deleted_key_is_taken_after_three_first_waits_with_a_token_above_the_deleted_one() {
+        long raised = Long.MAX_VALUE / 2;
+        otherTakes(List.of("a"));
+        replaceKeys(Map.of("a", new SimTables.KeyRow("other", raised)));
+        on(new Event.Claim(1, "a", "a"));
+        passWhileOtherLives(20);
+
+        replaceKeys(Map.of());
+        passWhileOtherLives(37);
+        assertThat(all(Action.Grant.class)).isEmpty();
+        assertThat(all(Action.Doubt.class)).hasSize(1);
+
+        passWhileOtherLives(11);
+        assertThat(all(Action.Grant.class)).extracting(Action.Grant::token).containsExactly(raised + 1);
+        assertThat(previousTokens()).containsExactly(OptionalLong.empty());
+    }
+
+    private void replaceKeys(Map<String, SimTables.KeyRow> keys) {
+        SimTables.State rows = tables.state();
+        tables.restore(new SimTables.State(now, rows.nodes(), keys, rows.settled(), rows.deleted()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 11})
+    void the_keys_of_a_deleted_life_are_taken_as_after_its_death(int silentSeconds) {
+        otherTakes(List.of("a"));
+        on(new Event.Claim(1, "a", "a"));
+        passWhileOtherLives(20);
+        pass(silentSeconds * SECOND);
+
+        other(new Request.Fence("other", tables.state().nodes().get("other").beat()));
+        pass((11 - silentSeconds) * SECOND);
+        assertThat(all(Action.Grant.class)).isEmpty();
+
+        pass(3 * SECOND);
+        assertThat(all(Action.Grant.class)).hasSize(1);
     }
 }
