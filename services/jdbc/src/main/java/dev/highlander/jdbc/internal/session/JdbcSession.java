@@ -63,6 +63,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JdbcSession {
     private static final System.Logger LOG = System.getLogger("dev.highlander.jdbc");
+
+    /** The command {@code highlander} shows this log even without {@code -v}. */
+    private static final System.Logger OUTAGES = System.getLogger("dev.highlander.lock.outage");
+
     /** The node and the asker each poll once a second. The rest is for six statements, and a margin. */
     private static final Duration ANSWER_TIME = Duration.ofSeconds(4);
 
@@ -377,10 +381,8 @@ public final class JdbcSession {
                     identity.isPortable());
             LOG.log(Level.INFO, "{0}", firstWait);
         } else if (action instanceof Action.Doubt doubt) {
-            LOG.log(
-                    Level.WARNING,
-                    "{0}",
-                    Problems.vanishedRow(doubt.name(), Duration.ofNanos(doubt.until() - time.nanos())));
+            OUTAGES.log(
+                    Level.WARNING, Problems.vanishedRow(doubt.name(), Duration.ofNanos(doubt.until() - time.nanos())));
         } else if (action instanceof Action.Answer answer) {
             Asked asked = questions.remove(answer.question());
             if (asked != null) {

@@ -91,8 +91,7 @@ final class ExploreImage extends Image {
                     "Life.lowestBeat",
                     "Life.lastBeat",
                     "Beat.number",
-                    "Life.raisedTokens", // this and the next two only matter for tokens above the clock
-                    "Contest.highest",
+                    "Life.raisedTokens", // this and the next only matter for tokens above the clock
                     "Life.hasMoved",
                     "Life.unproven", // this and the next six only decide about the previous token
                     "Life.hasWaited",

@@ -113,7 +113,7 @@ enum Mutant {
                     return false;
                 }
             }),
-    RULE_7_BEATS_ON_WHATEVER_SERVER_ANSWERS(15, new Mistakes() {
+    RULE_7_BEATS_ON_WHATEVER_SERVER_ANSWERS(283, new Mistakes() {
         @Override
         boolean beatNamesTheServer() {
             return false;
@@ -131,7 +131,7 @@ enum Mutant {
             return 0;
         }
     }),
-    RULE_8_KEEPS_ITS_NAME_WHERE_COMMITS_ARE_LOST(4, new Mistakes() {
+    RULE_8_KEEPS_ITS_NAME_WHERE_COMMITS_ARE_LOST(104, new Mistakes() {
         @Override
         boolean serverHasANewNameAfterEachStart() {
             return false;
@@ -167,7 +167,7 @@ enum Mutant {
             return false;
         }
     }),
-    RULE_10_TAKES_WITH_AN_OLDER_ROW(445, new Mistakes() {
+    RULE_10_TAKES_WITH_AN_OLDER_ROW(615, new Mistakes() {
         @Override
         boolean takeComparesTheOwnBeat() {
             return false;
@@ -185,7 +185,7 @@ enum Mutant {
             return false;
         }
     }),
-    RULE_11_STARTS_UNDER_ANOTHER_GUARD_THAN_IT_ANNOUNCED(109, lease -> new TableRules(lease) {
+    RULE_11_STARTS_UNDER_ANOTHER_GUARD_THAN_IT_ANNOUNCED(150, lease -> new TableRules(lease) {
         @Override
         boolean isStillTrue(String announced, String present) {
             return true;
@@ -209,7 +209,7 @@ enum Mutant {
             return false;
         }
     }),
-    RULE_12_ENDS_THE_RUN(14, new Mistakes() {
+    RULE_12_ENDS_THE_RUN(79, new Mistakes() {
         @Override
         boolean certificateLeavesTheRun() {
             return false;
@@ -221,7 +221,7 @@ enum Mutant {
             return takesFrom == Long.MAX_VALUE ? takesFrom : now;
         }
     }),
-    RULE_13_KEEPS_A_HOLD_WITHOUT_ITS_ROW(20, lease -> new TableRules(lease) {
+    RULE_13_KEEPS_A_HOLD_WITHOUT_ITS_ROW(28, lease -> new TableRules(lease) {
         @Override
         boolean survivesMove(long token, Long shown) {
             return true;
@@ -250,7 +250,7 @@ enum Mutant {
             return true;
         }
     }),
-    RULE_13_TRUSTS_THE_REPLY_TO_A_RELEASE(20, lease -> new TableRules(lease) {
+    RULE_13_TRUSTS_THE_REPLY_TO_A_RELEASE(60, lease -> new TableRules(lease) {
         @Override
         boolean readsAgainAfterReleases() {
             return false;
@@ -298,13 +298,13 @@ enum Mutant {
             return false;
         }
     }),
-    RULE_16_HAS_ONLY_A_FIRST_WAIT_FOR_A_DELETED_KEY(1, lease -> new TableRules(lease) {
+    RULE_16_HAS_ONLY_A_FIRST_WAIT_FOR_A_DELETED_KEY(11, lease -> new TableRules(lease) {
         @Override
         long waitAfterDeletedKey(Server server) {
             return firstWait(server);
         }
     }),
-    RULE_16_TAKES_EACH_MISSING_LIFE_FOR_FENCED(1, lease -> new TableRules(lease) {
+    RULE_16_TAKES_EACH_MISSING_LIFE_FOR_FENCED(7, lease -> new TableRules(lease) {
         @Override
         long deadAfterDeletion(long deadAt, boolean wasSilent, long itsLease, long now) {
             return now;
