@@ -27,6 +27,9 @@ final class ChildExecutor implements Executor {
     private long begun;
     private boolean watched;
 
+    /** A worker whose thread has not begun yet is not blocked, and another new thread would be no quicker. */
+    private boolean hasWorked;
+
     /** {@code watch} checks for a blocked task, so it must never block itself. */
     ChildExecutor(Time time, String name, Agenda watch) {
         this.time = time;
@@ -50,6 +53,7 @@ final class ChildExecutor implements Executor {
         synchronized (this) {
             task = waiting.poll();
             begun++;
+            hasWorked |= worker.isCurrent();
         }
         if (task != null) {
             task.run();
@@ -65,7 +69,7 @@ final class ChildExecutor implements Executor {
             watched = false;
             return;
         }
-        if (begun == before) {
+        if (begun == before && hasWorked) {
             replaceWorker();
         }
         lookAgain(begun);
@@ -80,6 +84,7 @@ final class ChildExecutor implements Executor {
         }
         worker.close(); // its thread ends when the blocked task returns
         worker = next;
+        hasWorked = false;
         waiting.forEach(task -> next.execute(this::next));
     }
 
