@@ -2,6 +2,7 @@
 @org.jspecify.annotations.NullMarked
 @SuppressWarnings("module") // the modules in a qualified export do not exist yet when this one is compiled
 module dev.highlander.core {
+    requires static java.management;
     requires static transitive org.jspecify;
 
     exports dev.highlander;
@@ -25,6 +26,7 @@ module dev.highlander.core {
             dev.highlander.micrometer,
             dev.highlander.spring;
     exports dev.highlander.internal.job to
+            dev.highlander.jdbc,
             dev.highlander.spring;
     exports dev.highlander.internal.job.record to
             dev.highlander.micrometer,
@@ -47,7 +49,8 @@ module dev.highlander.core {
             dev.highlander.spring,
             dev.highlander.store;
     exports dev.highlander.internal.singleton to
-            dev.highlander.page;
+            dev.highlander.page,
+            dev.highlander.spring;
     exports dev.highlander.internal.thread to
             dev.highlander.cluster,
             dev.highlander.jdbc,

@@ -14,6 +14,7 @@ import dev.highlander.internal.placement.Placement;
 import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.Requester;
 import dev.highlander.internal.reservation.Reservation;
+import dev.highlander.internal.singleton.Debugger;
 import dev.highlander.internal.singleton.JvmHalt;
 import dev.highlander.internal.singleton.NodeRuntime;
 import dev.highlander.internal.singleton.OpenSingleton;
@@ -105,7 +106,9 @@ public final class Highlander implements AutoCloseable {
 
     /** All settings. Only {@link #with(Consumer)} writes to them, before other threads see them. */
     private static final class Settings implements Cloneable {
-        WhenStuck whenStuck = WhenStuck.REPORT;
+        @Nullable
+        WhenStuck whenStuck;
+
         Backoff backoff = Backoff.DEFAULT;
         Intensity intensity = new Intensity(
                 3, Duration.ofSeconds(5).toNanos(), false, Duration.ofMinutes(1).toNanos());
@@ -172,11 +175,7 @@ public final class Highlander implements AutoCloseable {
     /** Uses locks that you have opened. You must close them yourself. */
     public static Highlander with(Locks locks) {
         Objects.requireNonNull(locks, "locks");
-        Settings settings = new Settings();
-        if (locks.guarantee().neverTwo() && locks.guarantee().lease().isPresent()) {
-            settings.whenStuck = WhenStuck.HALT;
-        }
-        return new Highlander(locks, settings, new NodeRuntime(locks, LOG, NotHeldException::new));
+        return new Highlander(locks, new Settings(), new NodeRuntime(locks, LOG, NotHeldException::new));
     }
 
     private Highlander with(Consumer<Settings> change) {
@@ -311,9 +310,16 @@ public final class Highlander implements AutoCloseable {
         return Key.of(Objects.requireNonNull(child, "child").id());
     }
 
+    private WhenStuck defaultWhenStuck() {
+        boolean needsHalt =
+                locks.guarantee().neverTwo() && locks.guarantee().lease().isPresent();
+        return needsHalt ? Debugger.OF_THIS_JVM.whenStuck(LOG) : WhenStuck.REPORT;
+    }
+
     private SingletonOpener opener(Closer closer) {
         Lease lease = locks.guarantee().lease().orElse(Lease.DEFAULT);
-        if (settings.whenStuck == WhenStuck.HALT && lease.length().compareTo(SHORTEST_LEASE_TO_HALT) < 0) {
+        WhenStuck whenStuck = settings.whenStuck != null ? settings.whenStuck : defaultWhenStuck();
+        if (whenStuck == WhenStuck.HALT && lease.length().compareTo(SHORTEST_LEASE_TO_HALT) < 0) {
             throw new IllegalArgumentException("A lease of " + lease.length().toMillis()
                     + " ms is too short for whenStuck(HALT), because halting a JVM can take seconds. Use a lease of at least "
                     + SHORTEST_LEASE_TO_HALT.toSeconds()
@@ -329,7 +335,7 @@ public final class Highlander implements AutoCloseable {
         return new SingletonOpener(
                 locks,
                 runtime,
-                settings.whenStuck,
+                whenStuck,
                 settings.halt,
                 settings.outlast,
                 hints,

@@ -49,7 +49,7 @@ public interface Term {
 
     /**
      * Whether this node certainly holds the key. In an orderly stop it holds the key until the child is down, so the
-     * child may finish its step.
+     * child may finish its step. For a job's run that is cut short, this is false from 3 s after its interrupt on.
      */
     boolean isHeld();
 
@@ -73,7 +73,7 @@ public interface Term {
      * Checks that this node holds the key for {@code atLeast} from now. Call it right before a step that must not be
      * done twice.
      *
-     * @throws NotHeldException if the key is lost, or is certain for less than {@code atLeast}
+     * @throws NotHeldException if the key is lost, or is certain for less than {@code atLeast}, or if this run was cut short 3 s ago
      */
     void ensureHeld(Duration atLeast);
 

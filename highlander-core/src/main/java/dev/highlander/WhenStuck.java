@@ -7,10 +7,10 @@ public enum WhenStuck {
     /**
      * Write a thread dump to standard error, and halt this JVM with status {@value #EXIT_STATUS} before the lease ends.
      * This prevents a second copy, but ends the process. The default for a lock service that has a lease and promises
-     * "never two".
+     * "never two", unless a debugger has launched the JVM.
      */
     HALT,
-    /** Log an error and go on: two copies may run until the child ends. The default on all other lock services. */
+    /** Log an error and go on: two copies may run until the child ends. The default in all other cases. */
     REPORT;
 
     /** The exit status of a halted JVM. */

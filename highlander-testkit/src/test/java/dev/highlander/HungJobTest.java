@@ -7,7 +7,9 @@ import static dev.highlander.job.RunRecord.Outcome.TIMED_OUT;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import dev.highlander.internal.job.OpenJob;
 import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.internal.thread.ConnectionHook;
 import dev.highlander.job.JobSpec;
@@ -23,6 +25,7 @@ import dev.highlander.supervisor.Shutdown;
 import dev.highlander.supervisor.StopReason;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.testkit.ManualTime;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -243,5 +246,38 @@ class HungJobTest {
 
         awaitHistory("prices", Outcome.LOST);
         assertThat(status("prices").history().get(0).detail()).contains("outage of the lock service");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"limit", "stop"})
+    void the_term_of_a_stopped_run_ends_three_seconds_after_its_interrupt(String cause) {
+        List<Term> terms = new CopyOnWriteArrayList<>();
+        Singleton shop = startAndReachFirstTick(JobSpec.of("prices", EACH_MINUTE, run -> {
+                    terms.add(run.term());
+                    hang(run);
+                })
+                .timeLimit(ofSeconds(2)));
+        Term stopped = terms.get(0);
+        if (cause.equals("limit")) {
+            time.advance(ofSeconds(2));
+        } else { // the time limit follows, and must not give the run more time
+            OpenJob job = ((OpenSingleton) shop).runner().jobs().get(0);
+            job.stopRun(job.presentRun().orElseThrow(), "anna", verdict -> {});
+        }
+        time.runUntil(stopped::isKilled);
+
+        time.advance(ofSeconds(3).minusMillis(1));
+        stopped.ensureHeld();
+        time.advance(Duration.ofMillis(1));
+        assertThatExceptionOfType(NotHeldException.class).isThrownBy(stopped::ensureHeld);
+        assertThat(stopped.isHeld()).isFalse();
+        assertThat(stopped.remaining()).isZero();
+        assertThat(shop.term().orElseThrow().isHeld()).isTrue();
+
+        answer.release();
+        time.runUntil(() -> status("prices").running().isEmpty());
+        time.advance(ofMinutes(1));
+        time.runUntil(() -> begun.get() == 2);
+        assertThat(terms.get(1).isHeld()).isTrue();
     }
 }

@@ -153,7 +153,7 @@ final class ScheduledCommand implements JobTask, Notice.Listener {
             launch.drain(OPEN_OUTPUT_NANOS);
         } else {
             if (!ended.isDone()) {
-                stop(child, ended, run.term());
+                stop(child, ended, ((CommandRun) run).wholeTerm());
             }
             exit = ended.join();
             if (command.hasKilledBackground()) {
@@ -184,7 +184,7 @@ final class ScheduledCommand implements JobTask, Notice.Listener {
                 + (run.attempt() > 1 ? ", try " + run.attempt() : ""));
         try {
             return command.start(
-                    run.term(),
+                    ((CommandRun) run).wholeTerm(),
                     Map.of("HIGHLANDER_TICK", tick, "HIGHLANDER_ATTEMPT", Integer.toString(run.attempt())),
                     whenDetached);
         } catch (IOException e) {

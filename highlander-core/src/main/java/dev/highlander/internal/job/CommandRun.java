@@ -1,5 +1,6 @@
 package dev.highlander.internal.job;
 
+import dev.highlander.Term;
 import dev.highlander.supervisor.Child;
 
 /** The side of a run that a command needs to account for its end and its background work. Call it on the run's thread. */
@@ -15,4 +16,7 @@ public interface CommandRun {
 
     /** Whether an operator has asked to stop this run. Its tick is not retried then. */
     boolean isStopped();
+
+    /** The term of the key. Unlike the run's own view, it goes on after a stop, so the command keeps its grace. */
+    Term wholeTerm();
 }

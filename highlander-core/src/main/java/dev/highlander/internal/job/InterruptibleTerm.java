@@ -6,6 +6,9 @@ import dev.highlander.Term;
 public interface InterruptibleTerm extends Term {
     boolean isInterrupted();
 
+    /** Makes the exception of {@link #ensureHeld}, whose constructor is not public. */
+    RuntimeException notHeld(String message);
+
     static boolean isInterrupted(Term term) {
         return RunTerm.whole(term) instanceof InterruptibleTerm known && known.isInterrupted();
     }

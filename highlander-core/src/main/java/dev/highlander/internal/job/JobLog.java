@@ -1,11 +1,13 @@
 package dev.highlander.internal.job;
 
 import dev.highlander.internal.job.record.FailedRuns;
+import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.log.LastingLog;
 import dev.highlander.internal.log.TypedLog;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord;
+import dev.highlander.job.Schedule;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.time.DurationText;
 import java.lang.System.Logger.Level;
@@ -16,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 /** The log lines of jobs. A run that begins on time and succeeds is logged at the level DEBUG only. */
 public final class JobLog {
     private static final System.Logger LOG = LastingLog.named("dev.highlander.job");
+
+    private static final long NOTABLE_WAIT_MILLIS = 10_000;
 
     private JobLog() {}
 
@@ -53,6 +57,22 @@ public final class JobLog {
             log(Level.INFO, job, "runs late for its tick of " + run.tick() + ", which no node has begun.");
         } else {
             log(Level.DEBUG, job, "runs for its tick of " + run.tick() + ".");
+        }
+    }
+
+    /** Other schedulers begin a rate or a delay anew at each start, so a longer wait needs an explanation. */
+    static void resumes(String job, Schedule schedule, JobRecord record, long now) {
+        boolean carriesOn = (schedule.kind() == Schedule.Kind.RATE || schedule.kind() == Schedule.Kind.DELAY)
+                && !schedule.isAnewEachTerm();
+        if (carriesOn
+                && !record.history().isEmpty()
+                && record.open().isEmpty()
+                && record.due() - now > NOTABLE_WAIT_MILLIS) {
+            log(
+                    Level.INFO,
+                    job,
+                    "runs next at " + Instant.ofEpochSecond(record.due() / 1000)
+                            + ", because its schedule goes on from its last run.");
         }
     }
 
@@ -122,6 +142,20 @@ public final class JobLog {
                                                 .orElse(
                                                         "Check which node holds the key " + status.key()
                                                                 + ", whether that node has this job, and whether another job of the key hangs.")));
+    }
+
+    static void behind() {
+        warn(
+                "This node is behind with its jobs, because more ticks are due than the lock service can record at once. They begin late,"
+                        + " in turn. To avoid that, spread their times, or spread their keys over more nodes.");
+    }
+
+    static void unstored(String job, RunRecord run) {
+        warn(
+                job,
+                "has succeeded in " + ticks(run)
+                        + ", but stops before the lock service has stored that. The next holder may take"
+                        + " this run for lost, so the tick may be retried.");
     }
 
     /** Whether the store is absent although the user has not chosen that. */

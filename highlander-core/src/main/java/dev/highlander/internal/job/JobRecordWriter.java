@@ -170,6 +170,7 @@ final class JobRecordWriter {
             if (writing.other.isEmpty()) {
                 job.notifier().recorded(() -> handedOver().or(() -> JobRecord.parse(before)), write.record());
                 expect(text);
+                storage.answered();
                 written.accept(writing.mayBegin);
             } else if (term.isHeld()) { // only the holder may write over the record of somebody else
                 boolean isOlder = versionOf(writing.other.get()) <= version;

@@ -9,6 +9,7 @@ import dev.highlander.internal.job.record.RunId;
 import dev.highlander.internal.job.schedule.ByHand;
 import dev.highlander.internal.job.schedule.JobAction;
 import dev.highlander.internal.job.schedule.JobMachine;
+import dev.highlander.internal.job.schedule.JobQueue;
 import dev.highlander.internal.job.schedule.ResumePoint.Found;
 import dev.highlander.internal.job.schedule.Turn;
 import dev.highlander.internal.reservation.Reserver;
@@ -42,6 +43,7 @@ final class JobRunner {
     private final Agenda agenda;
     private final JobsChild child;
     private final List<JobRunner> group;
+    private final JobQueue<JobRunner> queue;
     private final JobMachine machine;
     private final JobRecordWriter record;
     private final JobReservation reservation;
@@ -61,6 +63,7 @@ final class JobRunner {
         this.agenda = job.storage().agenda();
         this.child = child;
         this.group = group;
+        this.queue = job.storage().queue();
         this.machine = new JobMachine(job.during(term));
         this.record = new JobRecordWriter(job, term, child::isOver);
         this.reservation = new JobReservation(job, Reserver.of(term));
@@ -111,7 +114,12 @@ final class JobRunner {
         } else if (child.isLeaving()) {
             machine.stop(job.isPaused(), now);
         }
-        List<JobAction> actions = machine.step(turn, now);
+        List<JobAction> actions = machine.step(queue.admits(this) ? turn : turn.and(Turn.QUEUED), now);
+        if (machine.wantsToBegin()) {
+            queue.enter(this, time.nanos());
+        } else {
+            leaveQueue();
+        }
         machine.record().ifPresent(job::show);
         actions.forEach(this::perform);
         if (reservation.isOpen()) {
@@ -123,6 +131,14 @@ final class JobRunner {
             timer = after(Math.min(machine.wakeAt() - now, longest), () -> {});
         }
         return turn.and(machine.turn());
+    }
+
+    private void leaveQueue() {
+        queue.leave(this).ifPresent(next -> agenda.execute(() -> next.on(() -> {})));
+    }
+
+    void storeAnswers() {
+        machine.storeAnswers(now());
     }
 
     private Agenda.Timer after(long millis, Runnable event) {
@@ -175,7 +191,12 @@ final class JobRunner {
 
     private void found(Found what) {
         job.warnIfCatchUpIsNotStored();
+        boolean wasUnknown = machine.record().isEmpty();
         on(() -> machine.found(what, now()));
+        if (wasUnknown) {
+            machine.record()
+                    .ifPresent(first -> JobLog.resumes(job.label(), job.spec().schedule(), first, now()));
+        }
     }
 
     /** Another node has told its record of this job. */
@@ -321,12 +342,21 @@ final class JobRunner {
         return machine.isDone() && !hasBackground();
     }
 
+    void warnOfUnstoredSuccess() {
+        machine.unstoredSuccess().ifPresent(run -> JobLog.unstored(job.label(), run));
+    }
+
+    boolean endsWithNode() {
+        return job.endsWithNode();
+    }
+
     /** The child has ended. */
     void finish() {
         try {
             step(Turn.TAKEN);
         } finally {
             finished = true;
+            leaveQueue();
             reservation.free();
             timer.cancel();
             Optional<JobRecord> last = machine.record();

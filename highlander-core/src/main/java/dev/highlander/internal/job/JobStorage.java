@@ -3,6 +3,7 @@ package dev.highlander.internal.job;
 import dev.highlander.Term;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.KeyRecords;
+import dev.highlander.internal.job.schedule.JobQueue;
 import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.Stamp;
@@ -42,10 +43,17 @@ public final class JobStorage {
     private final GoneJobs gone;
     private final String id = UUID.randomUUID().toString().substring(0, 8);
 
+    // Used on the agenda.
+    private final JobQueue<JobRunner> queue = new JobQueue<>();
+    private boolean wasBehind;
+
     // Guarded by this.
     private final Deque<Runnable> urgent = new ArrayDeque<>();
     private final Deque<Runnable> other = new ArrayDeque<>();
     private boolean working;
+
+    /** The lead of urgent work over the other work that waits. It is limited, or outcomes would never be stored in an overload. */
+    private int lead;
 
     private volatile boolean stored;
     private volatile @Nullable Problem absence;
@@ -61,6 +69,26 @@ public final class JobStorage {
 
     Agenda agenda() {
         return agenda;
+    }
+
+    JobQueue<JobRunner> queue() {
+        return queue;
+    }
+
+    /** Reports that the store has answered a write. */
+    void answered() {
+        long now = locks.time().nanos();
+        queue.answered(now);
+        queue.first().forEach(JobRunner::storeAnswers);
+        if (!wasBehind && queue.isBehind(now)) {
+            wasBehind = true;
+            JobLog.behind();
+        }
+    }
+
+    /** Whether work is left, and the store is getting through it. */
+    synchronized boolean isBusy() {
+        return working && failure == null && queue.moves(locks.time().nanos());
     }
 
     GoneJobs gone() {
@@ -205,7 +233,9 @@ public final class JobStorage {
     }
 
     private synchronized @Nullable Runnable next() {
-        Runnable task = urgent.isEmpty() ? other.poll() : urgent.poll();
+        boolean takesOther = !other.isEmpty() && (urgent.isEmpty() || lead >= JobQueue.WIDTH);
+        Runnable task = takesOther ? other.poll() : urgent.poll();
+        lead = other.isEmpty() ? 0 : takesOther ? Math.max(0, lead - 1) : lead + 1;
         working = task != null;
         return task;
     }

@@ -42,6 +42,8 @@ final class JobsChild implements Child {
     /** After a loss, the interrupt waits only until every hook has started. */
     private static final long HURRIED_HOOK_NANOS = 2 * StopHooks.PATIENCE_NANOS;
 
+    private static final Agenda.Timer NO_TIMER = () -> {};
+
     private final Term term;
     private final Time time;
     private final JobStorage storage;
@@ -61,7 +63,7 @@ final class JobsChild implements Child {
     private @Nullable Exit exit;
 
     // Used on the agenda.
-    private Agenda.Timer patience = () -> {};
+    private Agenda.Timer patience = NO_TIMER;
     private @Nullable Runnable stepDown;
     private boolean isLeaving;
 
@@ -103,8 +105,10 @@ final class JobsChild implements Child {
         takeBackgroundToStop().forEach(work -> work.stop(StopReason.SHUTDOWN, Long.MAX_VALUE));
         if (isStopping() && runners.stream().allMatch(JobRunner::isDone)) {
             end(Exit.stopped(), "");
-        } else if (isStopping() && isIdle()) {
+        } else if (!isStopping() || !isIdle()) {
             patience.cancel();
+            patience = NO_TIMER;
+        } else if (patience == NO_TIMER) {
             patience = agenda.at(Time.plus(time.nanos(), RECORD_PATIENCE_NANOS), this::endIfIdle);
         }
     }
@@ -129,11 +133,16 @@ final class JobsChild implements Child {
         }
     }
 
-    /** A reserved run that has ended in an outage keeps its term, or the next one would take it for lost and might repeat it. */
+    /**
+     * A reserved run that has ended in an outage keeps its term, or the next one would take it for lost and might repeat it. Only the end
+     * of the node can't wait for that. Each stop waits behind the node's other writes, because those are no outage.
+     */
     private void endIfIdle() {
-        if (Reserver.of(term).isReserved() && !isOver()) {
+        boolean outlasts = Reserver.of(term).isReserved() && !runners.get(0).endsWithNode();
+        if ((outlasts || storage.isBusy()) && !isOver()) {
             patience = agenda.at(Time.plus(time.nanos(), RECORD_PATIENCE_NANOS), this::endIfIdle);
         } else if (isIdle()) {
+            runners.forEach(JobRunner::warnOfUnstoredSuccess);
             end(Exit.stopped(), "");
         }
     }

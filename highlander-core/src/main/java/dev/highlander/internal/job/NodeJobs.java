@@ -221,7 +221,11 @@ public final class NodeJobs {
             long now = locks.time().nanos();
             boolean isRefused =
                     locks.condition().phase() == Condition.Phase.REFUSED; // it knows nothing, and has logged why
-            if (status.overdue() && !isRefused && !isEnding(status) && now >= remindAt.getOrDefault(job.id(), 0L)) {
+            if (status.overdue()
+                    && !isRefused
+                    && !job.isExcused()
+                    && !isEnding(status)
+                    && now >= remindAt.getOrDefault(job.id(), 0L)) {
                 remindAt.put(job.id(), Time.plus(now, REMINDER_NANOS));
                 JobLog.overdue(job.label(), status);
             }

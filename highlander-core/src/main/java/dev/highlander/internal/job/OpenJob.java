@@ -14,6 +14,7 @@ import dev.highlander.internal.job.schedule.JobTerm;
 import dev.highlander.internal.job.schedule.JobTerm.Pause;
 import dev.highlander.internal.job.schedule.Outlast;
 import dev.highlander.internal.shared.SharedRecord;
+import dev.highlander.internal.supervisor.JvmExit;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord;
@@ -24,6 +25,7 @@ import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Messages;
 import dev.highlander.supervisor.Shutdown;
+import dev.highlander.time.Time;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -64,6 +66,11 @@ public final class OpenJob {
 
     private volatile boolean isStale = true;
     private volatile boolean isDamaged;
+    private volatile boolean nodeEnds;
+
+    /** Until this time, a tick that has not begun needs no warning, because this node may be about to run it. */
+    private volatile long excusedUntil;
+
     private volatile @Nullable SharedRecord told;
     private boolean isEchoed = true;
     private boolean isWarned;
@@ -104,6 +111,7 @@ public final class OpenJob {
         this.shown = JobRecord.blank(key, spec.name())
                 .by(0, JobRecord.Ending.OPEN, JobRecord.fitted(schedule.toString()))
                 .withDue(first);
+        excuse(Math.min(lateMillis(), NodeJobs.LONGEST_SLACK_MILLIS));
     }
 
     public Key key() {
@@ -214,6 +222,31 @@ public final class OpenJob {
     /** Makes the holder write its record again, because the store may have lost it. */
     public void doubtStore() {
         storage.agenda().execute(() -> Optional.ofNullable(runner).ifPresent(JobRunner::doubtStore));
+    }
+
+    /** Says that this job is closed together with its whole node. */
+    public void nodeEnds() {
+        nodeEnds = true;
+    }
+
+    boolean endsWithNode() {
+        return nodeEnds || JvmExit.hasBegun();
+    }
+
+    /** Says whether this node has the key and waits before it starts. That wait has its own line in the log. */
+    public void settles(boolean begins) {
+        excuse(begins ? Long.MAX_VALUE : 2 * NodeJobs.WATCH_MILLIS);
+    }
+
+    private void excuse(long millis) {
+        excusedUntil = Time.plus(storage.locks().time().nanos(), TimeUnit.MILLISECONDS.toNanos(millis));
+    }
+
+    /** Whether this node's start, its wait or its queue explains why the job is late. */
+    boolean isExcused() {
+        long now = storage.locks().time().nanos();
+        return presentRun().isEmpty()
+                && (now < excusedUntil || (isHere() && storage.queue().isBehind(now)));
     }
 
     /** The text that follows the content of each stored record. */

@@ -15,18 +15,22 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The term as one run sees it, and the stop of that run. A stop calls the run's hooks, then cancels its statements, and then interrupts
- * it. Hooks that are left when the run ends pass to the term itself.
+ * it. Three seconds later this view ends, so that a task which swallows its interrupt can't go on. Hooks that are left when the run ends
+ * pass to the term itself.
  */
 public final class RunTerm implements Term, Reserver.Source {
+    private static final long CLEAN_UP_NANOS = 3_000_000_000L;
+
     private final Term term;
     private final String job;
     private final Time time;
-    private volatile boolean killed;
+    private final AtomicLong overAt = new AtomicLong(Long.MAX_VALUE);
     private volatile boolean ended;
 
     // Guarded by this.
@@ -77,7 +81,7 @@ public final class RunTerm implements Term, Reserver.Source {
     /** Takes all steps of a stop. Hooks that block delay the later steps by at most {@code patienceNanos}. */
     void stop(StopReason why, long patienceNanos, Runnable interrupt) {
         callHooks(why, patienceNanos, () -> {
-            killed = true;
+            overAt.compareAndSet(Long.MAX_VALUE, time.nanos() + CLEAN_UP_NANOS);
             try {
                 take(true, why).forEach(connection -> connection.accept(why));
             } finally {
@@ -116,7 +120,7 @@ public final class RunTerm implements Term, Reserver.Source {
 
     @Override
     public boolean isKilled() {
-        return killed || (ended && term.isKilled());
+        return overAt.get() != Long.MAX_VALUE || (ended && term.isKilled());
     }
 
     @Override
@@ -151,17 +155,25 @@ public final class RunTerm implements Term, Reserver.Source {
 
     @Override
     public boolean isHeld() {
-        return term.isHeld();
+        return !isOver() && term.isHeld();
+    }
+
+    private boolean isOver() {
+        return time.nanos() >= overAt.get();
     }
 
     @Override
     public Duration remaining() {
-        return term.remaining();
+        return isOver() ? Duration.ZERO : term.remaining();
     }
 
     @Override
     public void ensureHeld(Duration atLeast) {
         term.ensureHeld(atLeast);
+        if (isOver()) {
+            throw ((InterruptibleTerm) term)
+                    .notHeld("This run of " + job + " was stopped, and its time to clean up is over. Stop here.");
+        }
     }
 
     @Override

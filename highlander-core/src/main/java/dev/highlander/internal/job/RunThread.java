@@ -218,6 +218,11 @@ final class RunThread implements Run, CommandRun {
     }
 
     @Override
+    public Term wholeTerm() {
+        return RunTerm.whole(term);
+    }
+
+    @Override
     public Subscription adoptThread() {
         Thread current = Thread.currentThread();
         if (owns(current)) {

@@ -81,6 +81,11 @@ final class HeldTerm implements InterruptibleTerm, Reserver.Source {
         return hold.isInterrupted();
     }
 
+    @Override
+    public RuntimeException notHeld(String message) {
+        return notHeld.apply(message);
+    }
+
     Optional<URI> address() {
         return Optional.ofNullable(address);
     }

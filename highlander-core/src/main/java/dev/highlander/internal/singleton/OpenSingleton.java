@@ -192,14 +192,17 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
         runner.stop(StopReason.YIELDED, Long.MAX_VALUE);
     }
 
-    /** Begins to close, and does not wait. */
+    /** Begins to close because the whole node ends, and does not wait. */
     public void beginToClose() {
+        for (OpenJob job : runner.jobs()) {
+            job.nodeEnds();
+        }
         runner.stop(StopReason.SHUTDOWN, Long.MAX_VALUE);
     }
 
     @Override
     public void close() {
-        beginToClose();
+        runner.stop(StopReason.SHUTDOWN, Long.MAX_VALUE);
         boolean interrupted = false;
         try {
             while (true) {

@@ -209,6 +209,16 @@ public final class SingletonMachine {
         return state;
     }
 
+    /** Whether the latest hold was lost. */
+    boolean isLost() {
+        return lost;
+    }
+
+    /** Whether the child has lost its key, and this machine still counts on its end. */
+    boolean isLosing() {
+        return lost && (state == State.STOPPING || (state == State.STUCK && policy.halt));
+    }
+
     /** The end of the time in which this node leaves the key to others; {@link Long#MIN_VALUE} if it does not. */
     long asideUntil() {
         return state == State.STANDBY && !claimed ? claimAt : Long.MIN_VALUE;

@@ -80,6 +80,8 @@ public final class SingletonRunner implements Child {
     private long killCommandsAt = Long.MAX_VALUE;
     private final Runnable wake; // made beforehand, since there may be no memory for it later
     private boolean closing;
+    private boolean shutsDown;
+
     /** A release that waits for the removal of the label or of a reservation, and all actions since. There is no child meanwhile. */
     private @Nullable List<Action> postponed;
 
@@ -117,7 +119,7 @@ public final class SingletonRunner implements Child {
         hints.open();
     }
 
-    List<OpenJob> jobs() {
+    public List<OpenJob> jobs() {
         return spec.start() instanceof StartWithTerm start && start.recipe() instanceof JobsStart jobs
                 ? jobs.open()
                 : List.of();
@@ -144,6 +146,22 @@ public final class SingletonRunner implements Child {
         if (hold != null) {
             present.lost(hold, other.tenure.loss);
         }
+    }
+
+    /** Ends a close without any wait for the lock service. A retired run keeps its grace, because nobody waits for it. */
+    void hurryIfAwaited() {
+        SingletonRunner outer = NestedStops.awaiting(this);
+        if (outer != null) {
+            if (shutsDown && !jobs().isEmpty()) {
+                loseWith(outer);
+            }
+            resume(postponed);
+        }
+    }
+
+    /** Whether the hold is lost, or lasts only by a reservation. Call this on the decisions thread. */
+    boolean hasLostLock() {
+        return machine.isLost() || reservation().kind() == ReservationStatus.Kind.WITHOUT_LOCK;
     }
 
     Agenda decisions() {
@@ -281,11 +299,8 @@ public final class SingletonRunner implements Child {
                 decide(new Event.Progressed(progressedAt));
             }
             decide(event);
-            closing |= event instanceof Event.Close;
-            if (event instanceof Event.Close close
-                    && close.why() != StopReason.YIELDED
-                    && tenure.hold instanceof ReservedHold hold) {
-                hold.shutsDown();
+            if (event instanceof Event.Close close) {
+                closes(close);
             }
             if (closing && machine.state() == State.STUCK) {
                 stuckAtClose.complete(null);
@@ -293,8 +308,25 @@ public final class SingletonRunner implements Child {
                     closed.notifyAll();
                 }
             }
+            NestedStops.loses(this, machine.isLosing());
         } finally {
             watch();
+        }
+    }
+
+    private void closes(Event.Close close) {
+        closing = true;
+        shutsDown |= close.why() != StopReason.YIELDED;
+        if (closed.isDone() || !(tenure.hold instanceof ReservedHold hold)) {
+            return;
+        }
+        if (shutsDown) {
+            hold.shutsDown();
+        }
+        NestedStops.closes(this);
+        if (close.killBy() != Long.MAX_VALUE) { // a supervisor calls this singleton stuck soon after that time
+            long killedAt = Math.max(close.killBy(), locks.time().nanos());
+            decisions.at(Time.plus(killedAt, SingletonMachine.KILL_WAIT_NANOS / 2), () -> resume(postponed));
         }
     }
 
@@ -345,7 +377,9 @@ public final class SingletonRunner implements Child {
         }
         asideUntil = machine.asideUntil();
         for (Action action : actions) {
-            if (action instanceof Action.Release && postponed == null) {
+            if (action instanceof Action.Release
+                    && postponed == null
+                    && (!closing || NestedStops.awaiting(this) == null)) {
                 cleanUpBefore(action);
             }
             if (postponed != null) {
@@ -361,10 +395,7 @@ public final class SingletonRunner implements Child {
         try {
             endTerm();
             List<Action> actions = new ArrayList<>();
-            Runnable resume = () -> {
-                postponed = null;
-                actions.forEach(this::tryToPerform);
-            };
+            Runnable resume = () -> resume(actions);
             Runnable afterLabel = () -> {
                 if (!awaitsFreeing(resume)) {
                     resume.run();
@@ -375,6 +406,14 @@ public final class SingletonRunner implements Child {
             }
         } catch (Throwable t) {
             reporter.broken(release, t); // the key is released at once
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a wait that was cut short still reports its end
+    private void resume(@Nullable List<Action> actions) {
+        if (actions != null && actions == postponed) {
+            postponed = null;
+            actions.forEach(this::tryToPerform);
         }
     }
 
@@ -420,6 +459,7 @@ public final class SingletonRunner implements Child {
             changed(changed);
         } else if (action instanceof Action.Over over) {
             hints.close();
+            NestedStops.closed(this);
             OpenSingletons.forget(new OpenSingleton(this)); // before any waiter sees the end
             closed.complete(over.exit());
             runtime.leave(this);
@@ -543,7 +583,8 @@ public final class SingletonRunner implements Child {
             ChildUnderTerm present = child;
             halt.prepare(
                     "the child " + spec.id() + " of singleton " + key
-                            + " still runs while its key is lost, and must not meet its successor." + cause,
+                            + " still runs while its key is lost, and must not meet its successor." + cause
+                            + Debugger.OF_THIS_JVM.advice(),
                     thread -> present != null && present.owns(thread));
         }
     }
@@ -570,6 +611,11 @@ public final class SingletonRunner implements Child {
         synchronized (closed) {
             state = changed.to();
             closed.notifyAll();
+        }
+        if (changed.from() == State.SETTLING || changed.to() == State.SETTLING) {
+            for (OpenJob job : jobs()) {
+                job.settles(changed.to() == State.SETTLING);
+            }
         }
         hints.afterChange(changed);
         reporter.changed(changed, token, changed.to() == State.SETTLING ? settling() : standingAside());

@@ -14,6 +14,16 @@ public final class JvmExit {
 
     private JvmExit() {}
 
+    /** Whether the JVM runs its shutdown hooks. */
+    public static boolean hasBegun() {
+        try {
+            Runtime.getRuntime().removeShutdownHook(new Thread());
+            return false;
+        } catch (IllegalStateException e) {
+            return true;
+        }
+    }
+
     /** Runs {@code then} if the thread {@code interrupted} is in {@link System#exit} a moment later. */
     public static void ifCalledBy(Thread interrupted, Runnable then) {
         CompletableFuture.delayedExecutor(OBEYS_WITHIN_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)

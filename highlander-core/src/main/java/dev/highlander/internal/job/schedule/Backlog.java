@@ -31,6 +31,7 @@ class Backlog {
     private final boolean isTimeless;
 
     private boolean isBlocked;
+    private boolean isBlockedByGroup;
     private long blockedSince;
     /** The latest time at which a run kept this job from beginning. */
     private long blockedAt;
@@ -54,18 +55,19 @@ class Backlog {
         accountAt = now;
     }
 
-    /** Calls {@link #settle} if the job {@code isReady} to begin, or if a batch is complete. */
+    /** Calls {@link #settle} if the job {@code isReady} to begin, or if a batch is complete. A queued job adds no write to the overload. */
     JobRecord review(
             JobRecord record, @Nullable RunRecord run, Turn turn, boolean isReady, long now, List<JobAction> actions) {
         boolean blocks = run != null || turn == Turn.TAKEN;
         readyAt = isReady ? now : readyAt;
         JobRecord next = record;
-        if (isReady || blocks != isBlocked || now >= accountAt) {
+        if (isReady || blocks != isBlocked || (now >= accountAt && turn != Turn.QUEUED)) {
             next = settle(record, run, now, actions);
             accountAt = next.due() == record.due() ? now : now + Math.min(LONGEST_BATCH, now - readyAt);
         }
         blockedSince = isBlocked ? blockedSince : now;
         isBlocked = blocks;
+        isBlockedByGroup = blocks && run == null;
         return next;
     }
 
@@ -77,7 +79,7 @@ class Backlog {
             long latest = ticks.from(record.due(), now).last();
             if (isBlocked) {
                 long until = Math.max(latest - 1, now - skipsAfter(run));
-                String why = run == null ? JobRecord.BEHIND_ITS_GROUP : "an earlier run had not ended";
+                String why = isBlockedByGroup ? JobRecord.BEHIND_ITS_GROUP : "an earlier run had not ended";
                 next = term.pass(record, until, Outcome.SKIPPED, why, actions);
             } else {
                 long until = isTooLate(timeOf(latest), false, now) ? latest : latest - 1;

@@ -68,11 +68,18 @@ public class JobMachine {
     private @Nullable Asked asked;
     private @Nullable Beginning beginning;
     private @Nullable RunRecord running;
+    private @Nullable RunRecord unstoredSuccess;
 
     /** The operator who has first asked to stop the present run. */
     private @Nullable String stoppedBy;
 
     private PendingStop pendingStop = PendingStop.NONE;
+
+    /** The turn that the latest step has found, if a run was due then and only writes were in its way. */
+    private @Nullable Turn dueWith;
+
+    /** The latest sign of life from the store during the write of a beginning, unless an outage came before it. */
+    private long answeredAt;
 
     private long waitingSince = NEVER;
     private long endedAt;
@@ -163,6 +170,7 @@ public class JobMachine {
     public void written(boolean mayBegin, long now) {
         writing = false;
         hasWritten = true;
+        unstoredSuccess = dirty ? unstoredSuccess : null;
         actions.addAll(unconfirmed);
         unconfirmed.clear();
         if (pendingStop == PendingStop.IN_WRITE) {
@@ -176,7 +184,7 @@ public class JobMachine {
         if (!mayBegin) {
             takeBackBeginning();
             leaveToOthers(next.run.tick().toEpochMilli());
-        } else if (mayStart(next.time, next.run.byHand(), now) && !isStale(next.run, now)) {
+        } else if (mayStart(next.time, next.run.byHand(), now) && !isStale(now)) {
             beginning = null;
             running = next.run;
             actions.add(new JobAction.Start(next.run));
@@ -191,8 +199,13 @@ public class JobMachine {
     }
 
     /** After an outage of the store, a later tick may be due, and the record would show a wrong beginning. */
-    boolean isStale(RunRecord run, long now) {
-        return now - run.began().orElseThrow().toEpochMilli() > Math.max(term.lease(), SLOW_WRITE_MILLIS);
+    boolean isStale(long now) {
+        return now - answeredAt > Math.max(term.lease(), SLOW_WRITE_MILLIS);
+    }
+
+    /** Reports that the store has answered a write of another job. A wait behind such writes is no outage. */
+    public void storeAnswers(long now) {
+        answeredAt = isStale(now) ? answeredAt : now;
     }
 
     /** Answers a write that found another record than the one it expected. It {@code isOlder} if the store has lost writes. */
@@ -281,6 +294,7 @@ public class JobMachine {
         if (!timedOut) {
             actions.add(new JobAction.Account(entry));
         }
+        unstoredSuccess = entry.outcome() == Outcome.SUCCEEDED ? entry : null;
         change(present().withOpenAs(entry));
         if (!run.byHand()) {
             JobRecord next = isDelay ? present().withDue(term.ticks().after(now)) : present();
@@ -337,6 +351,7 @@ public class JobMachine {
             followTheClockBack(now);
         }
         lastNow = now;
+        dueWith = null;
         if (now >= readAt) {
             readAt = NEVER;
             actions.add(new JobAction.Read());
@@ -410,6 +425,8 @@ public class JobMachine {
             }
             waitingSince = NEVER;
             beginNext(now);
+        } else if (wantsSince() <= now && running == null && !awaitsHold() && turn.compareTo(Turn.QUEUED) <= 0) {
+            dueWith = turn;
         }
     }
 
@@ -442,6 +459,7 @@ public class JobMachine {
 
     private void begin(JobRecord next, RunRecord run, long time) {
         beginning = new Beginning(run, present(), time);
+        answeredAt = lastNow;
         change(next.with(run));
     }
 
@@ -469,13 +487,18 @@ public class JobMachine {
     /** The time of the next {@link #step}, if no event comes first. */
     public long wakeAt() {
         JobRecord known = record;
-        boolean plans = stopping == null && beginning == null && isHeld;
+        boolean plans = stopping == null && beginning == null && isHeld && dueWith != Turn.QUEUED;
         return known != null && plans ? backlog.wakeAt(known, running, lastNow) : readAt;
     }
 
     /** Whether this job leaves the turn to the other jobs of its group. */
     public Turn turn() {
         return running != null ? Turn.TAKEN : beginning != null ? Turn.PROMISED : Turn.FREE;
+    }
+
+    /** Whether this job needs a place in the {@link JobQueue}. */
+    public boolean wantsToBegin() {
+        return beginning != null || dueWith != null;
     }
 
     /** The time since which this job wants to begin. Jobs of a group take their turns in this order, so none of them starves. */
@@ -499,6 +522,11 @@ public class JobMachine {
     /** Whether no run is open, and every outcome is written. */
     public boolean isAtRest() {
         return record != null && turn() == Turn.FREE && !writing && !dirty;
+    }
+
+    /** The latest run, if it has succeeded in this term and no confirmed write shows that. */
+    public Optional<RunRecord> unstoredSuccess() {
+        return Optional.ofNullable(unstoredSuccess);
     }
 
     /** The record as this term knows it, written or not. Empty until it has been read. */

@@ -174,8 +174,8 @@ enum JobMutants implements JobSim.Parts {
         }
 
         @Override
-        boolean isStale(RunRecord run, long now) {
-            return mistake != STARTS_WHATEVER_THE_WRITE_TOOK && super.isStale(run, now);
+        boolean isStale(long now) {
+            return mistake != STARTS_WHATEVER_THE_WRITE_TOOK && super.isStale(now);
         }
 
         @Override

@@ -9,6 +9,7 @@ import static dev.highlander.job.RunRecord.Outcome.FAILED;
 import static java.time.Duration.ofHours;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.JobSpec.Overlap;
 import dev.highlander.job.Schedule;
@@ -206,5 +207,14 @@ class LatenessTest {
 
         assertThat(job.answer().started).isEmpty();
         assertThat(job.lose().termAt(3620).history()).containsExactly("3600 RUNNING");
+    }
+
+    @Test
+    void a_tick_that_the_end_of_its_own_run_displaces_does_not_blame_a_group() {
+        OneJob job = new OneJob(rate(10)).until(20);
+        job.machine.ended(FAILED, "", millis(20));
+
+        assertThat(job.leapTo(21).history()).contains("11 SKIPPED");
+        assertThat(job.record().history()).noneMatch(entry -> entry.detail().equals(JobRecord.BEHIND_ITS_GROUP));
     }
 }

@@ -7,15 +7,20 @@ import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.jdbc.internal.connection.PublicUrl;
+import dev.highlander.job.JobSpec;
+import dev.highlander.job.Schedule;
 import dev.highlander.lock.Lease;
 import dev.highlander.testkit.FakeLocks;
+import dev.highlander.testkit.ManualTime;
 import dev.highlander.time.Time;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -105,6 +110,37 @@ class TiedConnectionTest {
         assertThat(List.of("a,b/app?password=x", "a:5432,b/app", "b/app", "a,b:54321/app", "a,b/other"))
                 .filteredOn(pool -> PublicUrl.isSame(locks, "jdbc:postgresql://" + pool))
                 .containsExactly("a,b/app?password=x", "a:5432,b/app");
+    }
+
+    @Test
+    void a_stopped_run_may_clean_up_and_then_loses_its_connections() throws Exception {
+        try (ManualTime time = ManualTime.running();
+                FakeLocks locks = FakeLocks.withLease(time, Lease.DEFAULT).automatic();
+                Highlander node = Highlander.with(locks)) {
+            FutureTask<Void> task = new FutureTask<>(() -> {
+                try (Connection kept = database.getConnection()) {
+                    assertThatThrownBy(() -> {
+                                CompletableFuture.runAsync(() -> time.advance(Duration.ofSeconds(1)))
+                                        .join();
+                                new CountDownLatch(1).await();
+                            })
+                            .isInstanceOf(InterruptedException.class);
+                    kept.createStatement().execute("select 'clean up'");
+                    database.getConnection().close();
+
+                    time.advance(Duration.ofSeconds(3));
+                    assertThatThrownBy(() -> kept.createStatement().execute("select 'go on'"))
+                            .hasFieldOrPropertyWithValue("SQLState", "08003");
+                    assertThatThrownBy(database::getConnection).hasFieldOrPropertyWithValue("SQLState", "08003");
+                }
+                return null;
+            });
+            node.start(node.jobs(
+                    "invoices",
+                    JobSpec.of("invoices", Schedule.oncePerTerm(), run -> task.run())
+                            .timeLimit(Duration.ofSeconds(1))));
+            task.get(2, TimeUnit.MINUTES);
+        }
     }
 
     static <T> T inOneTerm(Callable<T> work) throws Exception {

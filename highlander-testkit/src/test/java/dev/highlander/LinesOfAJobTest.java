@@ -1,0 +1,73 @@
+package dev.highlander;
+
+import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMinutes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.internal.singleton.OpenSingleton;
+import dev.highlander.job.Schedule;
+import dev.highlander.lock.Key;
+import dev.highlander.testkit.FakeLocks;
+import dev.highlander.testkit.ManualTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.logging.Level;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The log of an hourly job whose only node is restarted. */
+class LinesOfAJobTest {
+    private static final Key KEY = Key.of("report");
+
+    private final ManualTime time = ManualTime.create();
+    private final FakeLocks locks = FakeLocks.withoutLease(time);
+    private final Highlander node = Highlander.with(locks).withoutShutdownHook();
+
+    private void start() {
+        node.schedule("report", Schedule.fixedDelay(ofHours(1)), run -> {});
+        time.runUntilIdle();
+    }
+
+    @AfterEach
+    void stop() {
+        node.singletons().forEach(each -> ((OpenSingleton) each).beginToClose());
+        time.runUntilIdle();
+    }
+
+    private void restartAfter(Duration rest) {
+        start();
+        locks.grant(KEY);
+        time.advance(ofMinutes(1));
+        stop();
+        time.advance(rest);
+        start();
+    }
+
+    private List<String> linesOfAMinute(Level level) {
+        return JobLines.in(level, () -> time.advance(ofMinutes(1)));
+    }
+
+    @Test
+    void a_job_that_does_not_run_at_the_start_says_when_it_will() {
+        String next = time.instant().plus(ofHours(1)).toString();
+        restartAfter(ofMinutes(1));
+        locks.grant(KEY);
+
+        assertThat(linesOfAMinute(Level.INFO)).singleElement().asString().contains(next);
+    }
+
+    @Test
+    void the_own_settle_is_no_reason_for_a_warning() {
+        restartAfter(ofHours(12));
+        locks.grantUnsettled(KEY, ofMinutes(4));
+
+        assertThat(linesOfAMinute(Level.WARNING)).isEmpty();
+    }
+
+    @Test
+    void a_standby_still_warns_of_an_overdue_job() {
+        restartAfter(ofHours(12));
+
+        assertThat(linesOfAMinute(Level.WARNING)).hasSize(1);
+    }
+}
