@@ -11,7 +11,6 @@ import org.springframework.stereotype.Component;
 /** What is done at certain times, by one instance. */
 // guide
 @Component
-@ClusterSingleton("jobs")
 class Jobs {
     private static final Logger LOG = LoggerFactory.getLogger(Jobs.class);
 
@@ -22,11 +21,13 @@ class Jobs {
     }
 
     @Scheduled(cron = "0 0 3 * * *", zone = "Europe/Berlin")
+    @ClusterSingleton("clean-up")
     void cleanUp() {
         database.update("delete from sent where id < (select max(id) from sent) - 100000");
     }
 
     @Scheduled(fixedDelay = 60_000)
+    @ClusterSingleton("report")
     void report(Term term) {
         Long mails = database.queryForObject("select count(*) from sent", Long.class);
         term.ensureHeld(); // right before what must not be done twice

@@ -14,7 +14,7 @@ import dev.highlander.spring.internal.connections.TermConnections;
 import dev.highlander.spring.internal.locks.InitializedDatabase;
 import dev.highlander.spring.internal.locks.LockProblems;
 import dev.highlander.spring.internal.locks.LocksFactory;
-import dev.highlander.spring.internal.locks.TestAdvice;
+import dev.highlander.spring.internal.locks.WaitAdvice;
 import dev.highlander.spring.internal.singleton.OtherContextCheck;
 import dev.highlander.spring.internal.singleton.RetryGuard;
 import dev.highlander.spring.internal.singleton.RunsLifecycle;
@@ -226,7 +226,7 @@ public class HighlanderAutoConfiguration {
                 highlander,
                 beans,
                 PoolWaitCheck.of(locks.guarantee(), properties.whenStuck()),
-                TestAdvice.of(beans, locks),
+                WaitAdvice.of(beans, locks),
                 watch::refreshed,
                 properties.phase(),
                 hasPhase ? Optional.empty() : Optional.of(runs),

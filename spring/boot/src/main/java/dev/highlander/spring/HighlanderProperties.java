@@ -19,7 +19,7 @@ import org.springframework.context.SmartLifecycle;
  * @param lease How long a key is trusted after a check. Must be the same on all instances of a namespace. By default, ten
  *     seconds on a database, and the time of the failure detection in a cluster.
  * @param whenStuck Reaction to a child that goes on after its key is lost: halt the JVM before another instance starts the
- *     child, or report it. By default, halt if the locks promise never two.
+ *     child, or report it. By default, halt if the locks promise never two, unless a debugger has launched the JVM.
  * @param standAside How long an instance leaves a child to others after the child has ended repeatedly on it.
  * @param phase Lifecycle phase of the singletons. By default, they start last and stop first, but runs may finish while the
  *     web server shuts down. If this is set, runs end in this phase too.

@@ -26,7 +26,7 @@ public final class PropertyNameCheck implements BeanFactoryPostProcessor {
     public static final List<String> KNOWN = List.of("""
             abort-connections address backoff.first backoff.longest call-patience candidate cluster.bind
             cluster.detection cluster.insecure cluster.name cluster.peers cluster.quorum cluster.secret enabled
-            health.disconnected-after jdbc.portable jdbc.schema jobs.anew-each-term lease listen local.directory locks namespace node
+            health.disconnected-after jdbc.not-replicated jdbc.portable jdbc.schema jobs.anew-each-term lease listen local.directory locks namespace node
             outlast page.show-output phase postgres.data-source postgres.job-records postgres.ledger
             postgres.ledger-schema postgres.password postgres.properties postgres.quiet-heartbeats
             postgres.synchronous-heartbeats postgres.url postgres.username redis.servers stand-aside stop-on-outage

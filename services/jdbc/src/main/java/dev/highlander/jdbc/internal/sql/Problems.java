@@ -306,7 +306,8 @@ public final class Problems {
             return new Problem(
                     "FIRST_WAIT",
                     what + "the server may be replicated, and a failover may have lost what others hold.",
-                    "If the server has no replicas, say notReplicated() to the builder, or --not-replicated on the"
+                    "If the server has no replicas, say so with notReplicated() in Java, highlander.jdbc.not-replicated=true"
+                            + " in Spring Boot, or --not-replicated on the"
                             + " command line.");
         }
         return new Problem(

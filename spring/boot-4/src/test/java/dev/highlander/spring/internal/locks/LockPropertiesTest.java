@@ -31,6 +31,11 @@ class LockPropertiesTest {
     }
 
     @Test
+    void an_application_with_its_own_client_of_mongodb_is_sent_to_the_url() {
+        assertThat(of(null, "locks=mongodb").namesFor("mongodb")).contains("highlander.url");
+    }
+
+    @Test
     void databases_are_chosen_elsewhere() {
         assertThat(of(null).url()).isEmpty();
         assertThat(of(null, "locks=jdbc").url()).isEmpty();
@@ -98,13 +103,11 @@ class LockPropertiesTest {
 
     /**
      * The URL of a database takes no settings, so each needs a property. {@code highlander.listen} is the same for all lock services.
-     * For {@code not-replicated}, the guide asks for a bean of the type {@code Locks}.
      */
     @Test
     void each_setting_of_a_database_has_a_property() {
         assertThat(withoutProperty("postgres", "postgres://db/books")).containsExactly("listen");
-        assertThat(withoutProperty("jdbc", "tables:jdbc:postgresql://db/books"))
-                .containsExactly("listen", "not-replicated");
+        assertThat(withoutProperty("jdbc", "tables:jdbc:postgresql://db/books")).containsExactly("listen");
     }
 
     private static Set<String> withoutProperty(String provider, String url) {

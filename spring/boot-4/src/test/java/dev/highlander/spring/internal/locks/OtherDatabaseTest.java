@@ -12,6 +12,7 @@ import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.Fakes;
 import dev.highlander.spring.Log;
 import dev.highlander.spring.Ran;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -23,6 +24,7 @@ import org.h2.jdbcx.JdbcDataSource;
 import org.h2.tools.Server;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.jdbc.init.DataSourceScriptDatabaseInitializer;
 import org.springframework.boot.sql.init.DatabaseInitializationSettings;
 import org.springframework.boot.sql.init.dependency.DatabaseInitializationDependencyConfigurer;
@@ -101,7 +103,7 @@ class OtherDatabaseTest {
             application(new Mock("jdbc:" + server + "://db.example/books"))
                     .run(context -> assertThat(context.getBean(Locks.class)).isInstanceOf(JdbcLocks.class));
         }
-        for (String unknown : List.of("jdbc:sqlite:books", "jdbc:hsqldb:file:books")) {
+        for (String unknown : List.of("jdbc:db2://db.example/books", "jdbc:hsqldb:file:books")) {
             assertRefused(application(new Mock(unknown)), "to a Postgres");
         }
     }
@@ -141,6 +143,31 @@ class OtherDatabaseTest {
             assertThat(context.getBean(Locks.class)).isInstanceOf(LocalLocks.class);
             assertThat(ran.next()).isEqualTo("relay began");
         });
+    }
+
+    @Test
+    void only_under_devtools_a_start_names_the_locks_that_never_wait() {
+        ApplicationContextRunner application = application(new Mock("jdbc:mysql://db.example/books"));
+        application.run(context -> assertThat(WaitAdvice.of(context.getBeanFactory(), context.getBean(Locks.class)))
+                .isEmpty());
+        application
+                .withBean(DEVTOOLS, Object.class)
+                .run(context -> assertThat(WaitAdvice.of(context.getBeanFactory(), context.getBean(JdbcLocks.class)))
+                        .get()
+                        .asString()
+                        .contains("highlander.locks=local"));
+    }
+
+    @Test
+    void an_application_on_sqlite_is_advised_to_use_lock_files(@TempDir Path folder) {
+        ApplicationContextRunner application = application(new Mock("jdbc:sqlite:books"));
+        application.run(context -> assertThat(context)
+                .getFailure()
+                .hasMessageContaining("highlander.locks=local")
+                .hasMessageNotContaining("Postgres"));
+        application
+                .withPropertyValues("highlander.locks=local", "highlander.local.directory=" + folder)
+                .run(context -> assertThat(ran.next()).isEqualTo("relay began"));
     }
 
     /** Flyway refuses a new database in which somebody else has created tables. */

@@ -119,6 +119,14 @@ public final class LockProblems {
                 cause);
     }
 
+    static SetupException inFile(String dataSource) {
+        return noLocks(
+                "Highlander has no lock service: the data source \"" + dataSource + "\" is a file of this machine.",
+                "Set highlander.locks=local to use lock files, which reach as far as that file and disturb no transaction."
+                        + " For instances on several machines, set highlander.url to a lock service that all of them reach.",
+                null);
+    }
+
     static SetupException noDataSource() {
         return problem(
                 "highlander.locks=jdbc needs a data source, and the application has none.",

@@ -103,7 +103,8 @@ final class LockProperties {
             case "kubernetes" -> url == null ? "highlander.url" : "highlander.lease";
             case "redis" ->
                 (url == null ? "spring.data.redis.*, " : "") + "highlander.redis.servers or highlander.lease";
-            case "mongodb" -> (url == null ? "Spring Boot's settings of MongoDB, or " : "") + "highlander.lease";
+            case "mongodb" ->
+                url == null ? "Spring Boot's settings of MongoDB, or set highlander.url" : "highlander.lease";
             default -> "highlander.lease";
         };
         return url == null ? own : "highlander.url, or " + own;
@@ -159,6 +160,7 @@ final class LockProperties {
             case "jdbc" -> {
                 values.put("schema", text(schema));
                 values.put("portable", isOn(PORTABLE));
+                values.put("not-replicated", isOn("highlander.jdbc.not-replicated"));
                 // The log-in of highlander.postgres is sent only to Postgres.
                 if (where.startsWith("tables:jdbc:postgresql:")) {
                     values.put("user", text(postgres.username()));

@@ -35,8 +35,7 @@ public final class LocksFactory {
     private static final String R2DBC = "io.r2dbc.spi.ConnectionFactory";
 
     /** This bean exists only while devtools can restart the application. */
-    private static final String DEVTOOLS =
-            "org.springframework.boot.devtools.autoconfigure.LocalDevToolsAutoConfiguration";
+    static final String DEVTOOLS = "org.springframework.boot.devtools.autoconfigure.LocalDevToolsAutoConfiguration";
 
     private final HighlanderProperties properties;
     private final ConfigurableListableBeanFactory beans;
@@ -251,7 +250,7 @@ public final class LocksFactory {
             }
             return tables(source);
         }
-        throw refusal;
+        throw JdbcUrls.isFile(database.url()) ? LockProblems.inFile(dataSource) : refusal;
     }
 
     private Locks tables(DataSource source) {
