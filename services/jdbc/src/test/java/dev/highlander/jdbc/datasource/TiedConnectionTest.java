@@ -4,28 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.Highlander;
+import dev.highlander.Request;
 import dev.highlander.Singleton;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.jdbc.internal.connection.PublicUrl;
-import dev.highlander.job.JobSpec;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Lease;
 import dev.highlander.testkit.FakeLocks;
-import dev.highlander.testkit.ManualTime;
 import dev.highlander.time.Time;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.PGStatement;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -113,32 +111,24 @@ class TiedConnectionTest {
     }
 
     @Test
+    @Tag("thorough")
     void a_stopped_run_may_clean_up_and_then_loses_its_connections() throws Exception {
-        try (ManualTime time = ManualTime.running();
-                FakeLocks locks = FakeLocks.withLease(time, Lease.DEFAULT).automatic();
+        try (FakeLocks locks = FakeLocks.withLease(Time.system(), Lease.DEFAULT).automatic();
                 Highlander node = Highlander.with(locks)) {
             FutureTask<Void> task = new FutureTask<>(() -> {
                 try (Connection kept = database.getConnection()) {
-                    assertThatThrownBy(() -> {
-                                CompletableFuture.runAsync(() -> time.advance(Duration.ofSeconds(1)))
-                                        .join();
-                                new CountDownLatch(1).await();
-                            })
-                            .isInstanceOf(InterruptedException.class);
+                    new Thread(new FutureTask<>(() -> node.request(Request.stop("invoices")))).start();
+                    assertThatThrownBy(new CountDownLatch(1)::await).isInstanceOf(InterruptedException.class);
                     kept.createStatement().execute("select 'clean up'");
-                    database.getConnection().close();
 
-                    time.advance(Duration.ofSeconds(3));
+                    Awaitility.await().atMost(30, TimeUnit.SECONDS).until(kept::isClosed);
                     assertThatThrownBy(() -> kept.createStatement().execute("select 'go on'"))
                             .hasFieldOrPropertyWithValue("SQLState", "08003");
                     assertThatThrownBy(database::getConnection).hasFieldOrPropertyWithValue("SQLState", "08003");
                 }
                 return null;
             });
-            node.start(node.jobs(
-                    "invoices",
-                    JobSpec.of("invoices", Schedule.oncePerTerm(), run -> task.run())
-                            .timeLimit(Duration.ofSeconds(1))));
+            node.schedule("invoices", Schedule.oncePerTerm(), run -> task.run());
             task.get(2, TimeUnit.MINUTES);
         }
     }
