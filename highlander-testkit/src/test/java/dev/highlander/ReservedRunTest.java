@@ -11,6 +11,8 @@ import dev.highlander.internal.job.CommandRun;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.placement.Mobility;
 import dev.highlander.internal.placement.PlacementMachine.Stage;
+import dev.highlander.internal.request.ClaimsMessage;
+import dev.highlander.internal.reservation.Exposure;
 import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.reservation.ReservationStatus.Kind;
 import dev.highlander.internal.reservation.Reserver;
@@ -527,6 +529,53 @@ class ReservedRunTest {
         assertThat(loggedIn(() -> away(ofMinutes(4))))
                 .contains(why.advice(why == Shortfall.OLDER_NODE ? "old" : "3 min"));
         ((OpenSingleton) singleton).beginToClose();
+    }
+
+    @Test
+    @ResourceLock("the log of singletons")
+    void a_node_warns_once_that_its_store_may_lose_reservations() {
+        shelf.isVolatile = true;
+
+        String log = loggedIn(() -> {
+            node.schedule("other", HOURLY, run -> {});
+            start(node, Schedule.fixedRate(Duration.ofMillis(100)));
+        });
+
+        assertThat(log).containsOnlyOnce(Shortfall.VOLATILE_STORE.advice(""));
+    }
+
+    @ParameterizedTest
+    @ResourceLock("the log of singletons")
+    @CsvSource({
+        "VOLATILE_STORE, true",
+        "OLDER_NODE, true",
+        "SWITCHED_OFF, false",
+        "STOP_ON_OUTAGE, false",
+        "NO_RECORDS, false"
+    })
+    void between_runs_a_node_tells_why_it_can_not_reserve_unless_the_user_has_chosen_that(
+            Shortfall why, boolean tells) {
+        locks.storeJobRecords(why != Shortfall.NO_RECORDS);
+        shelf.stopsOnOutage = why == Shortfall.STOP_ON_OUTAGE;
+        shelf.isVolatile = why != Shortfall.OLDER_NODE;
+        start(why == Shortfall.SWITCHED_OFF ? node.outlast(ZERO) : node, HOURLY);
+        finish();
+
+        shelf.unmarked = List.of("old");
+        assertThat(exposuresAfterAWhile()).isEqualTo(tells ? List.of(why) : List.of());
+
+        shelf.unmarked = List.of();
+        shelf.isVolatile = false;
+        assertThat(exposuresAfterAWhile()).isEmpty();
+    }
+
+    private List<Shortfall> exposuresAfterAWhile() {
+        time.advance(ofSeconds(40));
+        List<String> answers = new ArrayList<>();
+        locks.messages().orElseThrow().listen(answers::add);
+        locks.messages().orElseThrow().send(ClaimsMessage.QUESTION);
+        time.runUntilIdle();
+        return Exposure.in(answers).stream().map(Exposure::why).toList();
     }
 
     private static String loggedIn(Runnable action) {

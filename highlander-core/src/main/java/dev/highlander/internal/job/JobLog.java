@@ -167,7 +167,7 @@ public final class JobLog {
         LOG.log(
                 isUnwanted(why) ? Level.WARNING : Level.INFO,
                 "Only running nodes know what jobs have run. When all nodes stop, history and missed ticks are forgotten, and rates"
-                        + " and delays begin anew. No run outlasts a long outage. A job looks for a store again only when its key"
+                        + " and delays begin anew. A long outage stops each run, and can halt the JVM. A job looks for a store again only when its key"
                         + " changes hands, so use \"highlander step-down\" after a fix. " + why);
     }
 

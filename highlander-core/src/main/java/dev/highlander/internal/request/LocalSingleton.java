@@ -1,6 +1,7 @@
 package dev.highlander.internal.request;
 
 import dev.highlander.State;
+import dev.highlander.internal.reservation.Exposure;
 import dev.highlander.internal.reservation.ReservationReport;
 import dev.highlander.lock.Key;
 import java.time.Instant;
@@ -39,6 +40,8 @@ public interface LocalSingleton {
 
     /** Empty if no reservation matters to this singleton now. */
     Optional<ReservationReport> reservationReport();
+
+    Optional<Exposure> exposure();
 
     /** Whether this singleton ignores requests that the lock service has not stored. */
     boolean obeysOnlyStored();

@@ -8,6 +8,7 @@ import dev.highlander.internal.request.MoveMessage.Contends;
 import dev.highlander.internal.request.MoveMessage.Leave;
 import dev.highlander.internal.request.MoveMessage.Share;
 import dev.highlander.internal.request.StandstillMessage.Subject;
+import dev.highlander.internal.reservation.Exposure;
 import dev.highlander.internal.reservation.ReservationReport;
 import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.internal.shared.ReservationShelf;
@@ -63,6 +64,11 @@ public final class MoveHandler {
             List<String> parts =
                     new ArrayList<>(List.of(ClaimsMessage.write(id, locks.node().name(), claims, warnings)));
             if (ReservationShelf.of(locks).isPresent()) {
+                singletons.get().stream()
+                        .flatMap(each -> each.exposure().stream())
+                        .distinct()
+                        .map(Exposure::message)
+                        .forEach(parts::add);
                 parts.addAll(ReservationReport.write(
                         locks.node().name(),
                         singletons.get().stream().flatMap(each -> each.reservationReport().stream())));

@@ -23,6 +23,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -33,11 +34,16 @@ import org.jspecify.annotations.Nullable;
  * a write that waits for a dead server delays neither a start nor a look.
  */
 public final class NodeReservations implements AutoCloseable {
+    private static final int LEASES_BETWEEN_IDLE_LOOKS = 3;
+
     final ReservationShelf shelf;
     final Agenda decisions;
     final Time time;
     final Lease lease;
     final String name;
+
+    /** The result of the latest look. Only the status uses it. */
+    volatile List<String> unmarked = List.of();
 
     private final String process = UUID.randomUUID().toString().substring(0, 13);
     private final Lane<String, Map<String, String>> reads;
@@ -56,6 +62,7 @@ public final class NodeReservations implements AutoCloseable {
     private final Map<Key, TallyMachine.Memory> waits = new HashMap<>();
 
     private long connectedAt;
+    private long idleLookAt;
     private long writers;
     private boolean isReached = true;
 
@@ -67,7 +74,7 @@ public final class NodeReservations implements AutoCloseable {
         this.lease = locks.guarantee().lease().orElse(Lease.DEFAULT);
         this.name = locks.node().name();
         this.reads = new Lane<>(Integer.MAX_VALUE, shelf::read);
-        this.looks = new Lane<>(Integer.MAX_VALUE, any -> shelf.unmarkedNodes());
+        this.looks = new Lane<>(Integer.MAX_VALUE, any -> unmarked = shelf.unmarkedNodes());
         this.writes = new Lane<>(1, one -> {
             one.get(0).run();
             return true;
@@ -138,7 +145,18 @@ public final class NodeReservations implements AutoCloseable {
     }
 
     void look(Consumer<List<String>> then, Consumer<String> failed) {
+        idleLookAt = time.nanos() + LEASES_BETWEEN_IDLE_LOOKS * lease.nanos();
         looks.add(new Call<>("", then, failed));
+    }
+
+    /** Looks now and then while this node {@code hasJobs}, so that the status names an unmarked node before the next run meets it. */
+    public void keepLooking(BooleanSupplier hasJobs) {
+        decisions.at(time.nanos() + lease.nanos(), () -> {
+            keepLooking(hasJobs);
+            if (isReached && time.nanos() >= idleLookAt && hasJobs.getAsBoolean()) {
+                look(names -> {}, why -> {}); // the lock service reports its own outage
+            }
+        });
     }
 
     void write(Runnable write, Consumer<String> failed) {

@@ -141,6 +141,18 @@ public final class ReservedHold implements Hold, Reserver {
                 why == Shortfall.TOO_SHORT ? DurationText.of(Duration.ofNanos(deadline.extra())) : status.detail());
     }
 
+    /** May be called on any thread. {@code problem} says why records are missing, unless the user has switched them off. */
+    public Optional<Exposure> exposure(Optional<Duration> outlast, boolean storesRecords, Optional<String> problem) {
+        Shortfall why = shortfallOfSettings(outlast, storesRecords).orElse(Shortfall.OLDER_NODE);
+        Optional<String> detail = switch (why) {
+            case NO_RECORDS -> problem;
+            case VOLATILE_STORE -> Optional.of("");
+            case OLDER_NODE -> Optional.of(String.join(", ", node.unmarked)).filter(names -> !names.isEmpty());
+            default -> Optional.empty();
+        };
+        return detail.map(text -> new Exposure(node.name, why, text));
+    }
+
     private Optional<Shortfall> shortfallOfSettings(Optional<Duration> outlast, boolean storesRecords) {
         if (outlast.filter(Duration::isZero).isPresent()) {
             return Optional.of(Shortfall.SWITCHED_OFF);
@@ -234,6 +246,9 @@ public final class ReservedHold implements Hold, Reserver {
     @Override
     public void reserve(Object job, Duration length, boolean isSet, Runnable then) {
         Duration wanted = node.shelf.reserves(isSet) ? length : Duration.ZERO;
+        if (wanted.isZero() && !isSet && node.shelf.reserves(true)) {
+            node.warnOnce(Exposure.RISK, Shortfall.VOLATILE_STORE.advice(""));
+        }
         decisions.execute(() -> {
             if (machine == null && firstText != null && !wanted.isZero()) {
                 machine = new ReservationMachine(newWriter(), firstText);

@@ -1,6 +1,6 @@
 package dev.highlander.internal.reservation;
 
-/** The reason why no reservation has kept a child from losing its key. The message of a halt names it. */
+/** The reason why no reservation has kept a child from losing its key. The message of a halt names it, and an {@link Exposure} sends its name. */
 public enum Shortfall {
     NO_JOB(
             "Only the run of a job can outlast an outage of the lock service, so make this loop or service a job if it can't end in time."),
@@ -13,7 +13,7 @@ public enum Shortfall {
     STOP_ON_OUTAGE(
             "The run has not reserved its key, because stop-on-outage is set. Remove that setting, so that runs outlast an outage."),
     VOLATILE_STORE(
-            "The run has not reserved its key, because this Redis may lose records. Give it an append-only file and no eviction, or set outlast."),
+            "Runs do not reserve their keys, because this Redis may lose records. Give it an append-only file and no eviction, or set outlast."),
     OLDER_NODE(
             "The run had no reservation, because these nodes would ignore it: %s. " + ReservationStatus.FOR_PREVENTERS),
     SHUTDOWN(

@@ -128,7 +128,8 @@ final class LogLines {
 
     static Optional<Line> reservation(Key key, ReservationStatus status, Duration wait) {
         String detail = status.detail();
-        String unreserved = "an outage of the lock service would stop this run, because its key can't be reserved. ";
+        String unreserved =
+                "an outage of the lock service would stop this run and could halt the JVM, because its key can't be reserved. ";
         String text = switch (status.kind()) {
             case NONE, RESERVED -> null;
             case WAITS ->

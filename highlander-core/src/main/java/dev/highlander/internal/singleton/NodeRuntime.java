@@ -168,6 +168,9 @@ public final class NodeRuntime {
                             .map(shelf -> new NodeReservations(locks, shelf, decisions, events))
                             .orElse(null));
             threads = shared;
+            if (shared.reservations != null) {
+                shared.reservations.keepLooking(() -> hints().stream().anyMatch(SingletonHints::runsJobs));
+            }
             leap = time.leap();
             steps = time.steps();
             locks.guarantee().lease().ifPresent(lease -> {

@@ -14,6 +14,7 @@ import dev.highlander.internal.placement.PlacementMachine;
 import dev.highlander.internal.placement.PlacementRunner;
 import dev.highlander.internal.request.LocalSingleton;
 import dev.highlander.internal.request.MoveMessage;
+import dev.highlander.internal.reservation.Exposure;
 import dev.highlander.internal.reservation.ReservationReport;
 import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.internal.reservation.ReservedHold;
@@ -401,6 +402,22 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
                 runner.settling().orElse(Duration.ZERO),
                 term.map(HeldTerm::token).orElse(0L),
                 term.map(HeldTerm::since).orElse(Instant.EPOCH)));
+    }
+
+    boolean runsJobs() {
+        return state().hasChild() && !runner.jobs().isEmpty();
+    }
+
+    @Override
+    public Optional<Exposure> exposure() {
+        if (!runsJobs()) {
+            return Optional.empty();
+        }
+        OpenJob job = runner.jobs().get(0); // the jobs of a key share their settings
+        Optional<String> problem =
+                job.storesRecords() ? Optional.empty() : job.status().problem();
+        return runner.reservedHold()
+                .flatMap(hold -> hold.exposure(job.outlast().setting(), job.storesRecords(), problem));
     }
 
     /** The words of the log for the {@link #reservationReport}. Empty for a run that has both its lock and its reservation. */

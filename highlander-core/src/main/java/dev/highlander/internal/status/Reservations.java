@@ -3,9 +3,11 @@ package dev.highlander.internal.status;
 import dev.highlander.internal.access.LastTerm;
 import dev.highlander.internal.request.ClaimsMessage;
 import dev.highlander.internal.request.DirectorySnapshot;
+import dev.highlander.internal.reservation.Exposure;
 import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.reservation.ReservationReport;
 import dev.highlander.internal.reservation.ReservationStatus.Kind;
+import dev.highlander.internal.reservation.Shortfall;
 import dev.highlander.internal.shared.KeyShelf;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
@@ -46,6 +48,7 @@ public final class Reservations {
     private final Set<Key> keys = new HashSet<>();
     private final Map<Key, Holder> withoutLock = new HashMap<>();
     private final Set<String> preventers = new TreeSet<>();
+    private final List<Exposure> exposures = new ArrayList<>();
     private final boolean hasAnswers;
 
     /**
@@ -69,6 +72,13 @@ public final class Reservations {
                 withoutLock.put(report.key(), holder(report.node(), report.token(), Optional.of(report.since())));
             } else if (report.kind() == Kind.PREVENTED) {
                 preventers.addAll(List.of(report.detail().split(", ")));
+            }
+        }
+        for (Exposure exposure : Exposure.in(answers)) {
+            if (exposure.why() == Shortfall.OLDER_NODE) {
+                preventers.addAll(List.of(exposure.detail().split(", ")));
+            } else {
+                exposures.add(exposure);
             }
         }
         List<ClaimsMessage> claims = ClaimsMessage.in(answers);
@@ -113,6 +123,11 @@ public final class Reservations {
     /** The nodes that would ignore a reservation, so that no run gets one. */
     public List<String> preventers() {
         return List.copyOf(preventers);
+    }
+
+    /** The other reasons why the jobs of a node can't reserve. */
+    public List<Exposure> exposures() {
+        return exposures;
     }
 
     /** Shows a run without its lock as the holder. Any other waiting successor stays the holder, but has no term yet. */

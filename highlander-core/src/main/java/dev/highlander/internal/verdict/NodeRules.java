@@ -88,7 +88,7 @@ final class NodeRules {
                             ? NOTE.of("A request has not had its effect yet.", gap.why())
                             : Concern.incomplete(gap.why()));
         }
-        ReservationRules.ofNamespace(reading).ifPresent(all::add);
+        all.addAll(ReservationRules.ofNamespace(reading));
         List<String> drained = reading.drains().map(Standstill::name).sorted().toList();
         if (!drained.isEmpty()) {
             String first = Sentences.word(drained.get(0));

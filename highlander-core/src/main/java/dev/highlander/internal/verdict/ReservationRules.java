@@ -4,6 +4,7 @@ import static dev.highlander.internal.verdict.Concern.Level.NOTE;
 import static dev.highlander.internal.verdict.Concern.Level.WARNING;
 
 import dev.highlander.internal.request.Sentences;
+import dev.highlander.internal.reservation.Exposure;
 import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.reservation.ReservationReport;
 import dev.highlander.internal.reservation.ReservationStatus;
@@ -15,7 +16,11 @@ import dev.highlander.time.DurationText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Decides the concerns about the reservation of one key. */
 final class ReservationRules {
@@ -44,15 +49,23 @@ final class ReservationRules {
                 : Concern.command("unreserve", " --force");
     }
 
-    /** This is only a note, because it is normal during an upgrade. */
-    static Optional<Concern> ofNamespace(Reading reading) {
-        List<String> nodes = reading.reservations().preventers();
-        return nodes.isEmpty() || reading.jobs().stream().noneMatch(JobStatus::stored)
-                ? Optional.empty()
-                : Optional.of(NOTE.of(
-                        "These nodes prevent reservations: " + Sentences.list(nodes) + ".",
-                        "So a long outage of the lock service would stop the runs of all nodes. "
-                                + ReservationStatus.FOR_PREVENTERS));
+    /** These are only notes, because the jobs still run. Nodes that prevent reservations are even normal during an upgrade. */
+    static List<Concern> ofNamespace(Reading reading) {
+        List<Concern> all = new ArrayList<>();
+        List<String> preventers = reading.reservations().preventers();
+        if (!preventers.isEmpty() && reading.jobs().stream().anyMatch(JobStatus::stored)) {
+            all.add(NOTE.of(
+                    "These nodes prevent reservations: " + Sentences.list(preventers) + ".",
+                    Exposure.RISK + " " + ReservationStatus.FOR_PREVENTERS));
+        }
+        Map<String, Set<String>> nodesByRemedy = new TreeMap<>();
+        for (Exposure each : reading.reservations().exposures()) {
+            nodesByRemedy.computeIfAbsent(each.remedy(), any -> new TreeSet<>()).add(each.node());
+        }
+        nodesByRemedy.forEach((remedy, nodes) -> all.add(NOTE.of(
+                "The jobs on " + Sentences.list(List.copyOf(nodes)) + " do not outlast an outage.",
+                Exposure.RISK + " " + remedy)));
+        return all;
     }
 
     /** Whether a successor waits for a known time, so that its takeover is not late. */

@@ -17,7 +17,9 @@ import static dev.highlander.job.RunRecord.Outcome.SUCCEEDED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.internal.access.LastTerm.End;
+import dev.highlander.internal.reservation.Exposure;
 import dev.highlander.internal.reservation.ReservationReport;
+import dev.highlander.internal.reservation.Shortfall;
 import dev.highlander.internal.status.Reservations;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory.State;
@@ -112,6 +114,22 @@ class ReservationRulesTest {
                 .singleElement()
                 .asString()
                 .contains("web-1", "web-2", "1 min 30 s");
+    }
+
+    @Test
+    void jobs_that_can_not_reserve_get_one_note_for_each_remedy() {
+        Exposure unstored = new Exposure("c", Shortfall.NO_RECORDS, "Grant it.");
+        Verdict verdict = running()
+                .job(SUCCEEDED)
+                .exposed(new Exposure("web-1", Shortfall.VOLATILE_STORE, ""))
+                .exposed(new Exposure("web-2", Shortfall.VOLATILE_STORE, ""))
+                .exposed(unstored)
+                .exposed(new Exposure("d", Shortfall.OLDER_NODE, "old"))
+                .verdict();
+
+        assertThat(verdict.overall()).isEqualTo(Verdict.Overall.WELL);
+        assertThat(verdict.concerns()).hasSize(3).asString().contains("web-1, web-2", "Grant it.", ": old.");
+        assertThat(unstored.message()).isEqualTo("claims-exposure c no_records Grant+it.");
     }
 
     @Test

@@ -10,6 +10,7 @@ import dev.highlander.internal.request.ClaimsMessage;
 import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.LivingNodes;
 import dev.highlander.internal.request.MoveMessage.Share;
+import dev.highlander.internal.reservation.Exposure;
 import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.reservation.ReservationReport;
 import dev.highlander.internal.reservation.ReservationStatus;
@@ -154,6 +155,10 @@ final class Situation {
                 node,
                 Stream.of(new ReservationReport(key, node, kind, detail, Duration.ofSeconds(waitSeconds), 1, NOW))));
         return older(node);
+    }
+
+    Situation exposed(Exposure exposure) {
+        return with(answers, exposure.message());
     }
 
     /** Answers without a word on reservations. */

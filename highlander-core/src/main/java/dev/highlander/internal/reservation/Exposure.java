@@ -1,0 +1,36 @@
+package dev.highlander.internal.reservation;
+
+import dev.highlander.internal.shared.MessageCodec;
+import java.util.List;
+
+/**
+ * Says that the jobs of a node can't reserve their keys, for a reason that the user has not chosen. The node tells it to
+ * {@code highlander status}, also between runs. No lock depends on it.
+ *
+ * @param detail the nodes that would ignore a reservation, or the problem of the records
+ */
+public record Exposure(String node, Shortfall why, String detail) {
+    public static final String RISK =
+            "An outage of the lock service stops a run that has no reservation, and can halt the JVM.";
+
+    private static final String WORD = "claims-exposure";
+
+    public String message() {
+        return MessageCodec.message(WORD, node, MessageCodec.word(why), MessageCodec.fitted(detail));
+    }
+
+    public static List<Exposure> in(List<String> texts) {
+        return MessageCodec.read(
+                String.join(";", texts),
+                words -> words[0].equals(WORD)
+                        ? new Exposure(words[1], MessageCodec.constant(Shortfall.class, words[2]), words[3])
+                        : null);
+    }
+
+    /** The cause, and what to do about it. */
+    public String remedy() {
+        return why == Shortfall.NO_RECORDS
+                ? "Reservations need the stored records of jobs. " + detail
+                : why.advice(detail);
+    }
+}
