@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** Two nodes with the {@link HourlyJobs}, in a namespace of their own. */
+/** Nodes with the {@link HourlyJobs} or the {@link ThreeJobs}, in a namespace of their own. */
 final class Deployment implements AutoCloseable {
     enum FrontEnd {
         JAVA,
@@ -66,6 +66,16 @@ final class Deployment implements AutoCloseable {
             };
             nodes.add(Drills.start(node, folder, program));
         }
+    }
+
+    void startThreeJobs(String url, String node) {
+        List<String> settings = List.of(
+                "--spring.main.web-application-type=none",
+                "--highlander.url=" + url,
+                "--highlander.namespace=" + namespace,
+                "--highlander.node=" + node,
+                "--slow.port=" + server.port());
+        nodes.add(Drills.start(node, folder, Version.present().application(ThreeJobs.class, settings)));
     }
 
     /** A crontab has no retries, so they are added to every other job after the import. */

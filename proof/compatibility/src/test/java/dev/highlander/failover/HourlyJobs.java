@@ -40,13 +40,13 @@ final class HourlyJobs {
     }
 
     /** No interrupt ends this read, so a stop of the run would halt the JVM. */
-    private static void call(int port) throws IOException {
+    static void call(int port) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             var unused = socket.getInputStream().readAllBytes();
         }
     }
 
-    private static void endWithTheTest() throws IOException {
+    static void endWithTheTest() throws IOException {
         var unused = System.in.readAllBytes();
         Runtime.getRuntime().halt(0);
     }

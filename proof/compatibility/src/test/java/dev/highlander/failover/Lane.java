@@ -67,6 +67,7 @@ final class Lane implements AutoCloseable {
         BESIDE_OLD
     }
 
+    /** An old member is one of 0.4.0, which knows no reservations. */
     record Member(NodeProcess process, SilentProxy wire, boolean isOld) {}
 
     private final Service service;
@@ -90,7 +91,7 @@ final class Lane implements AutoCloseable {
 
     /** Starts a node, and waits until it is connected. */
     void start(Version version) throws Exception {
-        boolean isOld = !version.equals(Version.present());
+        boolean isOld = version.name().equals("v0_4_0");
         String name = version.name() + "-" + ++starts;
         String namespace = kind.name().toLowerCase(Locale.ROOT).replace('_', '-');
         SilentProxy wire = new SilentProxy(server.port());

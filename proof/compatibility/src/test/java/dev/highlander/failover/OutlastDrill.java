@@ -147,7 +147,7 @@ final class OutlastDrill {
         throw new AssertionError("The new node of " + lane + " does not take over when the old one steps down.");
     }
 
-    private static void reset(SilentProxy wire) {
+    static void reset(SilentProxy wire) {
         wire.refuse();
         wire.reset(true);
     }

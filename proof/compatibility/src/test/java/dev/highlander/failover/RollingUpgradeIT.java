@@ -1,5 +1,7 @@
 package dev.highlander.failover;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.highlander.drills.judge.MachineClock;
 import dev.highlander.embedded.LocalServer;
 import dev.highlander.upgrade.Version;
@@ -11,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Deployments between 0.4.0, which knows no reservations, and this version. A run is open at each step. */
+/** This version beside 0.4.0, which knows no reservations, and beside 0.5.0. A run is open at each step. */
 @Tag("drills")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 class RollingUpgradeIT {
@@ -30,6 +32,40 @@ class RollingUpgradeIT {
                 });
             }
         });
+    }
+
+    @Test
+    void nodes_of_0_5_0_and_new_ones_obey_each_others_reservations() throws Exception {
+        List<Version> both = List.of(Version.released("0.5.0"), Version.present());
+        Drills.sideBySide(Service.wanted(), service -> {
+            for (int first = 0; first < 2; first++) {
+                try (LocalServer server = service.start();
+                        Lane lane = new Lane("obey", service, server, Lane.Kind.PLAIN)) {
+                    outlastAndDie(lane, both.get(first), both.get(1 - first));
+                }
+            }
+        });
+    }
+
+    /** The successor waits while the holder renews without its lock, and then for the whole reservation of the dead run. */
+    private static void outlastAndDie(Lane lane, Version ofHolder, Version ofSuccessor) throws Exception {
+        lane.start(ofHolder);
+        Journal.Entry run = lane.awaitRun();
+        Lane.Member holder = lane.holderOf(run);
+        lane.start(ofSuccessor);
+
+        long cut = MachineClock.nanos();
+        OutlastDrill.reset(holder.wire());
+        MachineClock.until(cut + Lane.LEASE.nanos());
+        holder.wire().heal();
+        MachineClock.until(cut + 3 * Lane.OUTLAST.toNanos());
+        assertThat(lane.awaitRun().id()).as("the run in %s", lane).isEqualTo(run.id());
+
+        long killed = MachineClock.nanos();
+        lane.end(holder, "KILL");
+        assertThat(lane.awaitRun().first() - killed)
+                .as("the wait in %s", lane)
+                .isGreaterThan(Lane.OUTLAST.toNanos() - Lane.LEASE.heartbeat());
     }
 
     private static void deploy(Lane lane, Version old) throws Exception {
