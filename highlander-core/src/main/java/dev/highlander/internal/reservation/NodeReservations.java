@@ -108,11 +108,11 @@ public final class NodeReservations implements AutoCloseable {
         return new TallyMachine(term, previousToken, memory, isReached ? connectedAt : time.nanos());
     }
 
-    /** Logs {@code what} once for all keys. */
+    /** Logs {@code what} once for all keys. The command's log shows no levels, so the text says that it is only a warning. */
     void warnOnce(String what, String why) {
         if (warnings.add(what)) {
-            events.execute(() ->
-                    LastingLog.named("dev.highlander.lock.outage").log(System.Logger.Level.WARNING, what + " " + why));
+            events.execute(() -> LastingLog.named("dev.highlander.lock.outage")
+                    .log(System.Logger.Level.WARNING, "Warning: " + what + " " + why));
         }
     }
 
