@@ -7,8 +7,8 @@ public record ReservationStatus(Kind kind, String detail) {
     /** The names are part of a {@link ReservationReport}, and of a metric. */
     /** The remedy for {@link Kind#PREVENTED}. A look does not show why a node lacks its mark. */
     public static final String FOR_PREVENTERS =
-            "Upgrade these nodes if they are older than 0.5.0. Otherwise grant their roles select, insert,"
-                    + " update and delete on the table of job records; on Postgres, on every highlander_jobs of the database.";
+            "Upgrade these nodes if they are older than 0.6.0. Otherwise grant their roles select, insert, update and delete on the"
+                    + " table of job records; on Postgres, all nodes must be able to use the same tables named highlander_jobs.";
 
     public enum Kind {
         NONE,

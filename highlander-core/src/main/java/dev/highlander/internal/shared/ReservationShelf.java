@@ -46,6 +46,14 @@ public interface ReservationShelf {
     /** Like {@link KeyShelf#replaceKeyRecord}. If this returns true, every marked node reads the new text. */
     boolean replace(String id, String expected, String text);
 
+    /**
+     * Like {@link #replace}, for a text on which this node will rely. It fails if the record's place has changed since {@link
+     * #unmarkedNodes} last found nobody, because other nodes might then read elsewhere.
+     */
+    default boolean reserve(String id, String expected, String text) {
+        return replace(id, expected, text);
+    }
+
     /** The names of the namespace's connected nodes that lack the mark, perhaps with this node. Frozen nodes count, but visitors do not. */
     List<String> unmarkedNodes();
 

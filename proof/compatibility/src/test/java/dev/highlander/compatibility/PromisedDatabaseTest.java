@@ -1,5 +1,7 @@
 package dev.highlander.compatibility;
 
+import static org.awaitility.Awaitility.await;
+
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.Term;
@@ -11,11 +13,13 @@ import dev.highlander.lock.Node;
 import dev.highlander.postgres.DatabaseUrl;
 import dev.highlander.postgres.KeyStatus;
 import dev.highlander.postgres.PostgresDirectory;
+import dev.highlander.postgres.PostgresLedger;
 import dev.highlander.postgres.PostgresLocks;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -63,6 +67,21 @@ class PromisedDatabaseTest {
         runOnce(PostgresLocks.builder().ledger().listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
 
         Promises.in("postgres-ledger.txt").areAmong(lines);
+    }
+
+    @Test
+    void the_mark_of_a_node_that_can_use_only_some_tables_stays() throws Exception {
+        database.execute("create table highlander_jobs (); create schema orders; create schema billing");
+        for (String schema : List.of("orders", "billing")) {
+            database.execute(String.join(";", PostgresLedger.jobRecords(schema, List.of())));
+        }
+        try (PostgresLocks locks = PostgresLocks.builder().url(database.url()).connect()) {
+            await().atMost(PATIENCE).until(() -> locks.condition().isReached());
+            lines.addAll(database.query("select mode, classid, objid, objsubid from pg_locks l join pg_database d"
+                    + " on d.oid = l.database where locktype = 'advisory' and datname = current_database()"));
+        }
+
+        Promises.in("postgres-marks.txt").areExactly(lines);
     }
 
     /** A node begins a term, is asked who it is, and ends the term. */

@@ -1,23 +1,30 @@
 package dev.highlander.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.cli.input.ExitStatus;
+import dev.highlander.drills.fault.SilentProxy;
 import dev.highlander.embedded.Ports;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.embedded.RedisServer;
+import dev.highlander.internal.reservation.Reservation;
+import dev.highlander.postgres.PostgresLedger;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -243,6 +250,56 @@ class OldBesideNewIT {
         assertThat(history.at("/jobs/0/runs").findValuesAsString("node"))
                 .as("%s", story)
                 .contains(one.name(), two.name());
+    }
+
+    /** A node of 0.5.0 reads no reservation if it may not use every table. */
+    @Test
+    @Tag("drills")
+    void beside_the_table_of_another_application_nobody_reserves_until_0_5_0_has_left() throws Exception {
+        assumeTrue(Version.TESTED.equals("0.5.0"), "needs 0.5.0");
+        PostgresServer server = PostgresServer.shared(18);
+        String name = server.newDatabase();
+        Path file = Files.writeString(directory.resolve("jobs.yaml"), """
+                jobs:
+                  export:
+                    shell: exec 9>>%s; flock -n 9 || echo '%s'; echo exports; exec sleep 900
+                    schedule: "* * * * *"
+                    catch-up: 1h
+                    user: %s
+                """.formatted(
+                        directory.resolve("lock"), Story.TWO_COPIES, System.getProperty("user.name")));
+        IntFunction<LockService> at = port ->
+                LockService.postgresWithLease("postgres://" + name + ":x@127.0.0.1:" + port + "/" + name, "10s");
+        try (Connection connection = server.connect(name);
+                Statement admin = connection.createStatement();
+                SilentProxy proxy = new SilentProxy(server.port())) {
+            admin.execute("create role " + name + " login password 'x'; create schema authorization " + name);
+            admin.execute(String.join(";", PostgresLedger.jobRecords("public", List.of())));
+            admin.execute(String.join(";", PostgresLedger.jobRecords(name, List.of(name))));
+            Callable<Boolean> isReserved = () -> {
+                try (ResultSet row = admin.executeQuery(
+                        "select record from " + name + ".highlander_jobs where record like 'reservation %'")) {
+                    return row.next()
+                            && !Reservation.parse(row.getString(1))
+                                    .orElseThrow()
+                                    .isFree();
+                }
+            };
+            Running newer = agent(at.apply(proxy.port()), present, file);
+            newer.await("export: exports");
+            await().atMost(PATIENCE).until(isReserved);
+
+            Running older = agent(at.apply(server.port()), old, file);
+            await().atMost(PATIENCE).until(() -> !isReserved.call());
+            proxy.silence(true, true);
+            older.await("export: exports");
+            assertThat(isReserved.call()).as("%s", story).isFalse();
+
+            proxy.heal();
+            older.killAll();
+            newer.await("export: exports", 2);
+            await().atMost(PATIENCE).until(isReserved);
+        }
     }
 
     private Running agent(LockService service, Version version, Path file) throws IOException {

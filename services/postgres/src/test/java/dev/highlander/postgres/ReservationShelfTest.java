@@ -204,9 +204,9 @@ final class ReservationShelfTest {
                 "revoke update on jobs.highlander_jobs from ROLE",
                 "revoke usage on schema jobs from ROLE",
                 "alter table jobs.highlander_jobs enable row level security",
-                "create table highlander_jobs (id int); grant all on highlander_jobs to public"
+                "alter table jobs.highlander_jobs drop record"
             })
-    void a_table_that_the_role_can_not_use_costs_a_marked_node_a_settle_and_a_new_node_nothing(String change)
+    void the_loss_of_the_only_table_costs_a_marked_node_a_settle_and_a_new_node_nothing(String change)
             throws Exception {
         createTable("jobs");
         insert("jobs", "one");
@@ -218,6 +218,77 @@ final class ReservationShelfTest {
         assertThatThrownBy(() -> marked.read(IDS)).hasMessageContaining("[PRIVILEGE]");
         assertThat(shelf(node("b")).read(IDS)).isEmpty();
         assertThat(marked.unmarkedNodes()).containsExactly("a", "b");
+    }
+
+    @Test
+    void nodes_with_the_same_tables_reserve_beside_the_table_of_another_application() throws Exception {
+        createForeignTable();
+        createTable("orders");
+        ReservationShelf holder = writer(node("a"));
+        ReservationShelf standby = shelf(node("b"));
+
+        assertThat(holder.unmarkedNodes()).isEmpty();
+        assertThat(holder.reserve(ID, "", "one")).isTrue();
+        assertThat(standby.read(IDS)).isEqualTo(Map.of(ID, "one"));
+    }
+
+    /** The mistakes {@code skipsForeignTables} and {@code acceptsFullMark}: an older table hides the record from a node that reads both. */
+    @Test
+    void nodes_with_different_tables_are_unmarked_for_each_other() throws Exception {
+        createForeignTable();
+        createTable("orders");
+        ReservationShelf narrow = shelf(node("narrow"));
+        ReservationShelf full = shelf(node("full").url(database.nodes.server.url(database.name)));
+
+        assertThat(narrow.unmarkedNodes()).containsExactly("full");
+        assertThat(full.unmarkedNodes()).containsExactly("narrow");
+    }
+
+    /** The mistakes {@code readsUnchecked}, {@code newMarkEndsSettle} and {@code ignoresOwnChange}. */
+    @ParameterizedTest
+    @ValueSource(strings = {"grant all on highlander_jobs to ROLE", "revoke all on more.highlander_jobs from ROLE"})
+    void a_changed_mark_is_a_lost_mark(String change) throws Exception {
+        createForeignTable();
+        createTable("orders");
+        createTable("more");
+        ReservationShelf shelf = shelf(node(database.name));
+        assertThat(shelf.read(IDS)).isEmpty();
+
+        database.execute(change.replace("ROLE", database.role));
+
+        assertThatThrownBy(() -> shelf.read(IDS)).hasMessageContaining("[PRIVILEGE]");
+        assertThat(shelf.unmarkedNodes()).containsExactly(database.name);
+        assertThatThrownBy(() -> shelf.read(IDS)).hasMessageContaining("[PRIVILEGE]");
+    }
+
+    /** The mistake {@code writesUnchecked}. */
+    @Test
+    void a_reservation_needs_the_tables_of_the_last_good_look_but_freeing_does_not() throws Exception {
+        createTable("orders");
+        ReservationShelf shelf = writer(node("a"));
+        assertThat(shelf.unmarkedNodes()).isEmpty();
+        assertThat(shelf.reserve(ID, "", "one")).isTrue();
+
+        createForeignTable();
+
+        assertThatThrownBy(() -> shelf.reserve(ID, "one", "two")).hasMessageContaining("[PRIVILEGE]");
+        assertThatThrownBy(() -> shelf.read(IDS)).hasMessageContaining("[PRIVILEGE]");
+        assertThat(shelf.unmarkedNodes()).containsExactly("a");
+        assertThatThrownBy(() -> shelf.reserve(ID, "one", "two")).hasMessageContaining("[PRIVILEGE]");
+        assertThat(shelf.replace(ID, "one", "free")).isTrue();
+    }
+
+    @Test
+    void a_holder_keeps_its_key_when_a_neighbour_moves_in_and_reserves_again_after_a_settle() throws Exception {
+        createTable("orders");
+        ReservationShelf shelf = writer(node("a").lease(Nodes.LEASE));
+        Hold hold = hold();
+
+        createForeignTable();
+
+        eventually(() -> shelf.unmarkedNodes().isEmpty() && shelf.reserve(ID, "", "one"));
+        assertThat(shelf.read(IDS)).isEqualTo(Map.of(ID, "one"));
+        assertConfirmed(hold);
     }
 
     @Test
@@ -236,7 +307,7 @@ final class ReservationShelfTest {
         ReservationShelf shelf = shelf(node("a").lease(Nodes.LEASE));
         Hold hold = hold();
 
-        database.execute(String.join(";", SideTables.JOBS.statements("public", List.of())));
+        createForeignTable();
         insert("public", "one");
         eventually(() -> shelf.read(IDS).isEmpty());
         assertThat(shelf.unmarkedNodes()).containsExactly("a");
@@ -284,6 +355,17 @@ final class ReservationShelfTest {
         PostgresLocks locks = database.nodes.open(builder);
         Nodes.awaitReady(locks);
         return ReservationShelf.of(locks).orElseThrow();
+    }
+
+    /** With its second connection. */
+    private ReservationShelf writer(PostgresLocks.Builder builder) throws Exception {
+        ReservationShelf shelf = shelf(builder);
+        assertThat(database.nodes.opened().jobRecords().absence()).isEmpty();
+        return shelf;
+    }
+
+    private void createForeignTable() throws SQLException {
+        database.execute(String.join(";", SideTables.JOBS.statements("public", List.of())));
     }
 
     /** On the latest node, and without a settle. */

@@ -6,7 +6,6 @@ import dev.highlander.postgres.internal.session.PostgresSession;
 import dev.highlander.postgres.internal.session.Problems;
 import dev.highlander.postgres.internal.session.Query;
 import dev.highlander.postgres.internal.session.RefusedException;
-import dev.highlander.postgres.internal.session.SideTables;
 import dev.highlander.postgres.internal.session.TableAccess;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -110,7 +109,7 @@ final class DefaultUse {
                         "The publication " + publication + " would send the new table " + access.table()
                                 + " to its subscribers, which stop if they lack it.",
                         "Create it on the subscribers and then here, with the statements of \"highlander schema "
-                                + (table.kind() == SideTables.JOBS ? "--job-records" : "--job-output") + "\"."));
+                                + table.option() + "\"."));
             }
             String limited = isAgent && access.exists() ? null : Query.one(on, LIMITED);
             return table.lackOfRights(access)

@@ -139,22 +139,15 @@ final class FoundTable {
                 : missing(access, visitor ? "." : ", and the role " + access.role() + " may not create it.");
     }
 
-    /** Advises no second table of records, because that would prevent the reservations of all nodes without a ledger. */
     private Problem denied(TableAccess access, boolean hasLedger) {
         Problem denied = access.denied(visitor ? TableAccess.READ : TableAccess.WRITE);
         String exposes = "A grant exposes " + content() + " of all applications in that table. ";
-        if (kind == SideTables.JOBS) {
-            return visitor
-                    ? denied
-                    : new Problem(
-                            denied.code(),
-                            denied.what(),
-                            exposes + "If that is not acceptable, use a separate database. Otherwise share the table. "
-                                    + denied.remedy());
+        if (kind == SideTables.JOBS && visitor) {
+            return denied;
         }
         String own = hasLedger
                 ? "a ledger in a schema of its own"
-                : "a table of its own, with the SQL from \"highlander schema --job-output --schema SCHEMA "
+                : "a table of its own, with the SQL from \"highlander schema " + option() + " --schema SCHEMA "
                         + (visitor ? "--grant-to AGENT_ROLE" : "--grant-to " + access.role()) + "\"";
         return new Problem(
                 denied.code(),
@@ -173,8 +166,9 @@ final class FoundTable {
         return find(connection, LedgerAdmission.only(connection, namespace)).exists();
     }
 
-    SideTables kind() {
-        return kind;
+    /** The option by which {@code highlander schema} prints this table. */
+    String option() {
+        return kind == SideTables.JOBS ? "--job-records" : "--job-output";
     }
 
     String content() {

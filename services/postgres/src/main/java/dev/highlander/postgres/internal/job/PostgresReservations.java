@@ -5,7 +5,9 @@ import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.postgres.internal.protocol.LockId;
 import dev.highlander.postgres.internal.session.PostgresSession;
+import dev.highlander.postgres.internal.session.ReservationMark;
 import dev.highlander.postgres.internal.session.ReservationTables;
 import dev.highlander.postgres.internal.session.SessionSettings;
 import dev.highlander.spi.NoteBoard;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +32,9 @@ public final class PostgresReservations implements ReservationShelf {
 
     /** The backends that lacked the mark at the latest look. */
     private volatile Set<Integer> unmarked = Set.of();
+
+    /** The mark that all nodes had at the latest look that found no unmarked one. */
+    private volatile @Nullable LockId agreed;
 
     /** Only the thread of {@code connection} uses {@code tables}. */
     private record Writer(JobConnection connection, ReservationTables tables) {}
@@ -86,16 +92,25 @@ public final class PostgresReservations implements ReservationShelf {
 
     @Override
     public boolean replace(String id, String expected, String text) {
+        return write(id, expected, text, any -> true);
+    }
+
+    @Override
+    public boolean reserve(String id, String expected, String text) {
+        return write(id, expected, text, mark -> mark.equals(agreed));
+    }
+
+    private boolean write(String id, String expected, String text, Predicate<LockId> accepts) {
         NoteBoard.check(id, text);
         Writer durable = writer;
         if (durable == null || durable.connection.awaitsFirstOpening()) {
-            return session.await((mark, on) -> mark.replace(on, id, expected, text));
+            return session.await((mark, on) -> mark.replace(on, id, expected, text, accepts));
         }
         // A node that can't look for unmarked nodes must not renew. Besides, the write would hang on a server that is
         // gone.
         session.requireConnection();
-        return durable.connection.ask(
-                (on, again) -> PostgresJobRecords.certain(durable.tables.replace(on, id, expected, text, true), again));
+        return durable.connection.ask((on, again) ->
+                PostgresJobRecords.certain(durable.tables.replace(on, id, expected, text, true, accepts), again));
     }
 
     /** A session that ends loses its locks one by one. So a new sighting, which may stop a run, gets a second look. */
@@ -116,7 +131,11 @@ public final class PostgresReservations implements ReservationShelf {
     }
 
     private Map<Integer, String> look() {
-        return session.await((mark, on) -> mark.unmarked(on));
+        ReservationMark.Look look = session.await(ReservationMark::look);
+        if (look.unmarked().isEmpty()) {
+            agreed = look.mark();
+        }
+        return look.unmarked();
     }
 
     @Override

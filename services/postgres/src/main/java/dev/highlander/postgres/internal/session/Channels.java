@@ -1,9 +1,12 @@
 package dev.highlander.postgres.internal.session;
 
+import dev.highlander.internal.crypto.Sha256;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.internal.protocol.LockId;
+import java.util.HexFormat;
+import java.util.List;
 
 /** The names that all nodes of a namespace share. They must never change, or old and new versions would not see each other. */
 public final class Channels {
@@ -34,6 +37,13 @@ public final class Channels {
     public static LockId reservationMark(Namespace namespace) {
         LockId nodes = LockId.of(NODES, namespace);
         return new LockId(~nodes.classId(), nodes.objId(), true);
+    }
+
+    /** The mark of a node that may use the table of records only in {@code schemas}, oldest table first. It never equals the full mark. */
+    static LockId reservationMark(Namespace namespace, List<String> schemas) {
+        LockId full = reservationMark(namespace);
+        int hash = HexFormat.fromHexDigits(Sha256.of(String.join("\0", schemas)), 0, 8);
+        return new LockId(full.classId(), full.objId() ^ (hash | 1), true);
     }
 
     /**

@@ -11,17 +11,25 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shared lock that shows that a node obeys reservations, and the statements by which it does so. A node has this mark while its role
- * may use all {@link ReservationTables}. Used by the session's thread.
+ * The shared lock that shows that a node obeys reservations, and the statements by which it does so. The mark names the {@link
+ * ReservationTables} that the node reads, so only nodes with equal marks find each other's reservations. Used by the session's thread.
  *
- * <p>A holder may rely on a mark until it sees that the mark is gone. So a node that loses its mark starts nothing for a settle.
+ * <p>A holder may rely on a mark until it sees that the mark is gone. So a node whose mark is lost or changed starts nothing for a settle,
+ * and counts itself as unmarked meanwhile.
  */
 public final class ReservationMark {
     private static final System.Logger LOG = System.getLogger("dev.highlander.postgres");
+
+    static final Problem CHANGED = new Problem(
+            "PRIVILEGE",
+            "The tables named highlander_jobs, or this node's rights on them, have changed. It starts and reserves nothing until"
+                    + " the other nodes must have noticed that.",
+            "Wait for up to three leases. Its log names any right that is missing.");
 
     /** The longest wait for a locked table. Checks and releases wait behind it. */
     private static final long LOCK_MILLIS = 100;
@@ -30,22 +38,22 @@ public final class ReservationMark {
     private static final String UNMARKED = "select n.pid, coalesce(a.application_name, '') from (select l.pid"
             + " from pg_locks l where l.locktype = 'advisory' and l.granted and l.mode = 'ShareLock' and l.objsubid = 2"
             + " and l.database = (select oid from pg_database where datname = current_database()) group by l.pid"
-            + " having bool_or(l.classid = ?::int::oid) and not bool_or(l.classid = ?::int::oid and l.objid = ?::int::oid)) n"
+            + " having bool_or(l.classid = ?::int::oid) and (? and l.pid = pg_backend_pid()"
+            + " or not bool_or(l.classid = ?::int::oid and l.objid = ?::int::oid))) n"
             + " left join pg_stat_activity a on a.pid = n.pid";
 
     private final SessionSettings settings;
     private final Time time;
     private final Supplier<Lease> longestLease;
     private final Consumer<List<LockId>> digest;
-    private final LockId lock;
     private final long lockMillis;
     private final ReservationTables tables;
 
-    /** Whether the login could use all tables when its session was admitted. */
+    /** Whether the login had the rights for a mark when its session was admitted. */
     private boolean hasRights;
 
-    private boolean isHeld;
-    /** Whether the mark was lost, and no session has shown that for a whole settle. */
+    private @Nullable LockId held;
+    /** Whether the mark was lost or changed, and no session has shown that for a whole settle. */
     private boolean settles;
 
     private long missingSince;
@@ -57,7 +65,6 @@ public final class ReservationMark {
         this.time = time;
         this.longestLease = longestLease;
         this.digest = digest;
-        this.lock = Channels.reservationMark(settings.namespace());
         this.lockMillis = Math.min(LOCK_MILLIS, settings.lockMillis() / 2);
         this.tables = new ReservationTables(settings, lockMillis);
     }
@@ -65,37 +72,32 @@ public final class ReservationMark {
     /** Prepares {@link #take(Connection, Batch)}, whose batch must not fail for the lack of a right. */
     void checkRights(Batch batch) {
         hasRights = false;
-        batch.attempt(
-                Query.within(settings.lockMillis(), "select 1 where " + tables.allUsable()),
-                List.of(),
-                rows -> hasRights = rows.next());
+        tables.search(batch, settings.lockMillis(), () -> hasRights = tables.mark() != null);
     }
 
     /** Takes the mark for a new session, before the later statements of {@code batch}. */
     void take(Connection on, Batch batch) throws SQLException {
-        if (hasRights) {
+        LockId due = hasRights ? tables.mark() : markOfPool(on);
+        if (due == null) {
+            become(null);
+        } else {
             batch.ask(
                     Sql.TAKE_SHARED_LOCK,
-                    List.of(lock.classId(), lock.objId()),
-                    row -> become(row.next() && row.getBoolean(1)));
-        } else {
-            take(on); // the pool's role may have them
+                    List.of(due.classId(), due.objId()),
+                    row -> become(row.next() && row.getBoolean(1) ? due : null));
         }
     }
 
-    /** Takes the mark for a session that lacks it, if the role may use the tables. After a failure, the session must end. */
-    private void take(Connection on) throws SQLException {
-        String sql = Query.within(settings.lockMillis(), Sql.TAKE_SHARED_LOCK + " where " + tables.allUsable());
-        List<Integer> id = List.of(lock.classId(), lock.objId());
+    /** The pool's role may have the rights that the login lacks. */
+    private @Nullable LockId markOfPool(Connection on) throws SQLException {
         try {
-            List<Boolean> taken =
-                    settings.pool().reach(on, SideTables.JOBS, () -> Query.all(on, sql, id, row -> row.getBoolean(1)));
-            become(taken.contains(true));
+            tables.search(on);
+            return tables.mark();
         } catch (SQLException e) {
             if (!isDenied(e) && !Problems.isLeftUndone(e)) {
                 throw uncertain(e);
             }
-            become(false);
+            return null;
         }
     }
 
@@ -104,19 +106,23 @@ public final class ReservationMark {
         missingSince = time.nanos();
     }
 
-    private void become(boolean held) {
-        if (isHeld && !held) {
+    private void become(@Nullable LockId next) {
+        if (held != null && !held.equals(next)) {
             settles = true;
             missingSince = time.nanos();
         }
-        isHeld = held;
-        digest.accept(held ? List.of(lock) : List.of());
+        held = next;
+        digest.accept(next == null ? List.of() : List.of(next));
+    }
+
+    private boolean isCurrent() {
+        return held != null && held.equals(tables.mark());
     }
 
     /** Whether a {@link #review} would certainly change nothing, and the SQL {@code condition} holds too. */
     boolean needsNoReview(Connection on, String condition) throws SQLException {
         try {
-            return hasRights && isHeld && logged == null && tables.areUnchanged(on, condition);
+            return hasRights && isCurrent() && !settles && logged == null && tables.areUnchanged(on, condition);
         } catch (SQLException e) {
             if (Problems.isOfConnection(e)) {
                 throw e;
@@ -130,34 +136,52 @@ public final class ReservationMark {
         endSettleIfDue();
         try {
             tables.search(on);
-            if (!tables.areUsable()) {
-                giveUp(on, tables.hindrance(on));
-            } else if (!isHeld) {
-                take(on);
-            }
+            followTables(on);
         } catch (SQLException e) {
             if (Problems.isOfConnection(e)) {
                 throw e;
             }
             if (isDenied(e)) {
-                giveUp(on, Problems.of(e, "this server"));
+                change(on, null);
+                logLack(Problems.of(e, "this server"));
             } // any other error also fails each read, which reports it
         }
-        if (isHeld && logged != null) {
+        if (held != null && logged != null) {
             logged = null;
             log("obeys reservations from now on");
         }
     }
 
-    private void giveUp(Connection on, Problem why) throws SQLException {
-        if (isHeld) {
-            try {
-                Query.one(on, "select pg_advisory_unlock_shared(?, ?)", lock.classId(), lock.objId());
-            } catch (SQLException e) {
-                throw uncertain(e);
-            }
-            become(false);
+    private void followTables(Connection on) throws SQLException {
+        if (!isCurrent()) {
+            change(on, tables.mark());
         }
+        if (tables.mark() == null) {
+            logLack(tables.hindrance(on));
+        }
+    }
+
+    private void change(Connection on, @Nullable LockId next) throws SQLException {
+        if (held != null) {
+            execute(on, Sql.GIVE_SHARED_LOCK_BACK, held);
+            become(null);
+        }
+        if (next != null && execute(on, Sql.TAKE_SHARED_LOCK, next)) {
+            become(next);
+        }
+    }
+
+    /** After a failure, the session must end. */
+    private static boolean execute(Connection on, String sql, LockId mark) throws SQLException {
+        try {
+            return Query.all(on, sql, List.of(mark.classId(), mark.objId()), row -> row.getBoolean(1))
+                    .contains(true);
+        } catch (SQLException e) {
+            throw uncertain(e);
+        }
+    }
+
+    private void logLack(Problem why) {
         if (!why.equals(logged)) {
             logged = why;
             log("can't obey reservations, so no job of its namespace outlasts a long outage. " + why);
@@ -183,41 +207,44 @@ public final class ReservationMark {
 
     /** Reads the reservations with these ids. Without the mark, this finds none. */
     public Map<String, String> read(Connection on, Collection<String> ids) throws SQLException, RefusedException {
-        if (isHeld) {
-            Map<String, String> texts = tables.read(on, ids);
-            if (tables.areUsable()) {
-                return texts;
+        Map<String, String> texts = Map.of();
+        if (held != null) {
+            texts = tables.read(on, ids);
+            if (!isCurrent()) {
+                followTables(on);
+                throw new RefusedException(CHANGED);
             }
-            giveUp(on, tables.hindrance(on));
         }
         endSettleIfDue();
         if (settles) {
-            throw new RefusedException(new Problem(
-                    "PRIVILEGE",
-                    "This node can no longer read reservations, so it waits for a settle before it starts anything.",
-                    "See its log for the table that it may not use."));
+            throw new RefusedException(CHANGED);
         }
-        return Map.of();
+        return texts;
     }
 
     /**
      * Writes for a node that only waits for a reservation. The commit waits for no disk and no standby, because that could end the
      * session. If the server loses the write, the next holder waits again.
      */
-    public boolean replace(Connection on, String id, String expected, String text)
+    public boolean replace(Connection on, String id, String expected, String text, Predicate<LockId> accepts)
             throws SQLException, RefusedException {
-        return tables.replace(on, id, expected, text, false);
+        return tables.replace(on, id, expected, text, false, accepts);
     }
 
-    /** The names of the namespace's nodes without the mark, by their backends. */
-    public Map<Integer, String> unmarked(Connection on) throws SQLException {
-        List<Integer> locks = List.of(settings.leaseLock().classId(), lock.classId(), lock.objId());
+    /** The names of the namespace's nodes that lack {@code mark}, by their backends. */
+    public record Look(LockId mark, Map<Integer, String> unmarked) {}
+
+    /** Compares all marks with this node's own. A node without one finds itself, and all others that may not use every table. */
+    public Look look(Connection on) throws SQLException {
+        endSettleIfDue();
+        LockId own = held != null ? held : Channels.reservationMark(settings.namespace());
+        List<Object> locks = List.of(settings.leaseLock().classId(), settles, own.classId(), own.objId());
         Map<Integer, String> names = new HashMap<>();
         for (Map.Entry<Integer, String> session : Query.all(
                 on, Query.within(lockMillis, UNMARKED), locks, row -> Map.entry(row.getInt(1), row.getString(2)))) {
             String name = session.getValue();
             names.put(session.getKey(), name.isEmpty() ? "backend " + session.getKey() : DatabaseEncoding.nodeOf(name));
         }
-        return names;
+        return new Look(own, names);
     }
 }

@@ -1,6 +1,8 @@
 package dev.highlander.postgres.internal.session;
 
 import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.Namespace;
+import dev.highlander.postgres.internal.protocol.LockId;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -11,11 +13,13 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The tables that may have a reservation: {@code highlander_jobs} beside the ledger, or without a ledger, in any schema. If several have
- * the same record, that of the oldest table counts.
+ * the same record, that of the oldest table counts. A table that this role may not use is ignored, and the {@link #mark} shows that.
  *
  * <p>Each call searches the catalog anew, because another node may just have created a table. A read also asks the tables of the
  * previous search, so it takes one round trip unless they have changed. Used by one thread.
@@ -30,6 +34,7 @@ public final class ReservationTables {
             + " and a.atttypid in ('text'::regtype, 'varchar'::regtype)))";
 
     private final String search;
+    private final Namespace ofNodes;
     private final String hash;
     private final String namespace;
     private final PoolRights pool;
@@ -38,7 +43,11 @@ public final class ReservationTables {
     /** The schemas that have a usable table, the oldest table first. */
     private List<String> schemas = List.of();
 
+    /** The same, with null in the place of each unusable table. */
+    private List<@Nullable String> found = new ArrayList<>();
+
     private @Nullable String unusable;
+    private @Nullable LockId mark;
     private String read;
 
     public ReservationTables(SessionSettings settings, long lockMillis) {
@@ -48,6 +57,8 @@ public final class ReservationTables {
                 + " join pg_namespace n on n.oid = c.relnamespace where c.relname = 'highlander_jobs'"
                 + " and c.relkind in ('r', 'p') and c.relpersistence <> 't'"
                 + (settings.keepsLedger() ? besideLedger : "") + " order by c.oid";
+        this.ofNodes = settings.namespace();
+        this.mark = Channels.reservationMark(ofNodes);
         this.hash = Channels.hash(settings.namespace());
         this.namespace = hash + TextRows.OF_KEYS;
         this.pool = settings.pool();
@@ -55,18 +66,20 @@ public final class ReservationTables {
         this.read = statementsOfRead();
     }
 
-    /** The condition, as SQL, that this role may use every table. */
-    String allUsable() {
-        return "not exists (select from (" + search + ") t where not t.usable)";
+    /** Adds a search with the login's rights. {@code then} runs if it succeeds. */
+    void search(Batch batch, long waitMillis, Runnable then) {
+        batch.attempt(Query.within(waitMillis, search), List.of(), rows -> {
+            see(rows);
+            then.run();
+        });
     }
 
-    /** Whether {@code condition} holds, and a search with the login's rights would find the same tables again, all of them usable. */
+    /** Whether {@code condition} holds, and a search with the login's rights would find the same tables again. */
     boolean areUnchanged(Connection on, String condition) throws SQLException {
         String sql = "select 1 where " + condition
                 + " and array(select case when t.usable then t.nspname::text end from (" + search + ") t) = ?";
-        return areUsable()
-                && !Query.texts(on, Query.within(lockMillis, sql), on.createArrayOf("text", schemas.toArray()))
-                        .isEmpty();
+        return !Query.texts(on, Query.within(lockMillis, sql), on.createArrayOf("text", found.toArray()))
+                .isEmpty();
     }
 
     /** Reads only the catalog. */
@@ -77,19 +90,20 @@ public final class ReservationTables {
         }
     }
 
-    /** Whether the latest search has found only tables that this role may use. */
-    boolean areUsable() {
-        return unusable == null;
+    /** The mark that names the tables of the latest search. It is null if there are tables, but this role may use none. */
+    @Nullable
+    LockId mark() {
+        return mark;
     }
 
-    /** Says why the tables are not {@linkplain #areUsable usable}. */
+    /** Says why there is no {@link #mark}. */
     Problem hindrance(Connection on) throws SQLException {
         TableAccess access =
                 pool.reach(on, SideTables.JOBS, () -> TableAccess.of(on, SideTables.JOBS.in(String.valueOf(unusable))));
         return access.mayWrite() ? access.unfit(".") : access.denied(TableAccess.WRITE);
     }
 
-    /** The result is complete only if the tables {@linkplain #areUsable are usable} afterwards. */
+    /** The result comes from the tables that the {@link #mark} names afterwards. */
     Map<String, String> read(Connection on, Collection<String> ids) throws SQLException, RefusedException {
         return pool.reach(on, SideTables.JOBS, () -> readRows(on, ids));
     }
@@ -143,18 +157,22 @@ public final class ReservationTables {
     }
 
     private void see(ResultSet row) throws SQLException {
-        List<String> found = new ArrayList<>();
+        List<@Nullable String> all = new ArrayList<>();
         unusable = null;
         while (row.next()) {
-            if (row.getBoolean(2)) {
-                found.add(row.getString(1));
-            } else {
-                unusable = row.getString(1);
-            }
+            all.add(row.getBoolean(2) ? row.getString(1) : null);
+            unusable = row.getBoolean(2) ? unusable : row.getString(1);
         }
-        if (!found.equals(schemas)) {
-            schemas = found;
-            read = statementsOfRead();
+        if (all.equals(found)) {
+            return;
+        }
+        found = all;
+        schemas = all.stream().filter(Objects::nonNull).toList();
+        read = statementsOfRead();
+        if (unusable == null) {
+            mark = Channels.reservationMark(ofNodes);
+        } else {
+            mark = schemas.isEmpty() ? null : Channels.reservationMark(ofNodes, schemas);
         }
     }
 
@@ -183,18 +201,24 @@ public final class ReservationTables {
                 e);
     }
 
-    /** Like {@link TextRows#replace}. */
-    public boolean replace(Connection on, String id, String expected, String text, boolean isDurable)
+    /** Like {@link TextRows#replace}, if {@code accepts} the mark of the present tables. */
+    public boolean replace(
+            Connection on, String id, String expected, String text, boolean isDurable, Predicate<LockId> accepts)
             throws SQLException, RefusedException {
-        return pool.reach(on, SideTables.JOBS, () -> replaceRow(on, id, expected, text, isDurable));
+        return pool.reach(on, SideTables.JOBS, () -> {
+            search(on);
+            if (mark == null) {
+                throw new RefusedException(hindrance(on));
+            }
+            if (!accepts.test(mark)) {
+                throw new RefusedException(ReservationMark.CHANGED);
+            }
+            return replaceRow(on, id, expected, text, isDurable);
+        });
     }
 
     private boolean replaceRow(Connection on, String id, String expected, String text, boolean isDurable)
             throws SQLException, RefusedException {
-        search(on);
-        if (!areUsable()) {
-            throw new RefusedException(hindrance(on));
-        }
         if (schemas.isEmpty()) {
             throw new RefusedException(new Problem(
                     "JOBS_MISSING",
