@@ -1,6 +1,7 @@
 package dev.highlander.jdbc;
 
 import dev.highlander.internal.shared.ApplicationName;
+import dev.highlander.internal.shared.EmptiedSchemas;
 import dev.highlander.internal.shared.KeyCollisionWatch;
 import dev.highlander.jdbc.internal.connection.Connector;
 import dev.highlander.jdbc.internal.connection.DataSourceConnector;
@@ -83,7 +84,8 @@ public final class JdbcLocks implements Locks {
                         builder.notReplicated,
                         builder.isPortable,
                         builder.listen.isOn(),
-                        builder.schema),
+                        builder.schema,
+                        new EmptiedSchemas()),
                 builder.listen);
         this.collisions = new KeyCollisionWatch(namespace, session.conditions, System.getLogger("dev.highlander.jdbc"));
         collisions.watch(this, builder.application);

@@ -19,10 +19,15 @@ import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Namespace;
+import dev.highlander.lock.Node;
+import dev.highlander.postgres.internal.session.LedgerTable;
+import dev.highlander.postgres.internal.session.PoolRights;
+import dev.highlander.postgres.internal.session.SideTables;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.LockServiceProvider.Context;
 import dev.highlander.spi.LockServices;
 import dev.highlander.spi.OutputStore;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -357,6 +362,50 @@ final class JobTableTest {
 
         assertThat(records.replace(ID, "one", "two")).isFalse();
         assertThat(records.replace(ID, "", "two")).isTrue();
+    }
+
+    @ParameterizedTest(name = "ledger: {0}")
+    @ValueSource(booleans = {false, true})
+    void an_emptied_schema_gets_no_table_until_the_application_has_one_again(boolean hasLedger) throws Exception {
+        mayCreateIn("public");
+        database.execute("create table orders ()");
+        PostgresLocks locks = ready((hasLedger ? node().ledger() : node()).node(Node.named(database.name)));
+        JobRecords records = locks.jobRecords();
+        OutputStore outputs = OutputStore.beside(records).orElseThrow();
+        assertThat(records.replace(ID, "", "one")).isTrue();
+        String tables = "select tablename from pg_tables where schemaname = 'public'";
+
+        database.execute("drop table " + String.join(", ", database.ask(tables)));
+
+        assertThatThrownBy(records::absence).hasMessageContaining(hasLedger ? "[LEDGER_MISSING]" : "[SCHEMA_EMPTIED]");
+        assertThatThrownBy(() -> outputs.version(Key.of("backup"))).isInstanceOf(LocksUnavailableException.class);
+        if (hasLedger) {
+            try (Connection late = database.connect()) { // as a request does that has found the ledger just before
+                SideTables.complete(late, new LedgerTable("public", database.ledger), PoolRights.NONE, 1000);
+            }
+            assertThat(database.ask(tables)).isEmpty();
+            database.nodes.terminate(database.name);
+            soon().untilAsserted(() ->
+                    assertThat(locks.problems()).map(Problem::code).contains("SCHEMA_EMPTIED"));
+        }
+        assertThat(database.ask(tables)).isEmpty();
+
+        database.execute("create table flyway_schema_history ()");
+        soon().ignoreException(LocksUnavailableException.class).until(() -> records.replace(ID, "", "two"));
+        assertThat(outputs.version(Key.of("backup"))).isEmpty();
+    }
+
+    @Test
+    void a_table_from_another_schema_is_not_made_again_in_the_emptied_schema_of_the_application() throws Exception {
+        mayCreateIn("public", "ops");
+        database.execute("create table orders ()");
+        create("ops", database.role);
+        JobRecords records = records(node());
+        assertThat(records.absence()).isEmpty();
+
+        database.execute("drop schema ops cascade; drop table orders");
+
+        assertThatThrownBy(records::absence).hasMessageContaining("[SCHEMA_EMPTIED]");
     }
 
     @Test

@@ -1,9 +1,11 @@
 package dev.highlander.jdbc.internal.sql;
 
+import dev.highlander.internal.shared.EmptiedSchemas;
 import dev.highlander.jdbc.internal.connection.PublicUrl;
 import dev.highlander.jdbc.internal.protocol.Server;
 import dev.highlander.jdbc.internal.sql.TableSql.Sql;
 import dev.highlander.lock.Condition.Problem;
+import dev.highlander.time.Time;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -18,6 +20,8 @@ final class Admission {
     private static final long MILLI = 1_000_000L;
     /** The SQL state of a missing table. An error with this state leads to the creation of the tables. */
     private static final String TABLE_UNUSABLE = "42000";
+    /** A node watches only the schema in which it creates tables, so that needs no name. */
+    private static final String OWN_SCHEMA = "";
 
     private final Connection connection;
     private final Statements statements;
@@ -25,22 +29,28 @@ final class Admission {
     private final Dialect dialect;
     private final String product;
     private final Identity identity;
+    private final Time time;
     private final String url;
     private boolean mayBeReplica;
 
     /** Refuses a server on which no key is safe. */
-    Admission(Connection connection, Statements statements, Identity identity) throws SQLException, RefusedException {
+    Admission(Connection connection, Statements statements, Identity identity, Time time)
+            throws SQLException, RefusedException {
         this.connection = connection;
         this.statements = statements;
         this.dialect = statements.dialect();
         this.product = connection.getMetaData().getDatabaseProductName();
         this.identity = identity;
+        this.time = time;
         this.url = String.valueOf(connection.getMetaData().getURL());
         if (dialect == Dialect.HSQLDB && !MemoryDatabases.isInMemory(url)) {
             throw new RefusedException(Problems.onDisk());
         }
         if (MemoryDatabases.isPrivate(url)) {
             throw new RefusedException(Problems.unnamedMemory());
+        }
+        if (dialect == Dialect.HSQLDB) {
+            refuseEmptiedSchema(); // its incarnation needs an ordinary table
         }
         isolate();
         this.sql = new TableSql(dialect, incarnation());
@@ -150,7 +160,16 @@ final class Admission {
         }
         checkCase();
         probe();
+        if (identity.emptied().isOutdated()) {
+            identity.emptied().remember(OWN_SCHEMA, statements.tablesOf(identity.schema()));
+        }
         return server;
+    }
+
+    private void refuseEmptiedSchema() throws SQLException, RefusedException {
+        if (!identity.emptied().permits(OWN_SCHEMA, statements.tablesOf(identity.schema()), time.nanos())) {
+            throw new RefusedException(EmptiedSchemas.PROBLEM);
+        }
     }
 
     /** Standard SQL can't ask for an exact comparison, which the compare-and-set of a record needs. */
@@ -167,6 +186,7 @@ final class Admission {
      * Meanwhile another node may have begun to create tables in another schema.
      */
     private Server createTables() throws SQLException, RefusedException {
+        refuseEmptiedSchema();
         List<String> schema = dialect.schema(identity.lease().length().toMillis());
         List<SQLException> failures = new ArrayList<>();
         for (int i = 0; i < schema.size(); i++) {

@@ -1,5 +1,6 @@
 package dev.highlander.jdbc.internal.sql;
 
+import dev.highlander.internal.shared.EmptiedSchemas;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param isPortable whether each connection counts as a new incarnation of the server (rule 15)
  * @param listens whether the node uses certificates of death
  * @param schema the schema of the tables, or null for the connection's default schema
+ * @param emptied remembers the application's tables from one connection to the next
  */
 public record Identity(
         Object owner,
@@ -21,4 +23,5 @@ public record Identity(
         boolean notReplicated,
         boolean isPortable,
         boolean listens,
-        @Nullable String schema) {}
+        @Nullable String schema,
+        EmptiedSchemas emptied) {}

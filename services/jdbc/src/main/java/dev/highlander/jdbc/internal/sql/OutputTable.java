@@ -103,8 +103,7 @@ public final class OutputTable {
         try {
             return Optional.of(work.run());
         } catch (SQLException e) {
-            // HSQLDB is in the memory of this process, so its user is hardly ever denied.
-            if (Errors.isMissingTable(e) || (statements.dialect() == Dialect.HSQLDB && Errors.mayBeMissingTable(e))) {
+            if (statements.lacksTable(e)) {
                 return Optional.empty();
             }
             throw SideTable.OUTPUT.explain(statements, privileges, e);

@@ -14,7 +14,14 @@ import org.jspecify.annotations.Nullable;
 public final class Problems {
     /** These problems may end by themselves. After any other problem, the node counts as refused. */
     private static final Set<String> TEMPORARY = Set.of(
-            "UNREACHABLE", "NO_REPLY", "FIRST_WAIT", "LOCKED", "TOO_MANY_CONNECTIONS", "NO_DATABASE", "DATABASE_ERROR");
+            "UNREACHABLE",
+            "NO_REPLY",
+            "FIRST_WAIT",
+            "LOCKED",
+            "TOO_MANY_CONNECTIONS",
+            "NO_DATABASE",
+            "SCHEMA_EMPTIED",
+            "DATABASE_ERROR");
     /** After these problems a node tries again soon, since the next attempt may reach a server that is back. */
     private static final Set<String> OUTAGES = Set.of("UNREACHABLE", "NO_REPLY", "READ_ONLY", "DATABASE_ERROR");
 

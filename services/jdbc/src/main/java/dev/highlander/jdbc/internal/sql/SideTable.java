@@ -1,5 +1,7 @@
 package dev.highlander.jdbc.internal.sql;
 
+import dev.highlander.internal.shared.EmptiedSchemas;
+import dev.highlander.jdbc.internal.sql.TableSql.Sql;
 import dev.highlander.lock.Condition.Problem;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
@@ -101,8 +103,16 @@ enum SideTable {
         return new RefusedException(new Problem(deniedCode, what, "Execute \"create policy " + policy));
     }
 
-    /** Tries to create the table, and then works like {@link #use}. A refusal also says why the creation has failed. */
+    /**
+     * Tries to create the table, and then works like {@link #use}. A refusal also says why the creation has failed. Nothing is created
+     * while the main tables are missing, because {@link Admission} decides when they return.
+     */
     <T> T createAndUse(Statements statements, String privileges, Work<T> work) throws SQLException, RefusedException {
+        if (statements
+                .tryToQuery(Sql.of("select id from highlander_server"), row -> true)
+                .isEmpty()) {
+            throw new RefusedException(EmptiedSchemas.PROBLEM);
+        }
         Optional<SQLException> failure =
                 statements.tryToExecute(statements.dialect().create(this));
         try {

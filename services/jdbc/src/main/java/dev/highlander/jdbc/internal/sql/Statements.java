@@ -210,6 +210,37 @@ public final class Statements {
         return schemas;
     }
 
+    /** Lists the tables of a schema, or of the default one. Where the server tells, a table that is created anew gets another text. */
+    Set<String> tablesOf(@Nullable String schema) throws SQLException {
+        String query = switch (dialect) {
+            case POSTGRES ->
+                "select relname || ' ' || c.oid from pg_class c, pg_namespace n where n.oid = relnamespace"
+                        + " and nspname = coalesce(nullif(?, ''), current_schema()) and relkind in ('r', 'p') and not exists"
+                        + " (select 1 from pg_depend where classid = c.tableoid and objid = c.oid and deptype = 'e')";
+            case MYSQL, MARIADB ->
+                "select concat_ws(' ', table_name, create_time) from information_schema.tables"
+                        + " where table_schema = coalesce(nullif(?, ''), database()) and table_type = 'BASE TABLE'";
+            case SQL_SERVER, ORACLE, H2, HSQLDB, OTHER -> "";
+        };
+        if (!query.isEmpty()) {
+            return Set.copyOf(tryToQuery(Sql.of(query, schema == null ? "" : schema), row -> row.getString(1)));
+        }
+        Set<String> names = new TreeSet<>();
+        String stored = schema == null ? connection.getSchema() : asStored(schema);
+        try (ResultSet table =
+                connection.getMetaData().getTables(connection.getCatalog(), stored, "%", new String[] {"TABLE"})) {
+            while (table.next()) {
+                names.add(table.getString("TABLE_NAME"));
+            }
+        }
+        return names;
+    }
+
+    /** HSQLDB is in the memory of this process, so its user is hardly ever denied. */
+    boolean lacksTable(SQLException e) {
+        return Errors.isMissingTable(e) || (dialect == Dialect.HSQLDB && Errors.mayBeMissingTable(e));
+    }
+
     /** False on a database without users and grants, such as SQLite. */
     boolean hasUser() throws SQLException {
         return dialect != Dialect.OTHER || connection.getMetaData().getUserName() != null;

@@ -60,7 +60,7 @@ public final class Tables {
     public Tables(Connection connection, Identity identity, Time time) throws SQLException, RefusedException {
         this.statements = Statements.on(connection, identity.lease(), identity.schema(), identity.isPortable());
         this.identity = identity;
-        this.admission = new Admission(connection, statements, identity);
+        this.admission = new Admission(connection, statements, identity, time);
         this.sql = admission.sql();
         this.file = SqliteFile.of(connection, statements);
         this.others = new OtherAuthorities(statements, identity, time);
@@ -115,6 +115,9 @@ public final class Tables {
             }
             if (Errors.isDuplicate(e) && request instanceof Request.Say) {
                 return new Reply.Rows(0); // the first attempt succeeded, and only its reply was lost
+            }
+            if (!(request instanceof Request.Look) && statements.lacksTable(e)) {
+                admission.look(); // otherwise a node without a key would never get its tables back
             }
             throw e;
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.embedded.MySqlServer;
 import dev.highlander.embedded.MySqlServer.Make;
 import dev.highlander.embedded.PostgresServer;
+import dev.highlander.internal.shared.EmptiedSchemas;
 import dev.highlander.jdbc.internal.protocol.Reply;
 import dev.highlander.jdbc.internal.protocol.Reply.TermRow;
 import dev.highlander.jdbc.internal.protocol.Request;
@@ -59,7 +60,15 @@ public final class TablesTest {
 
     public static Tables open(Connection connection, boolean listens, boolean isPortable) throws Exception {
         Identity identity = new Identity(
-                new Object(), "node ł", Lease.DEFAULT, Namespace.DEFAULT, false, isPortable, listens, null);
+                new Object(),
+                "node ł",
+                Lease.DEFAULT,
+                Namespace.DEFAULT,
+                false,
+                isPortable,
+                listens,
+                null,
+                new EmptiedSchemas());
         return new Tables(connection, identity, Time.system());
     }
 

@@ -5,6 +5,7 @@ import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.internal.session.Channels;
 import dev.highlander.postgres.internal.session.LedgerAdmission;
 import dev.highlander.postgres.internal.session.LedgerTable;
+import dev.highlander.postgres.internal.session.Migrations;
 import dev.highlander.postgres.internal.session.PoolRights;
 import dev.highlander.postgres.internal.session.Problems;
 import dev.highlander.postgres.internal.session.Query;
@@ -45,6 +46,7 @@ final class FoundTable {
     private final boolean visitor;
     private final boolean needsLedger;
     private final PoolRights pool;
+    private final Migrations migrations;
     private final long lockMillis;
     private @Nullable TableAccess found;
 
@@ -64,7 +66,9 @@ final class FoundTable {
         VISITOR
     }
 
-    FoundTable(SideTables kind, Namespace namespace, User user, PoolRights pool, long lockMillis) {
+    FoundTable(
+            SideTables kind, Namespace namespace, User user, PoolRights pool, Migrations migrations, long lockMillis) {
+        this.migrations = migrations;
         this.pool = pool;
         this.kind = kind;
         this.namespace = namespace;
@@ -89,6 +93,7 @@ final class FoundTable {
         }
         TableAccess access = find(connection, ledger);
         if (mayCreate(access)) {
+            migrations.refuseIfAwaited(connection);
             try {
                 create(connection, access.table(), ledger);
             } catch (SQLException e) {
@@ -104,6 +109,9 @@ final class FoundTable {
         }
         if (ledger == null && !visitor) {
             warnOfStranger(connection, access);
+        }
+        if (!visitor) {
+            migrations.watch(connection, access.table());
         }
         found = access;
         return Optional.empty();

@@ -3,6 +3,7 @@ package dev.highlander.postgres.internal.job;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.internal.session.Channels;
+import dev.highlander.postgres.internal.session.Migrations;
 import dev.highlander.postgres.internal.session.PoolRights;
 import dev.highlander.postgres.internal.session.Query;
 import dev.highlander.postgres.internal.session.SideTables;
@@ -35,10 +36,11 @@ final class OutputTable implements OutputStore {
             Namespace namespace,
             FoundTable.User user,
             PoolRights pool,
+            Migrations migrations,
             DefaultUse byDefault) {
         this.byDefault = byDefault;
         this.connection = connection;
-        this.found = new FoundTable(SideTables.OUTPUTS, namespace, user, pool, connection.lockMillis());
+        this.found = new FoundTable(SideTables.OUTPUTS, namespace, user, pool, migrations, connection.lockMillis());
         this.hash = Channels.hash(namespace);
     }
 

@@ -14,6 +14,7 @@ import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.internal.job.FoundTable.User;
 import dev.highlander.postgres.internal.session.Connector;
+import dev.highlander.postgres.internal.session.Migrations;
 import dev.highlander.postgres.internal.session.PoolRights;
 import dev.highlander.postgres.internal.session.PostgresSession;
 import dev.highlander.postgres.internal.session.RefusedException;
@@ -74,13 +75,24 @@ public final class PostgresJobRecords
         this.connection = new JobConnection(
                 connector, NAME + " " + settings.node().name(), settings.lease(), session::generation);
         User user = settings.keepsLedger() ? User.NODE_WITH_LEDGER : User.NODE;
-        this.jobs =
-                new FoundTable(SideTables.JOBS, settings.namespace(), user, settings.pool(), connection.lockMillis());
+        this.jobs = new FoundTable(
+                SideTables.JOBS,
+                settings.namespace(),
+                user,
+                settings.pool(),
+                session.migrations,
+                connection.lockMillis());
         this.visited = new FoundTable(
-                SideTables.JOBS, settings.namespace(), User.VISITOR, settings.pool(), connection.lockMillis());
+                SideTables.JOBS,
+                settings.namespace(),
+                User.VISITOR,
+                settings.pool(),
+                session.migrations,
+                connection.lockMillis());
         this.suffix = "";
         this.byDefault = isAskedFor ? DefaultUse.ALWAYS : new DefaultUse(session);
-        this.outputs = new OutputTable(connection, settings.namespace(), user, settings.pool(), byDefault);
+        this.outputs =
+                new OutputTable(connection, settings.namespace(), user, settings.pool(), session.migrations, byDefault);
         this.ticks = settings.keepsLedger() ? new TickTable(settings, connection.lockMillis()) : null;
         this.time = time;
         this.session = session;
@@ -93,11 +105,12 @@ public final class PostgresJobRecords
     public PostgresJobRecords(Connector connector, Namespace namespace) {
         this.connection = new JobConnection(connector, NAME, OF_VISITOR);
         PoolRights pool = new PoolRights(connector.pool(), namespace);
-        this.jobs = new FoundTable(SideTables.JOBS, namespace, User.VISITOR, pool, connection.lockMillis());
+        Migrations migrations = new Migrations(pool, Time.system());
+        this.jobs = new FoundTable(SideTables.JOBS, namespace, User.VISITOR, pool, migrations, connection.lockMillis());
         this.visited = jobs;
         this.suffix = "";
         this.byDefault = DefaultUse.ALWAYS;
-        this.outputs = new OutputTable(connection, namespace, User.VISITOR, pool, byDefault);
+        this.outputs = new OutputTable(connection, namespace, User.VISITOR, pool, migrations, byDefault);
         this.ticks = null;
         this.time = Time.system();
         this.session = null;

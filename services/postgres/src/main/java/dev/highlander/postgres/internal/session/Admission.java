@@ -35,6 +35,7 @@ public final class Admission {
     private final SessionSettings settings;
     private final ReservationMark mark;
     private final JdbcNeighbours neighbours;
+    private final Migrations migrations;
     private final Set<String> failing;
 
     private boolean isDirect;
@@ -48,11 +49,13 @@ public final class Admission {
             SessionSettings settings,
             ReservationMark mark,
             JdbcNeighbours neighbours,
+            Migrations migrations,
             Set<String> failing) {
         this.connection = connection;
         this.settings = settings;
         this.mark = mark;
         this.neighbours = neighbours;
+        this.migrations = migrations;
         this.failing = failing;
     }
 
@@ -134,7 +137,7 @@ public final class Admission {
         ledger.prepare(batch);
         batch.sendOnce();
         Places known = Objects.requireNonNull(places);
-        return new Admitted(backend, timeline, known, ledger.admit(known.database()));
+        return new Admitted(backend, timeline, known, ledger.admit(known.database(), migrations));
     }
 
     /** Refuses other databases that speak the protocol of Postgres. Their advisory locks may not be exclusive. */

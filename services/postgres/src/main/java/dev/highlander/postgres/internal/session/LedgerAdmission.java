@@ -66,7 +66,7 @@ public final class LedgerAdmission {
 
     /** Returns null for a node without a ledger. Such a node is refused if others use one, because every node must write to it. */
     @Nullable
-    LedgerAccess admit(long database) throws SQLException, RefusedException {
+    LedgerAccess admit(long database, Migrations migrations) throws SQLException, RefusedException {
         if (!keepsLedger) {
             if (!ledgers.isEmpty()) {
                 throw new RefusedException(
@@ -79,7 +79,7 @@ public final class LedgerAdmission {
             throw new RefusedException(LedgerProblems.noTimeline());
         }
         LedgerTable found = accept(only(ledgers));
-        LedgerTable table = found == null ? create() : found;
+        LedgerTable table = found == null ? create(migrations) : found;
         long role = pool.roleFor(connection, table.name());
         return PoolRights.as(connection, role, () -> enter(table, history, database, role));
     }
@@ -173,7 +173,8 @@ public final class LedgerAdmission {
         return new Found(new LedgerTable(row.getString(1), name), row.getBoolean(2));
     }
 
-    private LedgerTable create() throws SQLException, RefusedException {
+    private LedgerTable create(Migrations migrations) throws SQLException, RefusedException {
+        migrations.refuseIfAwaited(connection);
         String name = LedgerTable.nameOf(namespace);
         String role = Query.one(connection, "select current_user");
         LedgerTable table;

@@ -80,6 +80,7 @@ public final class PostgresSession implements Runnable {
     public final Listeners<Check> checks = new Listeners<>();
     public final MessageBoard messages = new MessageBoard(this::send, () -> {}, Intervals.ANSWER_TIME);
     public final NoteBoard notes = new NoteBoard(new NoteStore(), this::recall);
+    public final Migrations migrations;
     private final NodeNotes nodeNotes;
     private final ProtocolRunner runner;
     private final Lifelines lifelines;
@@ -164,6 +165,7 @@ public final class PostgresSession implements Runnable {
         this.longestLease = lease;
         this.node = settings.node();
         this.time = time;
+        this.migrations = new Migrations(settings.pool(), time);
         this.logIns = new LogIns(connector, settings, time);
         PostgresProtocol protocol = new PostgresProtocol(
                 lease, settings.leaseLock(), () -> ThreadLocalRandom.current().nextDouble());
@@ -520,7 +522,7 @@ public final class PostgresSession implements Runnable {
         try {
             link.connection().setNetworkTimeout(Runnable::run, (int) (lease.replyLimit() / 1_000_000));
             Admission.Admitted admitted = new Admission(
-                            link.connection(), settings, mark, neighbours, failingStatements)
+                            link.connection(), settings, mark, neighbours, migrations, failingStatements)
                     .admit(poolerCheck, runner::sawOtherLease);
             distrustsPooler = false;
             SessionConnection made =
@@ -534,6 +536,7 @@ public final class PostgresSession implements Runnable {
             if (!runner.takesBack()) {
                 if (admitted.ledger() != null) {
                     LedgerAdmission.complete(made.plain(), admitted.ledger().table(), settings);
+                    migrations.watch(made.plain(), admitted.ledger().table());
                 }
                 made.requests().warmUp();
             }

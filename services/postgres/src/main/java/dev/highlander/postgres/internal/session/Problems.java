@@ -449,6 +449,7 @@ public final class Problems {
                         "LEDGER_KEPT",
                         "LEDGER_NOT_KEPT",
                         "LEDGER_MISSING",
+                        "SCHEMA_EMPTIED",
                         "LEDGER_REPLACED",
                         "LEDGER_EMPTIED")
                 .contains(problem.code());
@@ -470,6 +471,7 @@ public final class Problems {
                     "DEAF",
                     "WARNED",
                     "LEDGER_LOCKED",
+                    "SCHEMA_EMPTIED",
                     "SERVER_ERROR" -> false;
             default -> true;
         };

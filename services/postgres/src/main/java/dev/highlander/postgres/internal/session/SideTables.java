@@ -73,10 +73,11 @@ public enum SideTables {
                     + " where c.relname = ? and c.relkind in ('r', 'p') and c.relpersistence <> 't' order by c.oid";
 
     /**
-     * The tables that are missing in a schema, if the pool's role or this one may create them. Ticks are looked up by the search path, so a
+     * The tables that are missing beside a ledger, if the pool's role or this one may create them. Ticks are looked up by the search path, so a
      * new table must not hide one that is in use.
      */
     private static final String MISSING = "select t from pg_namespace n, unnest(?::text[]) t where n.nspname = ?"
+            + " and exists (select from pg_class l where l.relnamespace = n.oid and l.relname = ?)"
             + " and (? or has_schema_privilege(n.oid, 'CREATE')) and not exists (select from pg_class c where c.relname = t::name"
             + " and (c.relnamespace = n.oid"
             + " or t = ? and pg_table_is_visible(c.oid) and n.nspname = any (current_schemas(false))))";
@@ -185,14 +186,15 @@ public enum SideTables {
 
     /**
      * Creates all missing tables, with the owner and the grants of {@code ledger}. If the pool's role creates them, it stays
-     * their owner. Does nothing if neither role may create tables in that schema.
+     * their owner. Does nothing if the ledger is gone, or if neither role may create tables in its schema.
      */
     public static void complete(Connection connection, LedgerTable ledger, PoolRights pool, long lockMillis)
             throws SQLException {
         String schema = ledger.schema();
         String names = "{" + RUNS.table + "," + NOTES.table + "," + TICKS.table + "," + JOBS.table + "}";
         Creator creator = pool.creatorIn(connection, schema);
-        List<String> missing = Query.texts(connection, MISSING, names, schema, creator.isPool(), TICKS.table);
+        List<String> missing =
+                Query.texts(connection, MISSING, names, schema, ledger.name(), creator.isPool(), TICKS.table);
         if (missing.isEmpty()) {
             return;
         }
