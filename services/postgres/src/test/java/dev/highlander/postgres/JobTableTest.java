@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.Highlander;
 import dev.highlander.Request;
+import dev.highlander.Singleton;
 import dev.highlander.WhenStuck;
+import dev.highlander.embedded.PostgresServer;
 import dev.highlander.internal.access.OptionalRecords;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Schedule;
@@ -28,8 +30,11 @@ import dev.highlander.spi.LockServiceProvider.Context;
 import dev.highlander.spi.LockServices;
 import dev.highlander.spi.OutputStore;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -96,8 +101,8 @@ final class JobTableTest {
     @CsvSource({
         "JOBS_MISSING,     revoke create on schema public from ROLE",
         "PRIVILEGE,        revoke select on pg_publication from public",
-        "CONNECTION_LIMIT, alter role ROLE connection limit 9",
-        "CONNECTION_LIMIT, alter database NAME connection limit 9",
+        "CONNECTION_LIMIT, alter role ROLE connection limit 99",
+        "CONNECTION_LIMIT, alter database NAME connection limit 99",
         "TABLE_PUBLISHED,  create publication p for all tables",
         "TABLE_PUBLISHED,  create publication p for tables in schema public"
     })
@@ -117,6 +122,54 @@ final class JobTableTest {
 
         mayCreateIn("public");
         assertThat(records(node()).absence()).as("on request").isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"alter role ROLE connection limit 100", "alter database NAME connection limit 100"})
+    void a_generous_connection_limit_is_ignored(String sql) throws Exception {
+        mayCreateIn("public");
+        database.execute(sql.replace("ROLE", database.role).replace("NAME", database.name));
+
+        assertThat(ready(node()).jobRecords().absence()).isEmpty();
+    }
+
+    /** The old node stores nothing, as 0.5.0 does under any limit. */
+    @Test
+    void in_a_rollout_with_full_pools_ticks_wait_for_the_second_connection_and_none_is_repeated() throws Exception {
+        List<Connection> pools = new ArrayList<>();
+        List<Instant> ticks = new CopyOnWriteArrayList<>();
+        JobSpec job = JobSpec.of("report", Schedule.fixedRate(Duration.ofSeconds(1)), run -> ticks.add(run.tick()));
+        try (PostgresServer server = PostgresServer.builder()
+                        .major(18)
+                        .setting("max_connections", "120")
+                        .start();
+                Nodes nodes = new Nodes(server)) {
+            nodes.execute("create role app login password 'x' connection limit 100; grant all on schema public to app");
+            String url = "jdbc:postgresql://127.0.0.1:" + server.port() + "/postgres?user=app&password=x";
+            try (Highlander old = quiet(ready(nodes.builder("old").url(url).jobRecords(false)));
+                    Highlander next = quiet(ready(nodes.builder("new").url(url)))) {
+                Singleton first = old.schedule(job);
+                while (pools.size() < 98) {
+                    pools.add(DriverManager.getConnection(url));
+                }
+                awaitSuccess(old);
+                Singleton second = next.schedule(job);
+
+                first.close();
+                int before = ticks.size();
+                assertThat(second.awaitRunning(Nodes.PATIENCE)).isTrue();
+                soon().until(() -> next.jobs().get(0).problem().orElse("").contains("[TOO_MANY_CONNECTIONS]"));
+                assertThat(ticks).hasSize(before);
+
+                old.locks().close();
+                soon().until(() -> ticks.size() > before && next.jobs().get(0).stored());
+                assertThat(ticks).doesNotHaveDuplicates();
+            } finally {
+                for (Connection each : pools) {
+                    each.close();
+                }
+            }
+        }
     }
 
     @Test
@@ -242,9 +295,12 @@ final class JobTableTest {
         return locks;
     }
 
+    private static Highlander quiet(Locks locks) {
+        return Highlander.with(locks).whenStuck(WhenStuck.REPORT).withoutShutdownHook();
+    }
+
     private Highlander scheduling(PostgresLocks.Builder builder, String job) throws Exception {
-        Highlander node =
-                Highlander.with(ready(builder)).whenStuck(WhenStuck.REPORT).withoutShutdownHook();
+        Highlander node = quiet(ready(builder));
         node.schedule(JobSpec.of(job, Schedule.fixedRate(Duration.ofSeconds(1)), run -> {}));
         return node;
     }

@@ -30,9 +30,11 @@ final class DefaultUse {
     private static final long PATIENCE_SECONDS = 10;
     private static final long LOCK_MILLIS = 50;
     private static final String NOT_ALLOWED = "42501";
+    /** A limit of 100 or more was not sized for one connection per node. Present use does not count, because all nodes must agree. */
     private static final String LIMITED = "select 'The role ' || rolname from pg_roles"
-            + " where rolname = session_user and rolconnlimit >= 0 union all select 'The database ' || datname"
-            + " from pg_database where datname = current_database() and datconnlimit >= 0";
+            + " where rolname = session_user and rolconnlimit between 0 and 99 union all select 'The database ' || datname"
+            + " from pg_database where datname = current_database() and datconnlimit between 0 and 99";
+
     private static final String PUBLISHES_ALL = "select pubname from pg_publication where puballtables";
     private static final String PUBLISHES_SCHEMA = PUBLISHES_ALL + " or oid in (select pnpubid"
             + " from pg_publication_namespace join pg_namespace n on n.oid = pnnspid where n.nspname = ?)";
@@ -116,7 +118,7 @@ final class DefaultUse {
                     .or(() -> Optional.ofNullable(limited)
                             .map(who -> new Problem(
                                     "CONNECTION_LIMIT",
-                                    who + " has a connection limit, and storing " + table.content()
+                                    who + " has a connection limit below 100, and storing " + table.content()
                                             + " takes a second connection.",
                                     "Set job-records=true if the limit allows two connections for each node.")));
         } catch (SQLException e) {
