@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ReservationSimulationTest {
     private static final int SEEDS =
@@ -85,10 +86,11 @@ class ReservationSimulationTest {
     }
 
     @Tag("drills")
-    @Test
-    void each_check_of_the_model_has_its_expected_result() throws IOException, InterruptedException {
+    @ParameterizedTest
+    @ValueSource(strings = {"ReservationModel.java", "MarkModel.java"})
+    void each_check_of_the_model_has_its_expected_result(String file) throws IOException, InterruptedException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        Process model = new ProcessBuilder(java, "../proof/spec/ReservationModel.java")
+        Process model = new ProcessBuilder(java, "../proof/spec/" + file)
                 .redirectErrorStream(true)
                 .start();
         try {
