@@ -427,11 +427,22 @@ public final class ReservedHold implements Hold, Reserver {
         if (write.next().isFree()) {
             guards.tell(remaining());
         }
-        replace(id, write.expected(), write.next().text(), asker);
+        String text = write.next().text();
+        boolean relies = asker instanceof ReservationMachine && !write.next().isFree();
+        answer(
+                id,
+                relies
+                        ? node.shelf.reserve(id, write.expected(), text)
+                        : node.shelf.replace(id, write.expected(), text),
+                asker);
     }
 
     private void replace(String recordId, String expected, String text, Answers asker) {
-        if (node.shelf.replace(recordId, expected, text)) {
+        answer(recordId, node.shelf.replace(recordId, expected, text), asker);
+    }
+
+    private void answer(String recordId, boolean isWritten, Answers asker) {
+        if (isWritten) {
             post(asker::written);
         } else {
             read(recordId, asker);
