@@ -187,4 +187,14 @@ class NightsBackupTest {
 
         time.runUntil(() -> told.contains("LOST given up"));
     }
+
+    @Test
+    void a_paused_job_reports_nothing_even_in_an_outage() {
+        hold(job -> job);
+        locks.messages().orElseThrow().send("standstill key backup 5000 passing anna");
+        passUntil(locks.holds().get(0)::isReleased);
+        locks.cutOff();
+
+        assertThat(toldAfter(ofHours(3))).isEmpty();
+    }
 }

@@ -10,7 +10,8 @@
  *   <li>The command starts under a guard, and {@code JobSurroundings} makes it run as its user.
  *   <li>{@code JobOutput} passes the output to {@code OutputLog}, and to {@code OutputKeeper}, which keeps its last
  *       part.
- *   <li>Once the outcome is recorded, {@code JobNotices} gives its mail and its {@code on-failure} to the {@code NoticeSender}.
+ *   <li>Core's {@code Notice} of the outcome decides the last ping and the kept failure. {@code JobNotices} gives its mail and its
+ *       {@code on-failure} to the {@code NoticeSender}.
  *   <li>If a reload changes the entry, the old version stops before the new one claims the key. {@code Changes} compares
  *       the versions, and {@code SameMachineKeys} claims the key of each {@code same-machine}.
  * </ol>

@@ -70,8 +70,8 @@ final class UnfinishedTransactionTest {
             assertThat(Nodes.awaitProblem(locks, "LOCKED")
                             .problem()
                             .orElseThrow()
-                            .what())
-                    .contains("lock timeout");
+                            .toString())
+                    .contains("lock timeout", "--single-transaction");
 
             unfinished.rollback();
             new Claimed(locks, "relay").end();

@@ -87,7 +87,7 @@ public final class Problems {
                 new Problem(
                         "LOCKED",
                         "Another transaction locks rows or tables of Highlander at " + where + said,
-                        "Commit or end that transaction, or find out why commits stall.");
+                        "Commit or end that transaction, or find out why commits stall. If it is mysqldump, add --single-transaction.");
             case REFUSED ->
                 new Problem(
                         "STATEMENT_REFUSED",
