@@ -19,7 +19,6 @@ import dev.highlander.lock.LocalLocks;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.StuckChildException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -116,19 +115,11 @@ public final class Agent {
         this.parts = parts;
 
         this.account = account;
-        this.publisher =
-                new Publisher(parts, this::listing, this::isScheduled, this::claimed, this::moved, this::renewTerms);
+        this.publisher = new Publisher(parts, this::listing, this::isScheduled, this::claimed, this::moved);
         this.notices = new NoticeSender(
                 NoticeSender.LIMIT_SECONDS,
                 (key, line) -> parts.narrator.about(key.toString()).say(line),
                 publisher::listingChanged);
-    }
-
-    /** Ends the terms of the scheduled jobs, after their present runs. */
-    private void renewTerms() {
-        jobs().stream()
-                .filter(each -> each.job().timing().isPresent())
-                .forEach(each -> each.singleton().stepDown(Duration.ZERO));
     }
 
     /**

@@ -30,8 +30,8 @@ import java.util.function.Supplier;
 final class Publisher {
     private static final long PAUSE_MILLIS = 200;
     private static final long RETRY_MILLIS = 5_000;
-    /** The pause between two looks for a missing store. It is longer than the time for which jobs remember its absence. */
-    private static final long LOOK_MILLIS = 11_000;
+    /** The pause between two looks for a missing store. */
+    private static final long LOOK_MILLIS = 10_000;
     /** An asker repeats its question. It gets a second answer only if the first may have been lost. */
     private static final long REPEAT_NANOS = 3_000_000_000L;
 
@@ -39,7 +39,6 @@ final class Publisher {
     private final Supplier<Listing> listing;
     private final Predicate<Key> isScheduled;
     private final AgentKeys keys;
-    private final Runnable renewTerms;
     /** Has two threads, so that a slow store does not delay the listing. */
     private final ScheduledExecutorService work =
             Executors.newScheduledThreadPool(2, Daemons.factory("highlander-publish"));
@@ -57,18 +56,14 @@ final class Publisher {
 
     // Guarded by marking.
     private boolean hasComplained;
-    private boolean lacksStore;
 
-    /** {@code renewTerms} runs when a missing store has appeared, because a job looks for its store only at the start of a term. */
     Publisher(
             Agent.Parts parts,
             Supplier<Listing> listing,
             Predicate<Key> isScheduled,
             Supplier<Set<Key>> claimed,
-            BiConsumer<Key, String> whenMoved,
-            Runnable renewTerms) {
+            BiConsumer<Key, String> whenMoved) {
         this.keys = new AgentKeys(parts, claimed, this::jobsChanged, whenMoved);
-        this.renewTerms = renewTerms;
         this.parts = parts;
         this.listing = listing;
         this.isScheduled = isScheduled;
@@ -155,15 +150,9 @@ final class Publisher {
         }
         synchronized (marking) {
             try {
-                boolean isStored = AgentRecords.update(parts.locks().jobRecords(), parts.file(), isScheduled);
-                if (!isStored) {
+                if (!AgentRecords.update(parts.locks().jobRecords(), parts.file(), isScheduled)) {
                     once(isMarkingDue, LOOK_MILLIS, this::mark);
-                } else if (lacksStore) {
-                    parts.narrator()
-                            .mention("the records of jobs can be stored now; each job moves its record there shortly");
-                    var unused = work.schedule(renewTerms, LOOK_MILLIS, TimeUnit.MILLISECONDS);
                 }
-                lacksStore = !isStored;
                 keys.store();
                 hasComplained = false;
             } catch (RuntimeException e) {

@@ -21,6 +21,10 @@ public final class JobLog {
 
     private static final long NOTABLE_WAIT_MILLIS = 10_000;
 
+    static final String MISSES_STORE =
+            "The record can be stored from the key's next term on, which begins when all its jobs are idle."
+                    + " If they never are, or if one of them begins anew in each term, use \"highlander step-down\".";
+
     private JobLog() {}
 
     static void warn(String line) {
@@ -123,6 +127,10 @@ public final class JobLog {
                         + " times in a row on this node, so its key moves to a standby.");
     }
 
+    static void renews(String job) {
+        log(Level.INFO, job, "can store its record now, so its key begins a new term.", null);
+    }
+
     static void endedByInterrupt(String job, Throwable failure) {
         log(Level.DEBUG, job, "has ended after its interrupt.", failure);
     }
@@ -167,8 +175,7 @@ public final class JobLog {
         LOG.log(
                 isUnwanted(why) ? Level.WARNING : Level.INFO,
                 "Only running nodes know what jobs have run. When all nodes stop, history and missed ticks are forgotten, and rates"
-                        + " and delays begin anew. A long outage stops each run, and can halt the JVM. A job looks for a store again only when its key"
-                        + " changes hands, so use \"highlander step-down\" after a fix. " + why);
+                        + " and delays begin anew. A long outage stops each run, and can halt the JVM. " + why);
     }
 
     /** Logs that the store has failed, or works again. */

@@ -59,6 +59,7 @@ final class JobRecordWriter {
         }
         storage.insist(false, this::readNow, isOver, reading -> {
             first = reading;
+            job.termStores(reading.text.isPresent());
             expect(reading.text.orElse(""));
             if (reading.text.isEmpty()) {
                 storage.ask(List.of(job));

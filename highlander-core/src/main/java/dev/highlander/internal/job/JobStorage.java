@@ -57,6 +57,7 @@ public final class JobStorage {
 
     private volatile boolean stored;
     private volatile @Nullable Problem absence;
+    private volatile boolean wasAbsent;
     private volatile long absentUntil;
     private volatile @Nullable String failure;
     private volatile Map<String, String> keyRecords = Map.of();
@@ -114,6 +115,11 @@ public final class JobStorage {
         return absence != null;
     }
 
+    /** Whether the store has appeared after a look that found none, so that earlier terms may still do without it. */
+    boolean hasComeLate() {
+        return stored && wasAbsent;
+    }
+
     /** Why the latest use of the store has failed. */
     Optional<String> failure() {
         return Optional.ofNullable(failure);
@@ -152,13 +158,33 @@ public final class JobStorage {
         if (why != null && stored) { // the next holder would trust a record that lacks this node's runs
             throw new LocksUnavailableException(why.toString(), null);
         }
-        if (why != null && !why.equals(absence)) {
+        if (why != null && (absence == null || !why.code().equals(absence.code()))) {
             JobLog.notStored(why);
         }
         absence = why;
         stored = why == null;
         absentUntil = stored ? 0 : Time.plus(now, ABSENT_FOR_NANOS);
+        if (!stored && !wasAbsent) {
+            wasAbsent = true;
+            agenda.execute(this::lookAgain);
+        }
         return stored;
+    }
+
+    /** Looks for a missing store until it appears, as after a grant. */
+    private void lookAgain() {
+        if (!stored) {
+            agenda.at(Time.plus(locks.time().nanos(), ABSENT_FOR_NANOS), () -> submit(false, this::lookQuietly));
+        }
+    }
+
+    private void lookQuietly() {
+        try {
+            boolean unused = locks.condition().isReached() && isStoredNow();
+        } catch (RuntimeException | Error e) {
+            // No tick waits for this look, and the status still shows why there is no store.
+        }
+        agenda.execute(this::lookAgain);
     }
 
     /**
@@ -196,6 +222,10 @@ public final class JobStorage {
                 });
             }
         };
+        submit(isUrgent, task);
+    }
+
+    private void submit(boolean isUrgent, Runnable task) {
         synchronized (this) {
             (isUrgent ? urgent : other).add(task);
         }

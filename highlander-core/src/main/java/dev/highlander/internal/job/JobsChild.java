@@ -44,6 +44,7 @@ final class JobsChild implements Child {
 
     private static final Agenda.Timer NO_TIMER = () -> {};
 
+    private final List<OpenJob> jobs;
     private final Term term;
     private final Time time;
     private final JobStorage storage;
@@ -67,15 +68,16 @@ final class JobsChild implements Child {
     private @Nullable Runnable stepDown;
     private boolean isLeaving;
 
-    private JobsChild(Term term, Time time, JobStorage storage) {
+    private JobsChild(List<OpenJob> jobs, Term term, Time time) {
+        this.jobs = jobs;
         this.term = term;
         this.time = time;
-        this.storage = storage;
+        this.storage = jobs.get(0).storage();
         this.agenda = storage.agenda();
     }
 
     static Child start(List<OpenJob> jobs, Term term, Time time) {
-        JobsChild child = new JobsChild(term, time, jobs.get(0).storage());
+        JobsChild child = new JobsChild(jobs, term, time);
         for (OpenJob job : jobs) {
             List<JobRunner> group = job.spec()
                     .group()
@@ -92,6 +94,7 @@ final class JobsChild implements Child {
     /** Lets the jobs of a group act, the one that has waited longest first. Call this on the agenda after each event. */
     void step(List<JobRunner> group) {
         leaveIfIdle();
+        renewIfIdle();
         try {
             List<JobRunner> inOrder = new ArrayList<>(group);
             inOrder.sort(Comparator.comparingLong(JobRunner::wantsSince));
@@ -121,7 +124,7 @@ final class JobsChild implements Child {
     /** Comes before each step, because a job that is behind its schedule is idle only until then. */
     private void leaveIfIdle() {
         Runnable leave = stepDown;
-        if (leave != null && !isLeaving() && !isOver() && runners.stream().allMatch(JobRunner::isBetweenRuns)) {
+        if (leave != null && mayLeave()) {
             runners.stream()
                     .flatMap(runner -> runner.failing().stream())
                     .findFirst()
@@ -131,6 +134,21 @@ final class JobsChild implements Child {
                         leave.run();
                     });
         }
+    }
+
+    /** Lets the next term use a store that has appeared meanwhile, unless a new term would start a schedule again. */
+    private void renewIfIdle() {
+        if (storage.hasComeLate()
+                && jobs.stream().anyMatch(OpenJob::missesStore)
+                && jobs.stream().noneMatch(job -> job.spec().schedule().isAnewEachTerm())
+                && mayLeave()) {
+            isLeaving = true;
+            jobs.get(0).renewTerm();
+        }
+    }
+
+    private boolean mayLeave() {
+        return !isLeaving() && !isOver() && runners.stream().allMatch(JobRunner::isBetweenRuns);
     }
 
     /**

@@ -66,6 +66,11 @@ public final class OpenJob {
 
     private volatile boolean isStale = true;
     private volatile boolean isDamaged;
+    /** Whether the latest term on this node has begun without the store. */
+    private volatile boolean termLacksStore;
+    /** Whether this standby has found no stored record, so that the holder may be one that only tells its records. */
+    private boolean isMissingInStore;
+
     private volatile boolean nodeEnds;
 
     /** Until this time, a tick that has not begun needs no warning, because this node may be about to run it. */
@@ -80,6 +85,7 @@ public final class OpenJob {
 
     private volatile Pause pause = Pause.NONE;
     private volatile Runnable onFailure = () -> {};
+    private volatile Runnable renewal = () -> {};
 
     private record Failure(RunRecord run, Throwable thrown) {}
 
@@ -165,7 +171,7 @@ public final class OpenJob {
 
     /** Whether another node would go on with the schedule where this one leaves it, and neither lose a tick nor add one. */
     public boolean movesWithoutLoss() {
-        return storage.isStored() && spec.runsLateTicks() && !spec.schedule().isAnewEachTerm();
+        return isStored() && spec.runsLateTicks() && !spec.schedule().isAnewEachTerm();
     }
 
     public boolean keepsFailingHere() {
@@ -273,7 +279,30 @@ public final class OpenJob {
     }
 
     public boolean storesRecords() {
-        return !storage.isAbsent();
+        return !storage.isAbsent() && !missesStore();
+    }
+
+    boolean isStored() {
+        return storage.isStored() && !missesStore();
+    }
+
+    void termStores(boolean stores) {
+        termLacksStore = !stores;
+    }
+
+    /** Whether the store has appeared only during the present term, which can't change over to it. */
+    boolean missesStore() {
+        return termLacksStore && isHere() && storage.isStored();
+    }
+
+    /** {@code stepDown} ends the present term of this job's key, and claims the key again. */
+    public void renewTermBy(Runnable stepDown) {
+        renewal = stepDown;
+    }
+
+    void renewTerm() {
+        JobLog.renews(label());
+        renewal.run();
     }
 
     public Outlast outlast() {
@@ -315,7 +344,7 @@ public final class OpenJob {
         JobRecord record = shown;
         long slack = Math.min(lateMillis(), NodeJobs.LONGEST_SLACK_MILLIS) + 2 * NodeJobs.WATCH_MILLIS;
         return withPresentPause(record)
-                .status(now(), slack, storage.isStored(), storage.problem().or(() -> problemOf(record)), counts);
+                .status(now(), slack, isStored(), storage.problem().or(() -> problemOf(record)), counts);
     }
 
     /** The records about keys, as this node has last read them in its search for an acknowledgement. */
@@ -335,6 +364,9 @@ public final class OpenJob {
     }
 
     private Optional<String> problemOf(JobRecord record) {
+        if (missesStore()) {
+            return Optional.of(JobLog.MISSES_STORE);
+        }
         return isDamaged
                 ? Optional.of(JobLog.damaged(label()))
                 : record.history().stream()
@@ -385,6 +417,7 @@ public final class OpenJob {
     /** Shows a stored text on a standby. */
     void showStored(String text) {
         if (runner == null) {
+            isMissingInStore = text.isEmpty();
             latestOf(text).ifPresent(this::show);
         }
     }
@@ -450,6 +483,8 @@ public final class OpenJob {
     }
 
     void runBy(JobRunner next) {
+        termLacksStore = false;
+        isMissingInStore = false;
         runner = next;
         notifier.termBegins(next.token());
     }
@@ -483,7 +518,7 @@ public final class OpenJob {
         JobRunner here = runner;
         if (here != null) {
             here.heard();
-        } else if (!storage.isStored()) {
+        } else if (!storage.isStored() || isMissingInStore) {
             show(record);
         }
     }

@@ -104,7 +104,7 @@ public final class RunNowHandler {
     }
 
     private Offer offer(String call, OpenJob job) {
-        Kept kept = storage.isStored() ? Kept.STORED : job.told().isPresent() ? Kept.TOLD : Kept.NOT_YET;
+        Kept kept = job.isStored() ? Kept.STORED : job.told().isPresent() ? Kept.TOLD : Kept.NOT_YET;
         String node = storage.locks().node().name();
         return new Offer(
                 call,

@@ -4,6 +4,7 @@ import dev.highlander.SingletonListener;
 import dev.highlander.TermStart;
 import dev.highlander.WhenStuck;
 import dev.highlander.internal.job.JobsStart;
+import dev.highlander.internal.job.OpenJob;
 import dev.highlander.internal.singleton.OpenSingletons.Closer;
 import dev.highlander.internal.singleton.SingletonMachine.Policy;
 import dev.highlander.internal.singleton.SingletonMachine.Restarts;
@@ -51,6 +52,9 @@ public record SingletonOpener(
         SingletonRunner runner = runtime.enter(
                 threads -> new SingletonRunner(key, child, locks, policy, runtime, threads, halt, allHints));
         OpenSingleton singleton = new OpenSingleton(runner);
+        for (OpenJob job : runner.jobs()) {
+            job.renewTermBy(() -> singleton.stepDown(Duration.ZERO));
+        }
         OpenSingletons.add(singleton, closer);
         runner.open(singleton, listeners);
         if (jobs.isPresent()) {

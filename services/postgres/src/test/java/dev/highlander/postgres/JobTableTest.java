@@ -231,15 +231,22 @@ final class JobTableTest {
     }
 
     @Test
-    void a_role_without_rights_runs_its_jobs_beside_an_application_that_has_made_the_table() throws Exception {
+    void a_second_application_runs_without_records_until_it_gets_the_table_that_it_is_advised() throws Exception {
         try (Highlander owner =
                 scheduling(database.nodes.builder("owner").url(database.nodes.server.url(database.name)), "prices")) {
             soon().until(() -> owner.jobs().get(0).stored());
             try (Highlander other = scheduling(node(), "report")) {
                 awaitSuccess(other);
                 assertThat(other.jobs().get(0).stored()).isFalse();
-                assertThat(other.jobs().get(0).problem().orElseThrow()).contains("grant select");
+                assertThat(other.jobs().get(0).problem().orElseThrow())
+                        .contains("grant select", "schema --job-records");
                 assertThat(secondConnections()).isEmpty();
+
+                mayCreateIn("billing");
+                create("billing", database.role);
+                soon().until(() -> !database.ask(
+                                "select record from billing.highlander_jobs where record like 'job report %'")
+                        .isEmpty());
             }
         }
     }
