@@ -46,7 +46,7 @@ public final class ReservedHold implements Hold, Reserver {
     private volatile ReservationStatus status = ReservationStatus.NONE;
     private volatile long waitEnd = Long.MIN_VALUE;
     private volatile boolean renewsWithoutLock;
-    private volatile boolean isLockStartable;
+    private volatile boolean awaitsReservation;
     private volatile OptionalLong previousToken = OptionalLong.empty();
 
     // Used on the decisions thread.
@@ -127,9 +127,9 @@ public final class ReservedHold implements Hold, Reserver {
         return status;
     }
 
-    /** Whether the settle is over, so that only a reservation can hold up the start. */
-    public boolean isLockStartable() {
-        return isLockStartable;
+    /** Whether the settle is over, but the key is not yet known to be free. */
+    public boolean awaitsReservation() {
+        return awaitsReservation;
     }
 
     // Calls from the singleton, on the decisions thread.
@@ -211,7 +211,7 @@ public final class ReservedHold implements Hold, Reserver {
     // Calls from the lock service.
 
     void lockIsStartable() {
-        isLockStartable = true;
+        awaitsReservation = true;
         post(() -> {
             if (!isEnded) {
                 Reserving term = newWriter();
@@ -399,6 +399,7 @@ public final class ReservedHold implements Hold, Reserver {
             node.look(names -> tell(each -> each.looked(names)), why -> tell(each -> each.lookFailed(why)));
         } else if (action instanceof ReservationAction.Start start) {
             wait = null;
+            awaitsReservation = false;
             firstText = start.stored();
             claimant.startable(this);
         } else if (action instanceof ReservationAction.Lose lose) {

@@ -452,7 +452,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     public PlacementMachine.Stage stage() {
         return switch (state()) {
             case SETTLING ->
-                hasSettled() || (sharedKey != null && sharedKey.wantsBack())
+                awaitsReservation() || (sharedKey != null && sharedKey.wantsBack())
                         ? PlacementMachine.Stage.RUNS
                         : PlacementMachine.Stage.SETTLES;
             case STOPPING -> gives ? PlacementMachine.Stage.GIVES : PlacementMachine.Stage.RUNS;
@@ -463,8 +463,8 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     }
 
     /** Placement must then leave the lock here, because the proof of a death ends the wait for a reservation only in this hold. */
-    private boolean hasSettled() {
-        return runner.reservedHold().filter(ReservedHold::isLockStartable).isPresent();
+    private boolean awaitsReservation() {
+        return runner.reservedHold().filter(ReservedHold::awaitsReservation).isPresent();
     }
 
     @Override

@@ -170,12 +170,12 @@ class FrozenDatabaseTest {
         }
     }
 
-    /** Each tick is recorded in the database of the locks before it runs. */
+    /** Each tick is recorded in the database of the locks before it runs. It reserves nothing, so the freeze stops it. */
     static class Clock {
         private final CountDownLatch began = new CountDownLatch(1);
 
         @Scheduled(cron = "* * * * * *")
-        @ClusterSingleton(value = "clock", outlast = "20s")
+        @ClusterSingleton(value = "clock", outlast = "0")
         void tick() {
             began.countDown();
         }
