@@ -3,15 +3,12 @@ package dev.highlander;
 import dev.highlander.internal.access.NodeAccess;
 import dev.highlander.internal.job.JobsStart;
 import dev.highlander.internal.job.OpenJob;
-import dev.highlander.internal.job.request.Acknowledge;
-import dev.highlander.internal.job.request.Forget;
 import dev.highlander.internal.job.request.History;
-import dev.highlander.internal.job.request.RunNow;
+import dev.highlander.internal.job.request.Requests;
 import dev.highlander.internal.location.LocationMessage;
 import dev.highlander.internal.log.LastingLog;
 import dev.highlander.internal.placement.Mobility;
 import dev.highlander.internal.placement.Placement;
-import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.Requester;
 import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.singleton.Debugger;
@@ -670,7 +667,8 @@ public final class Highlander implements AutoCloseable {
     // Operate.
 
     /**
-     * Sends an operator's request to the nodes, and waits for its effect, for about a minute at most.
+     * Sends an operator's request to the nodes, and waits for its effect. That usually takes a minute at most. A drain or a pause can
+     * take four, or more with a longer {@link #outlast}, if a silent node has a reserved run.
      *
      * <pre>{@code
      * Receipt receipt = highlander.request(Request.drain("web-1"));
@@ -689,15 +687,7 @@ public final class Highlander implements AutoCloseable {
         Objects.requireNonNull(request, "request");
         refuseIfClosed();
         try (Access access = NodeAccess.of(locks)) {
-            return switch (request.action()) {
-                case RUN_NOW, STOP ->
-                    RunNow.request(request, access, runtime.jobs().open(), asker());
-                case ACKNOWLEDGE -> Acknowledge.request(request, access, asker());
-                case FORGET -> Forget.request(request, access, runtime.jobs().open());
-                default ->
-                    Requester.with(
-                            access, asker(), requester -> requester.request(request, DirectorySnapshot.of(access)));
-            };
+            return Requests.send(request, access, runtime.jobs().open(), asker(), nodes -> () -> {});
         }
     }
 

@@ -73,10 +73,10 @@ class ArchitectureTest {
 
     private static final String MACHINES = "dev\\.highlander\\.("
             + "internal\\.singleton\\.(SingletonMachine|ProgressWatch|HaltReprieve|LeaseDisturbances|WindDown|LastHolder)"
-            + "|internal\\.\\w+\\.((Location|Move|Placement|Request|Standstill)Machine|StandstillRecords|PauseCopy|RollCall|NodeNames|Balance|Mobility|FailingKeys|Failures)"
+            + "|internal\\.\\w+\\.((Confirmation|Location|Move|Placement|Request|Standstill)Machine|StandstillRecords|PauseCopy|RollCall|NodeNames|Balance|Mobility|FailingKeys|Failures)"
             + "|internal\\.shared\\.Gossip"
             + "|internal\\.reservation\\.(Reservation(Machine|Wait|Action|Status)?|TallyMachine|WaitTally)"
-            + "|internal\\.job\\.\\w+\\.(Job(Machine|Term|Record|Action)|Outlast|ResumePoint|Backlog|Turn|ByHand|Ticks|Entries|FailedRuns|Notices?|Suspicions?|RunId|Stall|Acknowledgement|BackgroundWork)"
+            + "|internal\\.job\\.\\w+\\.(Job(Machine|Term|Record|Action|Queue)|Outlast|ResumePoint|Backlog|Turn|ByHand|Ticks|Entries|FailedRuns|Notices?|Suspicions?|RunId|Stall|Acknowledgement|BackgroundWork)"
             + "|supervisor\\.(SupervisorMachine|ChildStates?|RestartWindow|Refusals)"
             + ")(\\$.*)?";
 

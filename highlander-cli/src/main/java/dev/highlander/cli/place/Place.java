@@ -7,13 +7,9 @@ import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.internal.access.DatabaseAccess;
 import dev.highlander.internal.job.record.LastOutput;
-import dev.highlander.internal.job.request.Acknowledge;
-import dev.highlander.internal.job.request.Forget;
 import dev.highlander.internal.job.request.History;
-import dev.highlander.internal.job.request.RunNow;
-import dev.highlander.internal.request.DirectorySnapshot;
+import dev.highlander.internal.job.request.Requests;
 import dev.highlander.internal.request.KeyList;
-import dev.highlander.internal.request.Requester;
 import dev.highlander.internal.status.StatusReader;
 import dev.highlander.internal.verdict.NamespaceReader;
 import dev.highlander.internal.verdict.Reading;
@@ -26,7 +22,6 @@ import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
-import dev.highlander.lock.Subscription;
 import dev.highlander.spi.Access;
 import dev.highlander.spi.Explanation;
 import dev.highlander.spi.LockService;
@@ -154,24 +149,8 @@ public final class Place {
 
     /** Sends an operator's request, and waits for its effect. A drain that {@code hurries} also stops the scheduled runs of agents. */
     public Receipt request(Request request, String asker, boolean hurries) {
-        return ask(access -> {
-            if (request.action() == Request.Action.RUN_NOW || request.action() == Request.Action.STOP) {
-                return RunNow.request(request, access, List.of(), asker);
-            }
-            if (request.action() == Request.Action.ACKNOWLEDGE) {
-                return Acknowledge.request(request, access, asker);
-            }
-            if (request.action() == Request.Action.FORGET) {
-                return Forget.request(request, access, List.of());
-            }
-            DirectorySnapshot snapshot = DirectorySnapshot.of(access);
-            return Requester.with(access, asker, requester -> {
-                Subscription hurry = hurries ? Hurry.repeat(requester.nodes(), request.name()) : () -> {};
-                try (hurry) {
-                    return requester.request(request, snapshot);
-                }
-            });
-        });
+        return ask(access -> Requests.send(
+                request, access, List.of(), asker, nodes -> hurries ? Hurry.repeat(nodes, request.name()) : () -> {}));
     }
 
     /** Finds the entry of {@code key}, if a node holds it. Postgres shows only a key's number if its holder does not answer. */

@@ -1,5 +1,6 @@
 package dev.highlander.internal.access;
 
+import dev.highlander.spi.Access;
 import java.time.Duration;
 import java.util.List;
 
@@ -7,4 +8,9 @@ import java.util.List;
 public interface LeasedDirectory extends LastTerm.Source {
     /** Reads the leases of the nodes that the lock service knows now. Blocks. */
     List<Duration> leases() throws InterruptedException;
+
+    /** Whether runs can reserve their keys on this lock service. Asks nobody, because a visit to a peer cluster takes seconds. */
+    static boolean hasReservations(Access access) {
+        return access.keys() instanceof LeasedDirectory;
+    }
 }

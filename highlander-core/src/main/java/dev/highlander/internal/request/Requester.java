@@ -6,9 +6,9 @@ import dev.highlander.Location;
 import dev.highlander.Receipt;
 import dev.highlander.Request;
 import dev.highlander.Standstill;
-import dev.highlander.internal.access.LastTerm;
 import dev.highlander.internal.access.LeasedDirectory;
 import dev.highlander.internal.location.LocationMessage;
+import dev.highlander.internal.request.ConfirmationMachine.Step;
 import dev.highlander.internal.request.RollCall.Answers;
 import dev.highlander.internal.request.StandstillMessage.Begin;
 import dev.highlander.internal.request.StandstillMessage.Change;
@@ -92,10 +92,10 @@ public record Requester(
         return access.node().map(Locks::node).orElseGet(Node::here).name();
     }
 
-    /** Like {@link #request}, with the result and the exception that 0.2.0 has released. */
+    /** Like {@link #change}, with the result and the exception that 0.2.0 has released. */
     public Compliance comply(Request request, Optional<KeyDirectory> directory) throws InterruptedException {
         try {
-            Receipt receipt = request(request, DirectorySnapshot.of(directory));
+            Receipt receipt = change(request, DirectorySnapshot.of(directory));
             return new Compliance(receipt.nodes(), receipt.busy(), receipt.lasting());
         } catch (LocksUnavailableException e) {
             throw new IllegalStateException(e.getMessage(), e);
@@ -103,17 +103,17 @@ public record Requester(
     }
 
     /**
-     * Sends {@code request}, and waits for its effect.
+     * Sends a drain, a pause or the end of one, and waits for its effect.
      *
      * @throws LocksUnavailableException if the request can't be stored, or if no node can be asked
      */
-    public Receipt request(Request request, DirectorySnapshot snapshot) throws InterruptedException {
-        return switch (request.action()) {
-            case DRAIN, UNDRAIN, PAUSE, RESUME -> namingRuns(request, any -> change(request, snapshot));
-            case STEP_DOWN, MOVE -> namingRuns(request, any -> handOver(request, snapshot));
-            case RUN_NOW, STOP, ACKNOWLEDGE, FORGET ->
-                throw new IllegalArgumentException("The jobs send this request themselves.");
-        };
+    public Receipt change(Request request, DirectorySnapshot snapshot) throws InterruptedException {
+        return namingRuns(request, any -> sendChange(request, snapshot));
+    }
+
+    /** Like {@link #change}, for a step-down or a move. */
+    public Receipt handOver(Request request, DirectorySnapshot snapshot) throws InterruptedException {
+        return namingRuns(request, any -> sendHandover(request, snapshot));
     }
 
     private Receipt namingRuns(Request request, Work<Receipt> work) throws InterruptedException {
@@ -142,10 +142,10 @@ public record Requester(
         return new RequestFindings(request, self, snapshot, StoredRequests.recordsIn(stored), answers);
     }
 
-    private Receipt handOver(Request request, DirectorySnapshot snapshot) throws InterruptedException {
+    private Receipt sendHandover(Request request, DirectorySnapshot snapshot) throws InterruptedException {
         RequestFindings before = inquire(request, snapshot);
         Key key = Key.parse(request.name());
-        MoveMachine machine = handOver(nodes, key, request.target(), asker, LONGEST);
+        MoveMachine machine = runMove(nodes, key, request.target(), asker, LONGEST);
         if (!machine.isConnected()) {
             throw new LocksUnavailableException(Sentences.CUT_OFF, null);
         }
@@ -184,7 +184,7 @@ public record Requester(
     }
 
     /** Asks who is there, stores the request, and then tells the nodes. The asker may die after any of these steps. */
-    private Receipt change(Request request, DirectorySnapshot snapshot) throws InterruptedException {
+    private Receipt sendChange(Request request, DirectorySnapshot snapshot) throws InterruptedException {
         Optional<StoredRequests> store = notes.map(StoredRequests::new);
         Optional<Map<String, String>> stored = store.isPresent() ? store.get().read() : Optional.empty();
         RequestFindings before = inquire(request, snapshot, stored.orElse(Map.of()));
@@ -196,132 +196,79 @@ public record Requester(
         long known = before.answers().highestVersion();
         Optional<SharedRecord> kept = Optional.empty();
         if (stored.isPresent()) {
-            kept = keep(store.orElseThrow(), stored.get(), change(before, true), known);
+            kept = keep(store.orElseThrow(), stored.get(), changeOf(before, true), known);
         }
         SharedRecord record = kept.orElseGet(() -> new SharedRecord(
                 subject.id(),
                 Stamp.above(known, 0, UUID.randomUUID().toString()),
-                StandstillMessage.write(change(before, false))));
+                StandstillMessage.write(changeOf(before, false))));
 
         List<String> messages = new ArrayList<>(List.of(record.text()));
         if (request.action() == Request.Action.UNDRAIN) {
             messages.add(StandstillMessage.write(new Standstills())); // nodes of 0.2.0 show their other drains only so
         }
-        Answers second = call(Optional.of(subject), messages, snapshot, before.awaited(), true);
-        StandstillVerdict verdict = new StandstillVerdict(before, second, snapshot, kept.isPresent());
-        if (!verdict.silent().isEmpty()) {
-            verdict = new StandstillVerdict(
-                    before, second, DirectorySnapshot.attempt(snapshot.directory()), kept.isPresent());
-        }
-        // A forced request for an unknown name says that it is not deployed yet, so it has no holder.
-        boolean claimsStop =
-                before.begins() && before.isKnown() && verdict.receipt().succeeded();
-        Optional<Lease> unseen = claimsStop ? leaseOfUnseenHolder(before, second) : Optional.empty();
-        if (unseen.isPresent()) {
-            Answers last = outwait(unseen.get(), before, messages);
-            verdict = new StandstillVerdict(
-                    before, last, DirectorySnapshot.attempt(snapshot.directory()), kept.isPresent(), true);
-        }
-        return before.begins() && verdict.receipt().succeeded()
-                ? outwaitReservations(verdict, messages)
-                : verdict.receipt();
+        return confirm(new ConfirmationMachine(before, kept.isPresent(), lease), before, messages);
     }
 
-    /** Repeats the request until each reserved run has ended, its node has answered, or a successor's wait for it would be over. */
-    private Receipt outwaitReservations(StandstillVerdict first, List<String> request) throws InterruptedException {
-        RequestFindings before = first.before();
-        Optional<Subject> subject = Optional.of(before.subject());
-        ReservedRuns runs = new ReservedRuns(lease);
-        StandstillVerdict verdict = first;
-        List<Reservation> awaited = List.of();
-        while (verdict.receipt().succeeded()) {
-            Optional<Collection<String>> texts = keyRecords();
-            if (texts.isEmpty()) {
-                Requester byNodes = new Requester(nodes, notes, asker, self, patience);
-                return awaited.isEmpty()
-                        ? verdict.after(byNodes.call(subject, request, before.snapshot(), List.of(), true))
-                                .receipt()
-                        : verdict.reservedBy(awaited.get(0));
-            }
-            long now = Time.system().nanos();
-            List<Reservation> open =
-                    runs.of(before.subject(), texts.get(), verdict.answers().names(), now);
-            if (open.isEmpty()) {
-                break;
-            }
-            if (awaited.isEmpty()) {
-                awaited = open;
+    private Receipt confirm(ConfirmationMachine machine, RequestFindings before, List<String> request)
+            throws InterruptedException {
+        Step step = machine.begin();
+        while (true) {
+            if (step instanceof Step.CallRoll roll) {
+                Requester caller = roll.readsReservations() ? this : new Requester(nodes, notes, asker, self, patience);
+                RollCall call = caller.rollCall(
+                                Optional.of(before.subject()), request, before.snapshot(), roll.awaited(), true)
+                        .lastingUntil(Time.plus(Time.system().nanos(), roll.nanos()));
+                step = machine.answered(run(nodes, call, List::of, texts -> texts));
+            } else if (step instanceof Step.ReadDirectory) {
+                step = machine.foundDirectory(
+                        DirectorySnapshot.attempt(before.snapshot().directory()));
+            } else if (step instanceof Step.ReadTerms read) {
+                step = machine.foundTerms(
+                        read, attempt(any -> read.directory().lastTerms()).orElse(List.of()));
+            } else if (step instanceof Step.ReadLeases read) {
+                step = machine.foundLeases(
+                        attempt(any -> Optional.of(read.directory().leases())));
+            } else if (step instanceof Step.ReadReservations) {
+                step = machine.foundReservations(keyRecords(), Time.system().nanos());
+            } else if (step instanceof Step.Warn warn) {
                 MoveHandler.LOG.log(
                         Level.WARNING,
-                        Sentences.reserved(open.get(0)) + " Waiting for about "
-                                + DurationText.of(Duration.ofNanos(runs.waitingNanos(open.get(0)))) + ".");
-            } else if (!awaited.containsAll(open)) {
-                return verdict.reservedBy(open.get(0)); // it renews, so it lives, and this wait might never end
+                        Sentences.reserved(warn.run()) + " Waiting for about " + DurationText.of(warn.length()) + ".");
+                step = warn.then();
+            } else {
+                return ((Step.Answer) step).receipt();
             }
-            RollCall call = rollCall(subject, request, before.snapshot(), List.of(), true)
-                    .lastingUntil(now + MoveMachine.ROUND_NANOS);
-            verdict = verdict.after(run(nodes, call, List::of, each -> each));
         }
-        return verdict.receipt();
+    }
+
+    /** Returns empty if the read fails, because a role may send requests without the right to read everything. */
+    private <T> Optional<T> attempt(Work<Optional<T>> read) throws InterruptedException {
+        try {
+            return read.with(this);
+        } catch (LocksUnavailableException e) {
+            return Optional.empty();
+        }
     }
 
     /** The records among which this asker looks for reservations. Empty if it can't read them, as with a role that may only send requests. */
     private Optional<Collection<String>> keyRecords() throws InterruptedException {
         Optional<Collection<String>> none = Optional.of(List.of());
-        if (access.isEmpty() || !(access.get().keys() instanceof LeasedDirectory)) {
+        if (access.isEmpty() || !LeasedDirectory.hasReservations(access.get())) {
             return none;
         }
         boolean isVisitor = access.get().node().isEmpty();
-        try {
-            return access.get().withJobRecords(store -> {
-                Problem absence = store.absence().orElse(null);
-                if (absence == null && store instanceof KeyShelf shelf) {
-                    return Optional.of(shelf.readKeyRecords().values());
-                }
-                // A visitor uses any table that exists, but a node may have turned its records off.
-                return isVisitor && absence != null && absence.code().equals("JOBS_NOT_STORED")
-                        ? none
-                        : Optional.empty();
-            });
-        } catch (LocksUnavailableException e) {
-            return Optional.empty();
-        }
+        return attempt(any -> access.get().withJobRecords(store -> {
+            Problem absence = store.absence().orElse(null);
+            if (absence == null && store instanceof KeyShelf shelf) {
+                return Optional.of(shelf.readKeyRecords().values());
+            }
+            // A visitor uses any table that exists, but a node may have turned its records off.
+            return isVisitor && absence != null && absence.code().equals("JOBS_NOT_STORED") ? none : Optional.empty();
+        }));
     }
 
-    /** Empty if no {@link UnseenHolder} may run. */
-    private Optional<Lease> leaseOfUnseenHolder(RequestFindings before, Answers answers) throws InterruptedException {
-        if (!(before.snapshot().directory() instanceof LeasedDirectory directory)) {
-            return Optional.empty();
-        }
-        List<LastTerm> terms;
-        try {
-            terms = directory.lastTerms().orElse(List.of());
-        } catch (LocksUnavailableException e) {
-            terms = List.of(); // a role may send requests without the right to read the ledger
-        }
-        UnseenHolder holder = new UnseenHolder(before, answers, terms);
-        try {
-            return holder.mayRun() ? Optional.of(holder.lease(directory.leases(), lease)) : Optional.empty();
-        } catch (LocksUnavailableException e) {
-            return Optional.of(holder.lease(List.of(lease.length()), lease));
-        }
-    }
-
-    /**
-     * Repeats the request for a settle, after which a disconnected holder has stopped or returned. If it returns and vanishes again,
-     * it has a new lease.
-     */
-    private Answers outwait(Lease unseen, RequestFindings before, List<String> request) throws InterruptedException {
-        Answers answers;
-        do {
-            RollCall call = rollCall(Optional.of(before.subject()), request, before.snapshot(), List.of(), true)
-                    .lastingUntil(Time.plus(Time.system().nanos(), unseen.settle()));
-            answers = run(nodes, call, List::of, texts -> texts);
-        } while (!answers.vanished().isEmpty() && !answers.cutOff());
-        return answers;
-    }
-
-    private Change change(RequestFindings findings, boolean lasting) {
+    private Change changeOf(RequestFindings findings, boolean lasting) {
         Instant now = Time.system().instant();
         Subject subject = findings.subject();
         return findings.begins()
@@ -417,17 +364,17 @@ public record Requester(
     /** Asks the holder of {@code key} to leave it to others for a minute. Returns when the holder answers, before its child has stopped. */
     public static Handover stepDown(Messages nodes, Key key, String asker, Duration patience)
             throws InterruptedException {
-        return handOver(nodes, key, Optional.empty(), asker, patience).result().orElseThrow();
+        return runMove(nodes, key, Optional.empty(), asker, patience).result().orElseThrow();
     }
 
     /** Asks all other nodes to leave {@code key} to the standby {@code to}, and waits until {@code to} has the key. */
     public static Handover move(Messages nodes, Key key, String to, String asker, Duration patience)
             throws InterruptedException {
-        return handOver(nodes, key, Optional.of(to), asker, patience).result().orElseThrow();
+        return runMove(nodes, key, Optional.of(to), asker, patience).result().orElseThrow();
     }
 
     /** Returns the machine when it has finished. */
-    private static MoveMachine handOver(Messages nodes, Key key, Optional<String> to, String asker, Duration patience)
+    private static MoveMachine runMove(Messages nodes, Key key, Optional<String> to, String asker, Duration patience)
             throws InterruptedException {
         long now = Time.system().nanos();
         long end = Time.plus(now, patience.toNanos());

@@ -17,7 +17,7 @@
  *   <li>Each node's {@code StandstillMachine} decides whether the request is in force. The singletons of the drained
  *       node stop their children and leave their keys to others.
  *   <li>A second roll call waits for these stops, and {@code StandstillVerdict} makes the receipt.
- *   <li>If an {@code UnseenHolder} may still run, a third roll call first waits for the end of its lease.
+ *   <li>{@code ConfirmationMachine} holds that receipt back while an {@code UnseenHolder} or a reserved run may go on.
  * </ol>
  *
  * <p>A step-down or a move is not stored. After the first step, {@code MoveMachine} asks nodes to leave the key to

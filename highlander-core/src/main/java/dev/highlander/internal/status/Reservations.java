@@ -1,6 +1,6 @@
 package dev.highlander.internal.status;
 
-import dev.highlander.internal.access.LastTerm;
+import dev.highlander.internal.access.LeasedDirectory;
 import dev.highlander.internal.request.ClaimsMessage;
 import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.reservation.Exposure;
@@ -98,8 +98,8 @@ public final class Reservations {
 
     /** Reads only the records. Blocks, and throws {@code LocksUnavailableException} if that fails. */
     public static Reservations read(Access access) throws InterruptedException {
-        if (!(access.keys() instanceof LastTerm.Source)) {
-            return NONE; // no other lock service has reservations, and a visit to a peer cluster takes seconds
+        if (!LeasedDirectory.hasReservations(access)) {
+            return NONE;
         }
         Map<String, String> records = access.withJobRecords(store ->
                 store instanceof KeyShelf shelf && store.absence().isEmpty() ? shelf.readKeyRecords() : Map.of());

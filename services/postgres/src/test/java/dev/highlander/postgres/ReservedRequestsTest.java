@@ -73,7 +73,7 @@ final class ReservedRequestsTest {
                 new Requester(locks.messages().orElseThrow(), locks.notes(), "anna", "", Duration.ofSeconds(5));
         long deadBy = System.nanoTime() + Nodes.LEASE.nanos() + LENGTH.toNanos();
 
-        Receipt receipt = readsRecords ? standby.request(request) : older.request(request, DirectorySnapshot.NONE);
+        Receipt receipt = readsRecords ? standby.request(request) : older.change(request, DirectorySnapshot.NONE);
 
         assertThat(receipt.outcome()).isEqualTo(Receipt.Outcome.DONE);
         assertThat(System.nanoTime()).isGreaterThan(deadBy);

@@ -82,7 +82,7 @@ public final class ForgetNode {
         retire(gone, records.map(KeyRecords::texts).orElse(Map.of()));
         if (isDrained) {
             Receipt undrain = Requester.with(
-                    access, asker, nodes -> nodes.request(Request.undrain(name).force(), snapshot));
+                    access, asker, nodes -> nodes.change(Request.undrain(name).force(), snapshot));
             if (!undrain.succeeded()) {
                 return undrain;
             }

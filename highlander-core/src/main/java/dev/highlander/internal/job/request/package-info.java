@@ -2,6 +2,8 @@
  * Asks for the history of jobs, or to start or stop a run. The asker need not be a node. This package has no
  * threads, so each call blocks until it has its answers or times out.
  *
+ * <p>{@code Requests} sorts all requests by their action, including those that concern no job.
+ *
  * <p>{@code History} reads the stored records, and asks the nodes for records that are not stored. {@code KnownJobs}
  * merges the two.
  *
