@@ -63,8 +63,11 @@ public final class SameMachineGroup implements TermStart {
         return placement;
     }
 
-    /** Called by the singleton of the shared key, before it opens. */
-    SharedKeyRunner ledBy(SingletonRunner runner) {
+    /** Called by the singleton of the shared key, and by that of each job, before it opens. */
+    Role roleOf(SingletonRunner runner) {
+        if (!runner.key().equals(key)) {
+            return new FollowerRole(this, runner);
+        }
         SharedKeyRunner made = new SharedKeyRunner(this, runner);
         sharedKey = made;
         return made;

@@ -2,6 +2,7 @@ package dev.highlander.internal.singleton;
 
 import dev.highlander.Standstill;
 import dev.highlander.State;
+import dev.highlander.internal.placement.Placement;
 import dev.highlander.internal.request.MoveMessage;
 import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.internal.shared.MessageCodec;
@@ -15,15 +16,15 @@ import dev.highlander.time.Time;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the {@link WindDown} and the {@link LastHolder} of a {@link SameMachineGroup}, on the decisions thread. */
-final class SharedKeyRunner {
+/** The role of a shared key. It runs the {@link WindDown} and the {@link LastHolder} of a {@link SameMachineGroup}, on the decisions thread. */
+final class SharedKeyRunner extends Role {
     /** The end of a run and a reconnect are polled, but only while they matter. */
     private static final long LOOK_AGAIN_NANOS = 100_000_000L;
 
     private final SameMachineGroup group;
-    private final SingletonRunner runner;
     private final Locks locks;
     private final WindDown windDown = new WindDown();
     private final LastHolder lastHolder;
@@ -33,12 +34,15 @@ final class SharedKeyRunner {
     private Agenda.Timer timer = () -> {};
     private volatile Plan plan = Plan.STAY;
 
+    /** The node to which the key is being moved, or empty. This node names it, because the asker may have left hours ago. */
+    private volatile String target = "";
+
     /** A move or a step-down that waits. */
     private record Handover(Instant asked, Runnable action) {}
 
     SharedKeyRunner(SameMachineGroup group, SingletonRunner runner) {
+        super(runner, Placement.ANYWHERE);
         this.group = group;
-        this.runner = runner;
         this.locks = runner.locks();
         this.lastHolder = new LastHolder(
                 runner.key().normal(),
@@ -50,6 +54,70 @@ final class SharedKeyRunner {
         return plan;
     }
 
+    @Override
+    void opened() {
+        group.opened(runner);
+    }
+
+    @Override
+    void stateChanged() {
+        if (!runner.state().hasChild()) {
+            target = "";
+        }
+        group.changed(runner);
+    }
+
+    @Override
+    void reservationChanged() {
+        changed();
+    }
+
+    @Override
+    boolean movesTo(String node) {
+        boolean isHolder = runner.state().hasChild();
+        target = isHolder ? node : "";
+        return isHolder;
+    }
+
+    @Override
+    boolean namesSuccessor() {
+        return !target.isEmpty();
+    }
+
+    @Override
+    Placement placement() {
+        String to = target;
+        return to.isEmpty() ? group.placement() : Placement.ANYWHERE.preferred(List.of(to));
+    }
+
+    @Override
+    boolean windsDown() {
+        return plan.waits();
+    }
+
+    @Override
+    Optional<String> hindrance() {
+        return windsDown()
+                ? Optional.of("It gives the key up when its runs have ended. Resume the key to cancel that.")
+                : Optional.empty();
+    }
+
+    @Override
+    List<String> awaitedJobs() {
+        return windsDown() ? plan.awaited() : List.copyOf(group.openRuns().keySet());
+    }
+
+    @Override
+    boolean isIdle() {
+        return group.isIdle();
+    }
+
+    @Override
+    boolean isMisplaced() {
+        return group.isMisplaced();
+    }
+
+    @Override
     void standstillsChanged() {
         standstill = runner.hints()
                 .standstill()
@@ -62,16 +130,19 @@ final class SharedKeyRunner {
     }
 
     /** Runs {@code action} once the jobs have wound down. It replaces an earlier one. */
+    @Override
     void handOver(Runnable action) {
         handover = new Handover(locks.time().instant(), action);
         step();
     }
 
     /** May be called on any thread. */
+    @Override
     boolean hasWaitingHandover() {
         return handover != null;
     }
 
+    @Override
     void cancelHandover(Instant askedBy) {
         if (handover != null && !handover.asked.isAfter(askedBy)) {
             handover = null;
@@ -79,15 +150,18 @@ final class SharedKeyRunner {
         }
     }
 
+    @Override
     void hear(MoveMessage.Had message) {
         lastHolder.hear(message, locks.time().nanos());
         step();
     }
 
+    @Override
     boolean wantsBack() {
         return lastHolder.wantsBack();
     }
 
+    @Override
     void beforeStart() {
         if (runner.state() == State.SETTLING && lastHolder.givesWay(locks.time().nanos())) {
             runner.reporter().placement("leaving the key to the machine that ran its jobs before the outage.");

@@ -76,17 +76,10 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     private final Agenda decisions;
     private final PlacementRunner placements;
     private final @Nullable LabelKeeper label;
-    /** Set if this singleton claims a shared key. */
-    private final @Nullable SameMachineGroup leads;
-    /** Set together with {@link #leads}. */
-    private final @Nullable SharedKeyRunner sharedKey;
-    /** Set if this singleton is a job that needs a shared key. */
-    private final @Nullable SameMachineGroup follows;
+    private final Role role;
 
     /** Whether the child is being stopped so that any other node gets the key. */
     private boolean gives;
-    /** The node to which a shared key is being moved, or empty. This node names it, because the asker may have left hours ago. */
-    private volatile String target = "";
 
     private volatile Mobility mobility = Mobility.NONE;
     private volatile boolean isMovedByHand;
@@ -101,10 +94,9 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         this.runtime = runtime;
         this.decisions = threads.decisions();
         this.placements = threads.placements();
-        SameMachineGroup machine = settings.machine().orElse(null);
-        this.leads = machine != null && machine.key().equals(key()) ? machine : null;
-        this.sharedKey = leads == null ? null : leads.ledBy(runner);
-        this.follows = leads == null ? machine : null;
+        this.role = settings.machine().isPresent()
+                ? settings.machine().get().roleOf(runner)
+                : new Role(runner, settings.placement());
         PodLabel wanted = settings.label();
         this.label = wanted == null ? null : new LabelKeeper(wanted, key(), locks.time(), threads, runner.reporter());
     }
@@ -126,7 +118,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         if (label != null) {
             decisions.execute(label::begin);
         }
-        settings.machine().ifPresent(machine -> machine.opened(runner));
+        role.opened();
         runner.jobs().forEach(job -> job.whenFailed(this::placementChanged));
         opened = true;
         int betterRanks = placement().rank(locks.node().name());
@@ -149,7 +141,6 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         endOpening();
         if (!changed.to().hasChild()) {
             isMovedByHand &= !runner.hasChild();
-            target = "";
         }
     }
 
@@ -159,9 +150,9 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
             label.follow(changed.to() == State.RUNNING ? runner.term().orElse(null) : null);
         }
         locationChanged();
-        settings.machine().ifPresent(machine -> machine.changed(runner));
+        role.stateChanged();
         gives = changed.to() == State.STOPPING
-                && (!makesWay() || !target.isEmpty())
+                && (!makesWay() || role.namesSuccessor())
                 && (changed.reason() == Reason.CLOSED || changed.reason() == Reason.STEPPED_DOWN);
         if (gives) {
             placements.lookNext();
@@ -171,9 +162,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     }
 
     void reservationChanged() {
-        if (sharedKey != null) {
-            sharedKey.changed();
-        }
+        role.reservationChanged();
     }
 
     void locationChanged() {
@@ -182,15 +171,10 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
 
     /** Delays a start until this node has had the chance to learn of drains and pauses. A shared key may give way instead. */
     void beforeStart(Runnable start) {
-        SharedKeyRunner shared = sharedKey;
-        runtime.standstills()
-                .whenInformed(
-                        shared == null
-                                ? start
-                                : () -> {
-                                    decisions.execute(shared::beforeStart);
-                                    start.run();
-                                });
+        runtime.standstills().whenInformed(() -> {
+            decisions.execute(role::beforeStart);
+            start.run();
+        });
     }
 
     void close() {
@@ -208,11 +192,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
                 for (OpenJob job : runner.jobs()) {
                     job.standstillsChanged();
                 }
-                if (sharedKey != null) {
-                    sharedKey.standstillsChanged();
-                } else {
-                    standStill(mayNotRun());
-                }
+                role.standstillsChanged();
                 placements.lookSoon(); // or other nodes might name this one as the next holder
             });
         }
@@ -223,37 +203,14 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         runner.handle(new Event.Standstill(begins));
     }
 
-    private boolean mayNotRun() {
-        if (follows != null) { // its group decides when a drain stops it
-            return !follows.admits(key())
-                    || standstill()
-                            .filter(what -> what.kind() == Standstill.Kind.KEY)
-                            .isPresent();
-        }
-        return !placement().isCandidate() || standstill().isPresent();
-    }
-
-    private boolean windsDown() {
-        return leads != null && leads.plan().waits();
-    }
-
     @Override
     public List<String> awaitedJobs() {
-        if (leads != null) {
-            return windsDown()
-                    ? leads.plan().awaited()
-                    : List.copyOf(leads.openRuns().keySet());
-        }
-        boolean goesOn = follows != null && follows.plan().waits() && !mayNotRun();
-        return runner.jobs().stream()
-                .filter(job -> !goesOn && job.runsSince().isPresent())
-                .map(OpenJob::label)
-                .toList();
+        return role.awaitedJobs();
     }
 
     @Override
     public boolean followsAnotherKey() {
-        return follows != null;
+        return role instanceof FollowerRole;
     }
 
     Optional<Standstill> standstill() {
@@ -284,9 +241,8 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
             return;
         }
         handOver(() -> {
-            if (leads != null && state().hasChild()) {
+            if (role.movesTo(to)) { // the request may have waited for hours
                 makesWayUntil = Time.plus(locks.time().nanos(), nanos);
-                target = to;
             }
             defer(nanos);
             runner.handle(new Event.StepDown(locks.time().nanos()));
@@ -294,30 +250,22 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     }
 
     private void handOver(Runnable action) {
-        SharedKeyRunner shared = sharedKey;
-        decisions.execute(shared == null ? action : () -> shared.handOver(action));
+        decisions.execute(() -> role.handOver(action));
     }
 
     @Override
     public boolean hasWaitingHandover() {
-        SharedKeyRunner shared = sharedKey;
-        return shared != null && shared.hasWaitingHandover();
+        return role.hasWaitingHandover();
     }
 
     @Override
     public void cancelHandover(Instant askedBy) {
-        SharedKeyRunner shared = sharedKey;
-        if (shared != null) {
-            decisions.execute(() -> shared.cancelHandover(askedBy));
-        }
+        decisions.execute(() -> role.cancelHandover(askedBy));
     }
 
     @Override
     public void hear(MoveMessage.Had message) {
-        SharedKeyRunner shared = sharedKey;
-        if (shared != null) {
-            decisions.execute(() -> shared.hear(message));
-        }
+        decisions.execute(() -> role.hear(message));
     }
 
     /** Then a request is meant for the node of that run. */
@@ -333,9 +281,9 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     public MoveMessage.@Nullable Share share() {
         return switch (state()) {
             case SETTLING -> waitsForRun() ? MoveMessage.Share.WAITS : MoveMessage.Share.HAS;
-            case STARTING, RUNNING, STUCK -> windsDown() ? MoveMessage.Share.LEAVES : MoveMessage.Share.HAS;
+            case STARTING, RUNNING, STUCK -> role.windsDown() ? MoveMessage.Share.LEAVES : MoveMessage.Share.HAS;
             case STANDBY ->
-                runner.standingAside().isPresent() || makesWay() || mayNotRun()
+                runner.standingAside().isPresent() || makesWay() || role.mayNotRun()
                         ? MoveMessage.Share.LEAVES
                         : MoveMessage.Share.WAITS;
             case STOPPING -> MoveMessage.Share.LEAVES;
@@ -348,12 +296,9 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         if (!placement().isCandidate()) {
             return Optional.of("It is not a candidate for this key.");
         }
-        if (follows != null && !follows.isHere() && standstill().isEmpty()) {
-            return Optional.of(
-                    "The job runs only where the key " + follows.key() + " is held, and moves with that key.");
-        }
-        if (windsDown() && standstill().isEmpty()) {
-            return Optional.of("It gives the key up when its runs have ended. Resume the key to cancel that.");
+        Optional<String> ofRole = role.hindrance();
+        if (ofRole.isPresent() && standstill().isEmpty()) {
+            return ofRole;
         }
         if (makesWay()) {
             return Optional.of("It makes way for another move. Try again in a moment.");
@@ -437,11 +382,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
 
     @Override
     public Placement placement() {
-        String to = target;
-        if (!to.isEmpty()) {
-            return Placement.ANYWHERE.preferred(List.of(to));
-        }
-        return leads != null ? leads.placement() : follows != null ? Placement.ANYWHERE : settings.placement();
+        return role.placement();
     }
 
     void placementChanged() {
@@ -452,9 +393,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     public PlacementMachine.Stage stage() {
         return switch (state()) {
             case SETTLING ->
-                awaitsReservation() || (sharedKey != null && sharedKey.wantsBack())
-                        ? PlacementMachine.Stage.RUNS
-                        : PlacementMachine.Stage.SETTLES;
+                awaitsReservation() || role.wantsBack() ? PlacementMachine.Stage.RUNS : PlacementMachine.Stage.SETTLES;
             case STOPPING -> gives ? PlacementMachine.Stage.GIVES : PlacementMachine.Stage.RUNS;
             case STARTING, RUNNING, STUCK -> PlacementMachine.Stage.RUNS;
             case STANDBY, CLOSED ->
@@ -481,12 +420,11 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
 
     @Override
     public Mobility mobility() {
-        Mobility given = leads != null && mobility == Mobility.STAYS && leads.isMisplaced() ? Mobility.BUSY : mobility;
+        Mobility given = mobility == Mobility.STAYS && role.isMisplaced() ? Mobility.BUSY : mobility;
         if (given != Mobility.BUSY) {
             return given;
         }
-        boolean isIdle = state() == State.RUNNING
-                && (leads != null ? leads.isIdle() : runner.jobs().stream().allMatch(OpenJob::isIdle));
+        boolean isIdle = state() == State.RUNNING && role.isIdle();
         return isMovedByHand ? Mobility.STAYS : isIdle ? Mobility.IDLE : Mobility.BUSY;
     }
 

@@ -1,0 +1,96 @@
+package dev.highlander.internal.singleton;
+
+import dev.highlander.internal.job.OpenJob;
+import dev.highlander.internal.placement.Placement;
+import dev.highlander.internal.request.MoveMessage;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The part of {@link SingletonHints} that depends on {@code same-machine}. This class serves a plain singleton. {@link SharedKeyRunner}
+ * serves a shared key, and {@link FollowerRole} a job that follows one.
+ */
+sealed class Role permits SharedKeyRunner, FollowerRole {
+    final SingletonRunner runner;
+    private final Placement placement;
+
+    Role(SingletonRunner runner, Placement placement) {
+        this.runner = runner;
+        this.placement = placement;
+    }
+
+    // Events. All but the first come on the decisions thread.
+
+    void opened() {}
+
+    void stateChanged() {}
+
+    void reservationChanged() {}
+
+    void beforeStart() {}
+
+    void standstillsChanged() {
+        runner.hints().standStill(mayNotRun());
+    }
+
+    /** Runs {@code action}, which gives the key up, as soon as the role allows that. */
+    void handOver(Runnable action) {
+        action.run();
+    }
+
+    void cancelHandover(Instant askedBy) {}
+
+    /** A move to {@code node} begins now. Returns true if this node names that successor itself. */
+    boolean movesTo(String node) {
+        return false;
+    }
+
+    void hear(MoveMessage.Had message) {}
+
+    // Questions.
+
+    Placement placement() {
+        return placement;
+    }
+
+    boolean mayNotRun() {
+        return !placement().isCandidate() || runner.hints().standstill().isPresent();
+    }
+
+    /** Why the role keeps this node from claiming the key. */
+    Optional<String> hindrance() {
+        return Optional.empty();
+    }
+
+    List<String> awaitedJobs() {
+        return runner.jobs().stream()
+                .filter(job -> job.runsSince().isPresent())
+                .map(OpenJob::label)
+                .toList();
+    }
+
+    boolean isIdle() {
+        return runner.jobs().stream().allMatch(OpenJob::isIdle);
+    }
+
+    boolean isMisplaced() {
+        return false;
+    }
+
+    boolean windsDown() {
+        return false;
+    }
+
+    boolean hasWaitingHandover() {
+        return false;
+    }
+
+    boolean namesSuccessor() {
+        return false;
+    }
+
+    boolean wantsBack() {
+        return false;
+    }
+}
