@@ -139,8 +139,10 @@ final class LogLines {
                         : "waiting for a run on " + detail
                                 + ", which has reserved the key. Starting when that run ends, or in "
                                 + DurationText.of(wait) + " if " + detail
-                                + " stays silent. If you know that it is dead, use \"highlander unreserve " + key
-                                + " --force\".";
+                                + " stays silent. A shorter outlast shortens such waits. If you develop on a database of your own,"
+                                + " restart with lock files (highlander.locks=local in Spring Boot). Elsewhere, if you know that"
+                                + " the node is dead, use "
+                                + Sentences.command("unreserve " + Sentences.word(key.toString()) + " --force") + ".";
             case UNKNOWN -> "not starting yet, because it is unknown whether a run has reserved the key. " + detail;
             case WITHOUT_LOCK ->
                 "lost the lock, but the run goes on, because it has reserved the key. Other nodes wait for it, and this node gives the key up when no run is left.";
