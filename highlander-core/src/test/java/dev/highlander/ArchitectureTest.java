@@ -73,7 +73,7 @@ class ArchitectureTest {
 
     private static final String MACHINES = "dev\\.highlander\\.("
             + "internal\\.singleton\\.(SingletonMachine|ProgressWatch|HaltReprieve|LeaseDisturbances|WindDown|LastHolder)"
-            + "|internal\\.\\w+\\.((Confirmation|Location|Move|Placement|Request|Standstill)Machine|StandstillRecords|PauseCopy|RollCall|NodeNames|Balance|Mobility|FailingKeys|Failures)"
+            + "|internal\\.\\w+\\.((Location|Move|Placement|Request|Standstill)Machine|StandstillRecords|PauseCopy|RollCall|NodeNames|Balance|Mobility|FailingKeys|Failures)"
             + "|internal\\.shared\\.Gossip"
             + "|internal\\.reservation\\.(Reservation(Machine|Wait|Action|Status)?|TallyMachine|WaitTally)"
             + "|internal\\.job\\.\\w+\\.(Job(Machine|Term|Record|Action|Queue)|Outlast|ResumePoint|Backlog|Turn|ByHand|Ticks|Entries|FailedRuns|Notices?|Suspicions?|RunId|Stall|Acknowledgement|BackgroundWork)"
@@ -180,7 +180,9 @@ class ArchitectureTest {
 
     @Test
     void hints_give_the_machine_only_events_that_leave_a_key_to_others() {
-        assertThat(CORE.get(SINGLETON + ".SingletonHints").getConstructorCallsFromSelf().stream()
+        assertThat(CORE.stream()
+                        .filter(assignableTo(SINGLETON + ".SingletonHints").or(assignableTo(SINGLETON + ".Role")))
+                        .flatMap(type -> type.getConstructorCallsFromSelf().stream())
                         .map(call -> call.getTargetOwner())
                         .filter(assignableTo(SINGLETON + ".SingletonMachine$Event"))
                         .map(JavaClass::getSimpleName))
@@ -235,6 +237,8 @@ class ArchitectureTest {
     @Test
     void core_needs_only_the_java_base_module_and_the_null_annotations() {
         classes()
+                .that()
+                .doNotHaveSimpleName("Debugger") // it also works without java.management
                 .should()
                 .onlyDependOnClassesThat(areOursOrInJavaBaseOrJspecify())
                 .check(CORE);

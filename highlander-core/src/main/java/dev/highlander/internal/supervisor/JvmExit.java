@@ -17,7 +17,7 @@ public final class JvmExit {
     /** Whether the JVM runs its shutdown hooks. */
     public static boolean hasBegun() {
         try {
-            Runtime.getRuntime().removeShutdownHook(new Thread());
+            Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
             return false;
         } catch (IllegalStateException e) {
             return true;

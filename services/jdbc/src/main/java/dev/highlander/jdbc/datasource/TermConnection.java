@@ -3,7 +3,6 @@ package dev.highlander.jdbc.datasource;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import dev.highlander.Term;
-import dev.highlander.internal.job.RunTerm;
 import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.thread.ConnectionHook;
 import dev.highlander.internal.thread.Daemons;
@@ -281,15 +280,10 @@ final class TermConnection {
         String why = isCutByOutage
                 ? "its call has had no answer through an outage of the database. The run under the key " + term.key()
                         + " goes on, and may take a new connection."
-                : isKeyHeld(term)
+                : term.isKilled()
                         ? "the work under the key " + term.key() + " was stopped."
                         : "the term of the key " + term.key() + " is over and another node may run its child.";
         return new Ended(why, cause);
-    }
-
-    /** The term of a stopped run ends although the node keeps the key. */
-    static boolean isKeyHeld(Term term) {
-        return RunTerm.whole(term).isHeld();
     }
 
     private static final class Ended extends SQLNonTransientConnectionException {
@@ -424,7 +418,7 @@ final class TermConnection {
                         isCutByOutage
                                 ? "The database is back, but a call under the key " + term.key()
                                         + " still has no answer: aborting its connection, because that server may be gone."
-                                : (isKeyHeld(term) ? "The time for the work under the key " : "The term of the key ")
+                                : (term.isKilled() ? "The time for the work under the key " : "The term of the key ")
                                         + term.key()
                                         + " is over: aborting a database connection that its child still uses.");
                 if (closing) { // only the pool knows whether the driver's connection is still the child's

@@ -110,8 +110,8 @@ public final class TermDataSource implements DataSource {
 
     private static SQLException over(Term term) {
         return new SQLNonTransientConnectionException(
-                (TermConnection.isKeyHeld(term)
-                                ? "This run under the key " + term.key() + " was stopped. End it"
+                (term.isKilled()
+                                ? "The work under the key " + term.key() + " was stopped. End it"
                                 : "The key " + term.key() + " is lost, so another node may run its child. End this one")
                         + ": it gets no connection any more.",
                 "08003");
