@@ -262,7 +262,7 @@ class HungJobTest {
             time.advance(ofSeconds(2));
         } else { // the time limit follows, and must not give the run more time
             OpenJob job = ((OpenSingleton) shop).runner().jobs().get(0);
-            job.stopRun(job.presentRun().orElseThrow(), "anna", verdict -> {});
+            job.stopRun(job.presentRun().orElseThrow(), "anna", decision -> {});
         }
         time.runUntil(stopped::isKilled);
 

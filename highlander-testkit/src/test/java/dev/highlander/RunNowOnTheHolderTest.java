@@ -108,13 +108,13 @@ class RunNowOnTheHolderTest {
         "false, true,  true,  none,   only_stored",
     })
     void a_text_alone_starts_a_run_only_where_that_is_allowed(
-            boolean stores, boolean anybody, boolean onlyStored, String proof, String verdict) {
+            boolean stores, boolean anybody, boolean onlyStored, String proof, String decision) {
         shared.store.storeJobRecords(stores);
         node("a", anybody ? hourly.startedByAnybody() : hourly, onlyStored);
 
-        assertThat(verdicts(request(proof))).containsExactly(verdict);
+        assertThat(verdicts(request(proof))).containsExactly(decision);
 
-        assertThat(runs).hasSize(verdict.equals("begins") ? 1 : 0);
+        assertThat(runs).hasSize(decision.equals("begins") ? 1 : 0);
     }
 
     /** No run is open, so a stop that passes the check of its right gets {@code not_running}. */
@@ -128,12 +128,12 @@ class RunNowOnTheHolderTest {
         "false, false, job,    not_running",
     })
     void a_stop_needs_a_right_even_if_anybody_may_start_the_job(
-            boolean stores, boolean onlyStored, String proof, String verdict) {
+            boolean stores, boolean onlyStored, String proof, String decision) {
         shared.store.storeJobRecords(stores);
         node("a", hourly.startedByAnybody(), onlyStored);
 
         assertThat(verdicts(request(proof).replace("job-start", "job-stop") + " 1 0 1"))
-                .containsExactly(verdict);
+                .containsExactly(decision);
     }
 
     @Test

@@ -37,7 +37,7 @@ final class GoneJobs {
             freshUntil = Time.plus(time.nanos(), FRESH_NANOS);
         }
         for (JobRecord other : others) {
-            if (RunNowHandler.isSame(other.key(), job.key()) && !isOpen.test(other.id())) {
+            if (RunRequestHandler.isSame(other.key(), job.key()) && !isOpen.test(other.id())) {
                 JobLog.warn(
                         job.label(),
                         "is new, and its key has the record of the job " + other.name()

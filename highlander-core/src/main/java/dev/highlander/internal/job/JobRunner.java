@@ -1,7 +1,7 @@
 package dev.highlander.internal.job;
 
 import dev.highlander.Term;
-import dev.highlander.internal.job.RunNowMessage.Verdict;
+import dev.highlander.internal.job.RunRequestMessage.Decision;
 import dev.highlander.internal.job.record.BackgroundWork;
 import dev.highlander.internal.job.record.FailedRuns;
 import dev.highlander.internal.job.record.JobRecord;
@@ -287,14 +287,14 @@ final class JobRunner {
         return Optional.ofNullable(latest).map(run -> RunId.of(run.entry));
     }
 
-    void stopRun(RunId id, String asker, Consumer<Verdict> answers) {
+    void stopRun(RunId id, String asker, Consumer<Decision> answers) {
         RunThread run = latest;
         if (run == null || !machine.stopRun(id, asker)) {
-            answers.accept(Verdict.NOT_RUNNING);
+            answers.accept(Decision.NOT_RUNNING);
             return;
         }
-        run.stopAnswers.add(() -> answers.accept(Verdict.ENDED));
-        answers.accept(Verdict.STOPS);
+        run.stopAnswers.add(() -> answers.accept(Decision.ENDED));
+        answers.accept(Decision.STOPS);
         on(() -> {});
     }
 

@@ -112,7 +112,7 @@ public final class NodeJobs {
                 locks.time().agenda("highlander-jobs " + locks.node().name());
         private final JobStorage storage = new JobStorage(
                 locks, agenda, new GoneJobs(locks.time(), id -> !withId(id).isEmpty()));
-        private final RunNowHandler requests = new RunNowHandler(storage, NodeJobs.this::open);
+        private final RunRequestHandler requests = new RunRequestHandler(storage, NodeJobs.this::open);
         private final List<Subscription> subscriptions = new ArrayList<>();
         private final Map<String, Long> remindAt = new HashMap<>();
         private boolean reached;

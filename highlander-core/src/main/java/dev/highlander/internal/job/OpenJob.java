@@ -2,7 +2,7 @@ package dev.highlander.internal.job;
 
 import dev.highlander.Standstill;
 import dev.highlander.Term;
-import dev.highlander.internal.job.RunNowMessage.Verdict;
+import dev.highlander.internal.job.RunRequestMessage.Decision;
 import dev.highlander.internal.job.record.AgentRecords;
 import dev.highlander.internal.job.record.FailedRuns;
 import dev.highlander.internal.job.record.JobRecord;
@@ -389,12 +389,12 @@ public final class OpenJob {
         return Optional.ofNullable(runner).flatMap(JobRunner::presentRun);
     }
 
-    /** Stops one run. {@code answers} gets the decision on the agenda of the jobs, and later {@link Verdict#ENDED}. */
-    public void stopRun(RunId run, String asker, Consumer<Verdict> answers) {
+    /** Stops one run. {@code answers} gets the decision on the agenda of the jobs, and later {@link Decision#ENDED}. */
+    public void stopRun(RunId run, String asker, Consumer<Decision> answers) {
         storage.agenda()
                 .execute(() -> Optional.ofNullable(runner)
                         .ifPresentOrElse(
-                                here -> here.stopRun(run, asker, answers), () -> answers.accept(Verdict.NOT_RUNNING)));
+                                here -> here.stopRun(run, asker, answers), () -> answers.accept(Decision.NOT_RUNNING)));
     }
 
     /** Makes a standby read the stored record again soon. */

@@ -3,7 +3,7 @@
  * them.
  *
  * <p>The package {@code schedule} decides when a job runs, and {@code record} defines what is remembered about it. The
- * package {@code request} sends requests for a history or for a run, and {@code RunNowHandler} answers them.
+ * package {@code request} sends requests for a history or for a run, and {@code RunRequestHandler} answers them.
  *
  * <p>{@code NodeJobs} has one thread for the decisions of all jobs, which comments call the agenda of the jobs.
  * {@code JobStorage} reads and writes records on a second thread, which exists only while there is work. Each run has a

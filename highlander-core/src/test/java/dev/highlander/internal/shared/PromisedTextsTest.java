@@ -2,7 +2,7 @@ package dev.highlander.internal.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.internal.job.RunNowMessage;
+import dev.highlander.internal.job.RunRequestMessage;
 import dev.highlander.internal.location.LocationMessage;
 import dev.highlander.internal.placement.PlacementMessage;
 import dev.highlander.internal.request.MoveMessage;
@@ -24,7 +24,7 @@ class PromisedTextsTest {
         assertRecorded(StandstillMessage.class, "standstills.txt", StandstillMessage::parse);
         assertRecorded(GossipMessage.class, "gossip.txt", GossipMessage::parse);
         assertRecorded(PlacementMessage.class, "placements.txt", PlacementMessage::parse);
-        assertRecorded(RunNowMessage.class, "run-now.txt", RunNowMessage::parse);
+        assertRecorded(RunRequestMessage.class, "run-now.txt", RunRequestMessage::parse);
     }
 
     private static <M> void assertRecorded(Class<M> type, String name, Function<String, List<M>> parser)

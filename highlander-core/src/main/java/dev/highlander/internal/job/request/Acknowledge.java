@@ -1,11 +1,11 @@
 package dev.highlander.internal.job.request;
 
-import static dev.highlander.internal.job.request.RunNowReceipts.failure;
+import static dev.highlander.internal.job.request.RunRequestReceipts.failure;
 
 import dev.highlander.Receipt;
 import dev.highlander.Receipt.Outcome;
 import dev.highlander.Request;
-import dev.highlander.internal.job.RunNowHandler;
+import dev.highlander.internal.job.RunRequestHandler;
 import dev.highlander.internal.job.record.Acknowledgement;
 import dev.highlander.internal.job.record.Entries;
 import dev.highlander.internal.job.record.JobRecord;
@@ -32,8 +32,9 @@ public final class Acknowledge {
         List<JobRecord> all = store.readAll().values().stream()
                 .flatMap(text -> JobRecord.parse(text).stream())
                 .toList();
-        List<JobRecord> ofKey =
-                all.stream().filter(job -> RunNowHandler.isSame(job.key(), key)).toList();
+        List<JobRecord> ofKey = all.stream()
+                .filter(job -> RunRequestHandler.isSame(job.key(), key))
+                .toList();
         if (ofKey.isEmpty()) {
             List<String> keys = all.stream().map(job -> job.key().toString()).toList();
             return failure(
@@ -46,7 +47,7 @@ public final class Acknowledge {
                 .toList();
         return named.size() == 1
                 ? acknowledge(named.get(0), records, asker)
-                : RunNowReceipts.noSuchJob(
+                : RunRequestReceipts.noSuchJob(
                         request, ofKey.stream().map(JobRecord::name).sorted().toList());
     }
 

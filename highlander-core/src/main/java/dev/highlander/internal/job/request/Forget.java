@@ -1,6 +1,6 @@
 package dev.highlander.internal.job.request;
 
-import static dev.highlander.internal.job.request.RunNowReceipts.failure;
+import static dev.highlander.internal.job.request.RunRequestReceipts.failure;
 
 import dev.highlander.Receipt;
 import dev.highlander.Receipt.Outcome;
@@ -8,10 +8,10 @@ import dev.highlander.Request;
 import dev.highlander.internal.access.LastTerm;
 import dev.highlander.internal.job.JobLog;
 import dev.highlander.internal.job.OpenJob;
-import dev.highlander.internal.job.RunNowHandler;
-import dev.highlander.internal.job.RunNowMessage;
-import dev.highlander.internal.job.RunNowMessage.Find;
-import dev.highlander.internal.job.RunNowMessage.Offer;
+import dev.highlander.internal.job.RunRequestHandler;
+import dev.highlander.internal.job.RunRequestMessage;
+import dev.highlander.internal.job.RunRequestMessage.Find;
+import dev.highlander.internal.job.RunRequestMessage.Offer;
 import dev.highlander.internal.job.record.AgentRecords;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.KeyRecords;
@@ -69,7 +69,7 @@ public final class Forget {
         Map<String, String> texts = access.withJobRecords(Forget::readAll);
         List<JobRecord> ofKey = texts.values().stream()
                 .flatMap(text -> JobRecord.parse(text).stream())
-                .filter(record -> RunNowHandler.isSame(record.key(), key))
+                .filter(record -> RunRequestHandler.isSame(record.key(), key))
                 .toList();
         List<JobRecord> named = ofKey.stream()
                 .filter(record -> name.isEmpty() || record.id().equals(JobRecord.idOf(key, name.get())))
@@ -213,7 +213,7 @@ public final class Forget {
                         .filter(record -> holder.token().equals(OptionalLong.of(record.term())))
                         .forEach(record -> users.put(record.id(), holder.node())));
         String call = UUID.randomUUID().toString();
-        List<String> question = List.of(RunNowMessage.write(new Find(call, Optional.of(key))));
+        List<String> question = List.of(RunRequestMessage.write(new Find(call, Optional.of(key))));
         Requester.Poll poll = Requester.with(access, "", nodes -> nodes.poll(question, snapshot, Optional.of(key)));
         living = poll.nodes().living();
         Offer.in(poll.texts(), call)

@@ -1,6 +1,6 @@
 package dev.highlander.internal.job.request;
 
-import static dev.highlander.internal.job.request.RunNowReceipts.failure;
+import static dev.highlander.internal.job.request.RunRequestReceipts.failure;
 
 import dev.highlander.Receipt;
 import dev.highlander.Receipt.Outcome;

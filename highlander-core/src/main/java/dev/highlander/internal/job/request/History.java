@@ -2,11 +2,11 @@ package dev.highlander.internal.job.request;
 
 import dev.highlander.internal.job.JobLog;
 import dev.highlander.internal.job.JobStorage;
-import dev.highlander.internal.job.RunNowMessage;
-import dev.highlander.internal.job.RunNowMessage.Find;
-import dev.highlander.internal.job.RunNowMessage.Kept;
-import dev.highlander.internal.job.RunNowMessage.Offer;
-import dev.highlander.internal.job.RunNowMessage.Trouble;
+import dev.highlander.internal.job.RunRequestMessage;
+import dev.highlander.internal.job.RunRequestMessage.Find;
+import dev.highlander.internal.job.RunRequestMessage.Kept;
+import dev.highlander.internal.job.RunRequestMessage.Offer;
+import dev.highlander.internal.job.RunRequestMessage.Trouble;
 import dev.highlander.internal.job.record.AgentRecords;
 import dev.highlander.internal.job.record.Entries;
 import dev.highlander.internal.job.record.JobRecord;
@@ -180,7 +180,7 @@ public record History(
         public List<String> questions(DirectorySnapshot snapshot) {
             if (whyUnread().isPresent() || !access.storesAllRequests()) {
                 wasAsked = key -> true;
-                return List.of(RunNowMessage.write(new Find(call, Optional.empty())));
+                return List.of(RunRequestMessage.write(new Find(call, Optional.empty())));
             }
             Map<Key, Boolean> isWell = history(List.of()).jobs.stream()
                     .collect(Collectors.toMap(job -> job.key().normal(), Reader::isWell, Boolean::logicalAnd));
@@ -190,7 +190,7 @@ public record History(
                     .collect(Collectors.toSet());
             wasAsked = keys::contains;
             return MessageCodec.texts(keys.stream()
-                    .map(key -> RunNowMessage.write(new Find(call, Optional.of(key))))
+                    .map(key -> RunRequestMessage.write(new Find(call, Optional.of(key))))
                     .toList());
         }
 
@@ -211,7 +211,7 @@ public record History(
                     requester,
                     snapshot);
             offers.forEach(offer -> known.offered(offer, whyUnread()));
-            for (RunNowMessage message : RunNowMessage.parse(String.join(";", poll.texts()))) {
+            for (RunRequestMessage message : RunRequestMessage.parse(String.join(";", poll.texts()))) {
                 if (message instanceof Trouble trouble && trouble.call().equals(call)) {
                     known.troubled(trouble, offers);
                 }

@@ -1,9 +1,9 @@
 package dev.highlander.internal.job.request;
 
-import dev.highlander.internal.job.RunNowMessage;
-import dev.highlander.internal.job.RunNowMessage.Kept;
-import dev.highlander.internal.job.RunNowMessage.Offer;
-import dev.highlander.internal.job.RunNowMessage.Trouble;
+import dev.highlander.internal.job.RunRequestMessage;
+import dev.highlander.internal.job.RunRequestMessage.Kept;
+import dev.highlander.internal.job.RunRequestMessage.Offer;
+import dev.highlander.internal.job.RunRequestMessage.Trouble;
 import dev.highlander.internal.job.record.AgentRecords;
 import dev.highlander.internal.job.record.CommandRuns;
 import dev.highlander.internal.job.record.JobRecord;
@@ -46,7 +46,7 @@ final class KnownJobs {
         if (AgentRecords.isRemoved(text)) {
             removed.add(id);
         }
-        if (RunNowMessage.parse(text).stream().anyMatch(RunNowMessage.Start.class::isInstance)) {
+        if (RunRequestMessage.parse(text).stream().anyMatch(RunRequestMessage.Start.class::isInstance)) {
             return;
         }
         Known known = read(text, true)

@@ -29,7 +29,7 @@ public final class Requests {
             Function<Messages, Subscription> meanwhile)
             throws InterruptedException {
         return switch (request.action()) {
-            case RUN_NOW, STOP -> RunNow.request(request, access, open, asker);
+            case RUN_NOW, STOP -> RunRequest.request(request, access, open, asker);
             case ACKNOWLEDGE -> Acknowledge.request(request, access, asker);
             case FORGET -> Forget.request(request, access, open);
             case STEP_DOWN, MOVE -> {

@@ -10,10 +10,10 @@
  * <p>A request for a run goes like this:
  *
  * <ol>
- *   <li>{@code RunNow} asks who holds the job's key. The holder answers with a ticket that no other node accepts, so
+ *   <li>{@code RunRequest} asks who holds the job's key. The holder answers with a ticket that no other node accepts, so
  *       the request starts at most one run.
  *   <li>If records are stored, the asker writes its request there, which proves its right to run the job.
- *   <li>It repeats the request until the holder's {@code RunNowHandler} answers. {@code RunNowReceipts} puts the answer
+ *   <li>It repeats the request until the holder's {@code RunRequestHandler} answers. {@code RunRequestReceipts} puts the answer
  *       into words.
  * </ol>
  *

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.highlander.internal.job.JobStorage;
-import dev.highlander.internal.job.RunNowMessage.Kept;
-import dev.highlander.internal.job.RunNowMessage.Offer;
-import dev.highlander.internal.job.RunNowMessage.Ticket;
+import dev.highlander.internal.job.RunRequestMessage.Kept;
+import dev.highlander.internal.job.RunRequestMessage.Offer;
+import dev.highlander.internal.job.RunRequestMessage.Ticket;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.Stamp;

@@ -1,17 +1,17 @@
 package dev.highlander.internal.job;
 
-import dev.highlander.internal.job.RunNowMessage.Answer;
-import dev.highlander.internal.job.RunNowMessage.Echo;
-import dev.highlander.internal.job.RunNowMessage.Find;
-import dev.highlander.internal.job.RunNowMessage.Kept;
-import dev.highlander.internal.job.RunNowMessage.Offer;
-import dev.highlander.internal.job.RunNowMessage.Order;
-import dev.highlander.internal.job.RunNowMessage.Proof;
-import dev.highlander.internal.job.RunNowMessage.Start;
-import dev.highlander.internal.job.RunNowMessage.Stop;
-import dev.highlander.internal.job.RunNowMessage.Ticket;
-import dev.highlander.internal.job.RunNowMessage.Trouble;
-import dev.highlander.internal.job.RunNowMessage.Verdict;
+import dev.highlander.internal.job.RunRequestMessage.Answer;
+import dev.highlander.internal.job.RunRequestMessage.Decision;
+import dev.highlander.internal.job.RunRequestMessage.Echo;
+import dev.highlander.internal.job.RunRequestMessage.Find;
+import dev.highlander.internal.job.RunRequestMessage.Kept;
+import dev.highlander.internal.job.RunRequestMessage.Offer;
+import dev.highlander.internal.job.RunRequestMessage.Order;
+import dev.highlander.internal.job.RunRequestMessage.Proof;
+import dev.highlander.internal.job.RunRequestMessage.Start;
+import dev.highlander.internal.job.RunRequestMessage.Stop;
+import dev.highlander.internal.job.RunRequestMessage.Ticket;
+import dev.highlander.internal.job.RunRequestMessage.Trouble;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.internal.shared.StoredRequests;
@@ -33,12 +33,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers {@code RunNow}, checks the asker's right, and starts or stops a run.
+ * Answers {@code RunRequest}, checks the asker's right, and starts or stops a run.
  *
  * <p>A request starts at most one run. It carries a ticket of one handler, so a later holder ignores it. That handler remembers the
  * request for longer than the ticket is valid, and answers a repeated text with its latest answer.
  */
-public final class RunNowHandler {
+public final class RunRequestHandler {
     public static final long TICKET_NANOS = 30_000_000_000L;
 
     private static final System.Logger LOG = System.getLogger("dev.highlander.requests");
@@ -56,17 +56,17 @@ public final class RunNowHandler {
     private final Map<String, Call> calls = new HashMap<>();
 
     /** {@code jobs} returns the open jobs, without waiting for a lock. */
-    RunNowHandler(JobStorage storage, Supplier<List<OpenJob>> jobs) {
+    RunRequestHandler(JobStorage storage, Supplier<List<OpenJob>> jobs) {
         this.storage = storage;
         this.jobs = jobs;
     }
 
     /** Runs on the thread of the lock service. Offers are sent at once, so that they precede the answer to a roll call. */
     void hear(Messages nodes, String text) {
-        for (RunNowMessage message : RunNowMessage.parse(text)) {
+        for (RunRequestMessage message : RunRequestMessage.parse(text)) {
             if (message instanceof Find find) {
                 storage.send(MessageCodec.texts(
-                        answers(find).map(RunNowMessage::write).toList()));
+                        answers(find).map(RunRequestMessage::write).toList()));
             } else if (message instanceof Order order
                     && order.ticket().handler().equals(id)) {
                 Call call = new Call(order, nodes.sender());
@@ -76,7 +76,7 @@ public final class RunNowHandler {
                 if (call != null) {
                     onAgenda(nodes.sender(), own -> onAgenda(call.login, asker -> call.compare(own, asker)));
                 }
-            } else if (message instanceof Answer answer && answer.verdict().isAccepted()) {
+            } else if (message instanceof Answer answer && answer.decision().isAccepted()) {
                 matching(answer.key(), answer.job()).forEach(OpenJob::refresh);
             }
         }
@@ -90,7 +90,7 @@ public final class RunNowHandler {
         return isSame(job.key(), key) || isSame(Key.of(job.spec().name()), key);
     }
 
-    private Stream<RunNowMessage> answers(Find find) {
+    private Stream<RunRequestMessage> answers(Find find) {
         List<Offer> offers = jobs.get().stream()
                 .filter(job -> find.key().map(key -> isCalled(job, key)).orElse(true))
                 .map(job -> offer(find.call(), job))
@@ -170,7 +170,7 @@ public final class RunNowHandler {
                             this::consume,
                             refusal -> refusal.ifPresentOrElse(why -> withoutRecord(job, why), this::obey),
                             () -> decide(answer(
-                                    Verdict.STORE_FAILED, storage.problem().orElse(""))));
+                                    Decision.STORE_FAILED, storage.problem().orElse(""))));
                 }
             });
         }
@@ -178,27 +178,27 @@ public final class RunNowHandler {
         /** Removes the stored request. Returns why that was not possible. */
         private Optional<Answer> consume(JobRecords store) {
             if (!storage.isStoredNow()) {
-                return Optional.of(answer(Verdict.NOT_FOR_ANYBODY, ""));
+                return Optional.of(answer(Decision.NOT_FOR_ANYBODY, ""));
             }
             if (order.proof() != Proof.RECORD) {
-                return Optional.of(answer(Verdict.NEEDS_RECORD, ""));
+                return Optional.of(answer(Decision.NEEDS_RECORD, ""));
             }
             try {
                 return store.replace(order.recordId(), order.recordText(), "")
                         ? Optional.empty()
-                        : Optional.of(answer(Verdict.RECORD_NOT_FOUND, ""));
+                        : Optional.of(answer(Decision.RECORD_NOT_FOUND, ""));
             } catch (RuntimeException e) { // the records of the jobs may still work, so this is not their problem
-                return Optional.of(answer(Verdict.STORE_FAILED, StoredRequests.describe(e)));
+                return Optional.of(answer(Decision.STORE_FAILED, StoredRequests.describe(e)));
             }
         }
 
         private void withoutRecord(OpenJob job, Answer refusal) {
-            boolean hasNoStore = refusal.verdict() == Verdict.NOT_FOR_ANYBODY;
+            boolean hasNoStore = refusal.decision() == Decision.NOT_FOR_ANYBODY;
             if (hasNoStore && job.obeysOnlyStored()) {
-                decide(answer(Verdict.ONLY_STORED, ""));
+                decide(answer(Decision.ONLY_STORED, ""));
             } else if (hasNoStore && order.proof() == Proof.JOB) {
                 awaitingEcho.put(secret, this);
-                storage.send(List.of(RunNowMessage.write(new Echo(secret))));
+                storage.send(List.of(RunRequestMessage.write(new Echo(secret))));
             } else {
                 decide(refusal);
             }
@@ -209,16 +209,16 @@ public final class RunNowHandler {
             if (own.equals(asker)) {
                 obey();
             } else {
-                decide(answer(Verdict.OTHER_LOGIN, ""));
+                decide(answer(Decision.OTHER_LOGIN, ""));
             }
         }
 
         private void obey() {
             ifStillPossible(job -> {
                 if (order instanceof Stop stop) {
-                    job.stopRun(stop.run(), stop.asker(), verdict -> decide(answer(verdict, "")));
+                    job.stopRun(stop.run(), stop.asker(), decision -> decide(answer(decision, "")));
                 } else {
-                    onAgenda(job.runNow(order.asker()), how -> decide(answer(Verdict.of(how), "")));
+                    onAgenda(job.runNow(order.asker()), how -> decide(answer(Decision.of(how), "")));
                 }
             });
         }
@@ -227,23 +227,23 @@ public final class RunNowHandler {
             long now = now();
             long issued = order.ticket().issued();
             if (issued > now || issued < now - TICKET_NANOS) {
-                decide(answer(Verdict.EXPIRED, ""));
+                decide(answer(Decision.EXPIRED, ""));
             } else {
                 matching(order.key(), order.job()).stream()
                         .filter(OpenJob::isHere)
                         .findFirst()
-                        .ifPresentOrElse(next, () -> decide(answer(Verdict.NOT_HERE, "")));
+                        .ifPresentOrElse(next, () -> decide(answer(Decision.NOT_HERE, "")));
             }
         }
 
-        private Answer answer(Verdict verdict, String detail) {
-            return new Answer(order.call(), order.key(), order.job(), verdict, MessageCodec.fitted(detail));
+        private Answer answer(Decision decision, String detail) {
+            return new Answer(order.call(), order.key(), order.job(), decision, MessageCodec.fitted(detail));
         }
 
         private void decide(Answer decision) {
             answer = decision;
             sendAnswer();
-            if (decision.verdict() != Verdict.ENDED) {
+            if (decision.decision() != Decision.ENDED) {
                 log(decision);
             }
         }
@@ -251,7 +251,7 @@ public final class RunNowHandler {
         private void log(Answer decision) {
             String line = order.asker() + " asked to " + (order instanceof Stop ? "stop" : "run") + " the job "
                     + JobRecord.label(order.key(), order.job()) + " now; "
-                    + (decision.verdict().isAccepted() ? "accepted" : "refused [" + decision.verdict() + "]");
+                    + (decision.decision().isAccepted() ? "accepted" : "refused [" + decision.decision() + "]");
             onAgenda(
                     login,
                     sender -> LOG.log(
@@ -261,7 +261,7 @@ public final class RunNowHandler {
 
         void sendAnswer() {
             if (answer != null) {
-                storage.send(List.of(RunNowMessage.write(answer)));
+                storage.send(List.of(RunRequestMessage.write(answer)));
             }
         }
     }

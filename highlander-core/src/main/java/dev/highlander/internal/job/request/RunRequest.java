@@ -1,21 +1,21 @@
 package dev.highlander.internal.job.request;
 
-import static dev.highlander.internal.job.RunNowHandler.isSame;
+import static dev.highlander.internal.job.RunRequestHandler.isSame;
 
 import dev.highlander.Receipt;
 import dev.highlander.Request;
 import dev.highlander.internal.job.OpenJob;
-import dev.highlander.internal.job.RunNowHandler;
-import dev.highlander.internal.job.RunNowMessage;
-import dev.highlander.internal.job.RunNowMessage.Answer;
-import dev.highlander.internal.job.RunNowMessage.Find;
-import dev.highlander.internal.job.RunNowMessage.Kept;
-import dev.highlander.internal.job.RunNowMessage.Offer;
-import dev.highlander.internal.job.RunNowMessage.Order;
-import dev.highlander.internal.job.RunNowMessage.Proof;
-import dev.highlander.internal.job.RunNowMessage.Start;
-import dev.highlander.internal.job.RunNowMessage.Stop;
-import dev.highlander.internal.job.RunNowMessage.Verdict;
+import dev.highlander.internal.job.RunRequestHandler;
+import dev.highlander.internal.job.RunRequestMessage;
+import dev.highlander.internal.job.RunRequestMessage.Answer;
+import dev.highlander.internal.job.RunRequestMessage.Decision;
+import dev.highlander.internal.job.RunRequestMessage.Find;
+import dev.highlander.internal.job.RunRequestMessage.Kept;
+import dev.highlander.internal.job.RunRequestMessage.Offer;
+import dev.highlander.internal.job.RunRequestMessage.Order;
+import dev.highlander.internal.job.RunRequestMessage.Proof;
+import dev.highlander.internal.job.RunRequestMessage.Start;
+import dev.highlander.internal.job.RunRequestMessage.Stop;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.RunId;
 import dev.highlander.internal.job.schedule.ByHand;
@@ -41,10 +41,10 @@ import java.util.stream.Stream;
  * end of the run. A node whose run goes on without its lock counts as the holder.
  *
  * <p>The asker finds the holder, and takes its ticket. If the holder has a store, the asker writes the request there to prove its
- * right. It then repeats one text until the {@link RunNowHandler} answers, and never asks a second holder.
+ * right. It then repeats one text until the {@link RunRequestHandler} answers, and never asks a second holder.
  */
-public final class RunNow {
-    private static final long ANSWER_NANOS = RunNowHandler.TICKET_NANOS / 2;
+public final class RunRequest {
+    private static final long ANSWER_NANOS = RunRequestHandler.TICKET_NANOS / 2;
     private static final long END_NANOS = 60_000_000_000L;
     private static final long ROUND_NANOS = 1_000_000_000L;
 
@@ -52,23 +52,23 @@ public final class RunNow {
     private final Key key;
     private final Access access;
     private final boolean isStop;
-    private final RunNowReceipts receipts;
+    private final RunRequestReceipts receipts;
     /** The asker's own jobs with this key. */
     private final List<OpenJob> own;
 
-    private RunNow(Request request, Access access, List<OpenJob> open) {
+    private RunRequest(Request request, Access access, List<OpenJob> open) {
         this.request = request;
         this.key = Key.parse(request.name());
         this.access = access;
         this.isStop = request.action() == Request.Action.STOP;
-        this.receipts = new RunNowReceipts(isStop);
+        this.receipts = new RunRequestReceipts(isStop);
         this.own = open.stream().filter(job -> isSame(job.key(), key)).toList();
     }
 
     /** Carries out the request of an asker that has the jobs {@code open}. The holder itself needs no right, and no messages. */
     public static Receipt request(Request request, Access access, List<OpenJob> open, String asker)
             throws InterruptedException {
-        RunNow asking = new RunNow(request, access, open);
+        RunRequest asking = new RunRequest(request, access, open);
         List<OpenJob> here = asking.own.stream().filter(OpenJob::isHere).toList();
         if (!here.isEmpty()) {
             return asking.askHere(here, Requester.self(access), asker);
@@ -90,23 +90,23 @@ public final class RunNow {
         List<String> names = here.stream().map(job -> job.spec().name()).toList();
         String name = choose(names).orElse(null);
         if (name == null) {
-            return RunNowReceipts.noSuchJob(request, names);
+            return RunRequestReceipts.noSuchJob(request, names);
         }
         OpenJob job = here.get(names.indexOf(name));
         return isStop ? stopHere(job, node, asker) : startHere(job, node, asker);
     }
 
     private Receipt stopHere(OpenJob job, String node, String asker) throws InterruptedException {
-        BlockingQueue<Verdict> answers = new LinkedBlockingQueue<>();
+        BlockingQueue<Decision> answers = new LinkedBlockingQueue<>();
         job.presentRun()
-                .ifPresentOrElse(run -> job.stopRun(run, asker, answers::add), () -> answers.add(Verdict.NOT_RUNNING));
-        Verdict verdict = answers.poll(ANSWER_NANOS, TimeUnit.NANOSECONDS);
-        if (verdict == Verdict.STOPS && answers.poll(END_NANOS, TimeUnit.NANOSECONDS) != null) {
-            verdict = Verdict.ENDED;
+                .ifPresentOrElse(run -> job.stopRun(run, asker, answers::add), () -> answers.add(Decision.NOT_RUNNING));
+        Decision decision = answers.poll(ANSWER_NANOS, TimeUnit.NANOSECONDS);
+        if (decision == Decision.STOPS && answers.poll(END_NANOS, TimeUnit.NANOSECONDS) != null) {
+            decision = Decision.ENDED;
         }
-        return verdict == null
+        return decision == null
                 ? receipts.silent(job.label(), node, false)
-                : receipts.of(job.label(), node, verdict, "");
+                : receipts.of(job.label(), node, decision, "");
     }
 
     private Receipt startHere(OpenJob job, String node, String asker) throws InterruptedException {
@@ -115,12 +115,12 @@ public final class RunNow {
         ByHand how = answer.poll(ANSWER_NANOS, TimeUnit.NANOSECONDS);
         return how == null
                 ? receipts.silent(job.label(), node, false)
-                : receipts.of(job.label(), node, Verdict.of(how), "");
+                : receipts.of(job.label(), node, Decision.of(how), "");
     }
 
     private Receipt askHolder(Requester requester, DirectorySnapshot snapshot) throws InterruptedException {
         String call = UUID.randomUUID().toString();
-        List<String> question = List.of(RunNowMessage.write(new Find(call, Optional.of(key))));
+        List<String> question = List.of(RunRequestMessage.write(new Find(call, Optional.of(key))));
         List<Offer> offers =
                 Offer.in(requester.poll(question, snapshot, Optional.of(key)).texts(), call);
         List<Offer> held = offers.stream()
@@ -132,7 +132,7 @@ public final class RunNow {
         List<String> names = held.stream().map(Offer::job).distinct().toList();
         String name = choose(names).orElse(null);
         if (name == null) {
-            return RunNowReceipts.noSuchJob(request, names);
+            return RunRequestReceipts.noSuchJob(request, names);
         }
         Offer latest = held.stream()
                 .filter(offer -> offer.job().equals(name))
@@ -153,8 +153,8 @@ public final class RunNow {
         if (run == null) {
             String label = JobRecord.label(offer.key(), offer.job());
             return offer.canStop()
-                    ? receipts.of(label, offer.node(), Verdict.NOT_RUNNING, "")
-                    : RunNowReceipts.tooOldToStop(label, offer.node());
+                    ? receipts.of(label, offer.node(), Decision.NOT_RUNNING, "")
+                    : RunRequestReceipts.tooOldToStop(label, offer.node());
         }
         return send(
                 offer,
@@ -171,14 +171,14 @@ public final class RunNow {
         Order order = whyNotStored.isEmpty() ? stored : orderWith.apply(otherwise);
 
         Answer answer = await(order, requester).orElse(null);
-        boolean isAccepted = answer != null && answer.verdict().isAccepted();
+        boolean isAccepted = answer != null && answer.decision().isAccepted();
         boolean isWithdrawn = !isAccepted && whyNotStored.isEmpty() && withdraw(stored);
         String label = JobRecord.label(offer.key(), offer.job());
         if (answer == null) {
             return receipts.silent(label, offer.node(), isWithdrawn);
         }
-        String detail = answer.verdict() == Verdict.NEEDS_RECORD ? whyNotStored.orElse("") : answer.detail();
-        return receipts.of(label, offer.node(), answer.verdict(), detail);
+        String detail = answer.decision() == Decision.NEEDS_RECORD ? whyNotStored.orElse("") : answer.detail();
+        return receipts.of(label, offer.node(), answer.decision(), detail);
     }
 
     /** Stores the request in place of an earlier one. Returns why that was not possible. */
@@ -212,19 +212,19 @@ public final class RunNow {
         BlockingQueue<Answer> answers = new LinkedBlockingQueue<>();
         Subscription subscription = requester
                 .nodes()
-                .listen(text -> RunNowMessage.parse(text).stream()
+                .listen(text -> RunRequestMessage.parse(text).stream()
                         .flatMap(each -> each instanceof Answer answer ? Stream.of(answer) : Stream.empty())
                         .filter(answer -> answer.call().equals(order.call()))
                         .forEach(answers::add));
         try (subscription) {
             long began = Time.system().nanos();
             Answer latest = null;
-            requester.nodes().send(RunNowMessage.write(order));
+            requester.nodes().send(RunRequestMessage.write(order));
             while (Time.system().nanos() - began < (latest == null ? ANSWER_NANOS : END_NANOS)) {
                 Answer next = answers.poll(ROUND_NANOS, TimeUnit.NANOSECONDS);
                 if (next == null) {
-                    requester.nodes().send(RunNowMessage.write(order));
-                } else if (next.verdict() == Verdict.STOPS) {
+                    requester.nodes().send(RunRequestMessage.write(order));
+                } else if (next.decision() == Decision.STOPS) {
                     latest = next;
                 } else {
                     return Optional.of(next);

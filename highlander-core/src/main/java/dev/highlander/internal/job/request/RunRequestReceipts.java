@@ -3,9 +3,9 @@ package dev.highlander.internal.job.request;
 import dev.highlander.Receipt;
 import dev.highlander.Receipt.Outcome;
 import dev.highlander.Request;
-import dev.highlander.internal.job.RunNowHandler;
-import dev.highlander.internal.job.RunNowMessage.Offer;
-import dev.highlander.internal.job.RunNowMessage.Verdict;
+import dev.highlander.internal.job.RunRequestHandler;
+import dev.highlander.internal.job.RunRequestMessage.Decision;
+import dev.highlander.internal.job.RunRequestMessage.Offer;
 import dev.highlander.internal.request.RequestFindings;
 import dev.highlander.internal.request.Sentences;
 import dev.highlander.lock.Key;
@@ -13,19 +13,19 @@ import java.util.List;
 import java.util.Optional;
 
 /** Puts the result of a request to start or stop a run into words. There is no I/O. */
-final class RunNowReceipts {
+final class RunRequestReceipts {
     private final boolean isStop;
     private final String done;
 
-    RunNowReceipts(boolean isStop) {
+    RunRequestReceipts(boolean isStop) {
         this.isStop = isStop;
         this.done = isStop ? "stopped" : "started";
     }
 
-    /** {@code detail} is the problem of the store, if the verdict is about that. */
-    Receipt of(String job, String node, Verdict verdict, String detail) {
+    /** {@code detail} is the problem of the store, if the decision is about that. */
+    Receipt of(String job, String node, Decision decision, String detail) {
         String refuses = node + " refuses to " + (isStop ? "stop " : "run ") + job + ", because ";
-        String message = switch (verdict) {
+        String message = switch (decision) {
             case BEGINS -> job + " begins on " + node + ".";
             case WAITS -> job + " begins on " + node + " when the present run has ended.";
             case ALREADY_WAITS -> job + " already waits on " + node + " for an earlier request. This one adds no run.";
@@ -60,10 +60,10 @@ final class RunNowReceipts {
                 refuses + "the request came from another login than its own, and it stores no records of jobs."
                         + " Ask on that node, or let the nodes store these records.";
         };
-        if (verdict == Verdict.STOPS) {
+        if (decision == Decision.STOPS) {
             return new Receipt(Outcome.LATE, message, List.of(), List.of(node), List.of(node), List.of(), false);
         }
-        return verdict.isAccepted()
+        return decision.isAccepted()
                 ? new Receipt(Outcome.DONE, message, List.of(), List.of(node), List.of(), List.of(), false)
                 : failure(Outcome.NOT_DONE, message.strip(), List.of());
     }
@@ -120,7 +120,7 @@ final class RunNowReceipts {
             return failure(Outcome.UNKNOWN_NAME, "No node that answers knows the key " + key + nothing + hint, silent);
         }
         Optional<String> holder = findings.holder();
-        boolean hasJobs = offers.stream().anyMatch(offer -> RunNowHandler.isSame(offer.key(), key));
+        boolean hasJobs = offers.stream().anyMatch(offer -> RunRequestHandler.isSame(offer.key(), key));
         String message;
         if (holder.isEmpty()) {
             message = "No node holds the key " + key + nothing + (isStop ? "" : findings.hindrance());

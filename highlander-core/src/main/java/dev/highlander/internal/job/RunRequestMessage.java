@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * Messages that start or stop a run by hand, in the format of {@link MessageCodec}. The names of enum constants are part of the format.
  * {@code call} identifies one request.
  */
-public sealed interface RunNowMessage {
+public sealed interface RunRequestMessage {
     /** Asks for the jobs that have {@code key} as their key or as their name; without a key, for all jobs. */
-    record Find(String call, Optional<Key> key) implements RunNowMessage {}
+    record Find(String call, Optional<Key> key) implements RunRequestMessage {}
 
     /**
      * Addresses one process for a short time. Only that process can tell the age, so no clocks are compared.
@@ -53,7 +53,7 @@ public sealed interface RunNowMessage {
             Kept kept,
             boolean canStop,
             Optional<RunId> run)
-            implements RunNowMessage {
+            implements RunRequestMessage {
         public Offer {
             MessageCodec.check(node);
             JobRecord.checkName(job);
@@ -70,7 +70,7 @@ public sealed interface RunNowMessage {
     }
 
     /** Says why a node's latest use of the stored records has failed, as a part of its answer to {@link Find}. */
-    record Trouble(String call, String node, String why) implements RunNowMessage {
+    record Trouble(String call, String node, String why) implements RunRequestMessage {
         public Trouble {
             MessageCodec.check(node);
             MessageCodec.check(why);
@@ -87,7 +87,7 @@ public sealed interface RunNowMessage {
     }
 
     /** A request to the issuer of a ticket, which needs a right. */
-    sealed interface Order extends RunNowMessage {
+    sealed interface Order extends RunRequestMessage {
         String call();
 
         Ticket ticket();
@@ -149,7 +149,7 @@ public sealed interface RunNowMessage {
     }
 
     /** The holder's decision. */
-    enum Verdict {
+    enum Decision {
         BEGINS,
         WAITS,
         ALREADY_WAITS,
@@ -171,7 +171,7 @@ public sealed interface RunNowMessage {
         NOT_FOR_ANYBODY,
         OTHER_LOGIN;
 
-        public static Verdict of(ByHand answer) {
+        public static Decision of(ByHand answer) {
             return switch (answer) {
                 case BEGINS -> BEGINS;
                 case WAITS -> WAITS;
@@ -186,7 +186,7 @@ public sealed interface RunNowMessage {
     }
 
     /** The answer to an {@link Order}. {@code detail} is a sentence for people, or empty. */
-    record Answer(String call, Key key, String job, Verdict verdict, String detail) implements RunNowMessage {
+    record Answer(String call, Key key, String job, Decision decision, String detail) implements RunRequestMessage {
         public Answer {
             JobRecord.checkName(job);
             MessageCodec.check(detail);
@@ -194,9 +194,9 @@ public sealed interface RunNowMessage {
     }
 
     /** A node sends this to itself, to learn its own login. Nobody else knows {@code secret} before it has arrived. */
-    record Echo(String secret) implements RunNowMessage {}
+    record Echo(String secret) implements RunRequestMessage {}
 
-    static String write(RunNowMessage message) {
+    static String write(RunRequestMessage message) {
         if (message instanceof Find find) {
             return find.key
                     .map(key -> MessageCodec.message("job-find", find.call, key.toString()))
@@ -225,7 +225,7 @@ public sealed interface RunNowMessage {
         }
         if (message instanceof Answer answer) {
             return MessageCodec.message(
-                    "job-answer", answer.call, answer.key.toString(), answer.job, word(answer.verdict), answer.detail);
+                    "job-answer", answer.call, answer.key.toString(), answer.job, word(answer.decision), answer.detail);
         }
         if (message instanceof Trouble trouble) {
             return MessageCodec.message("job-trouble", trouble.call, trouble.node, trouble.why);
@@ -254,11 +254,11 @@ public sealed interface RunNowMessage {
     }
 
     /** Reads the messages of a text. Ignores other kinds, including those of later versions. */
-    static List<RunNowMessage> parse(String text) {
-        return MessageCodec.read(text, RunNowMessage::parse);
+    static List<RunRequestMessage> parse(String text) {
+        return MessageCodec.read(text, RunRequestMessage::parse);
     }
 
-    private static @Nullable RunNowMessage parse(String[] words) {
+    private static @Nullable RunRequestMessage parse(String[] words) {
         return switch (words[0]) {
             case "job-find" -> new Find(words[1], Optional.of(Key.parse(words[2])));
             case "job-list" -> new Find(words[1], Optional.empty());
@@ -295,7 +295,7 @@ public sealed interface RunNowMessage {
                         words[1],
                         Key.parse(words[2]),
                         words[3],
-                        MessageCodec.constant(Verdict.class, words[4]),
+                        MessageCodec.constant(Decision.class, words[4]),
                         words[5]);
             case "job-trouble" -> new Trouble(words[1], words[2], words[3]);
             case "job-echo" -> new Echo(words[1]);
