@@ -29,6 +29,12 @@ class TallyMachine implements ReservationAction.Answers {
     private long at;
     private long reservingToken;
 
+    /** The last term in which this process has waited before; zero if there is none. */
+    private final long lastOwnWait;
+
+    /** Whether this process has seen another text of the same reservation, which a failover may have taken back. */
+    private boolean mayHaveReverted;
+
     // The terms from the first to this one have only waited.
     private long first;
     private long previous;
@@ -49,6 +55,7 @@ class TallyMachine implements ReservationAction.Answers {
         this.hash = memory.tally.hash();
         this.stood = memory.tally.stood().toNanos();
         this.at = Math.max(memory.at, connectedAt);
+        this.lastOwnWait = hash.isEmpty() ? 0 : memory.tally.last();
         this.first = term.token();
         this.previous = previousToken.orElse(0);
         skip(memory.tally);
@@ -62,6 +69,7 @@ class TallyMachine implements ReservationAction.Answers {
     void saw(String text, long token, long askedAt) {
         String seen = SharedRecord.nameOf(text);
         if (!seen.equals(hash)) {
+            mayHaveReverted |= token < lastOwnWait;
             hash = seen;
             stood = 0;
             at = now;
@@ -80,7 +88,7 @@ class TallyMachine implements ReservationAction.Answers {
         answered(true);
         stored = text;
         WaitTally other = WaitTally.parse(text).orElse(WaitTally.NONE);
-        if (other.hash().equals(hash) && now - other.stood().toNanos() < since()) {
+        if (!mayHaveReverted && other.hash().equals(hash) && now - other.stood().toNanos() < since()) {
             stood = other.stood().toNanos();
             at = now;
         }

@@ -79,6 +79,17 @@ class TallyMachineTest {
     }
 
     @Test
+    void a_node_that_has_seen_another_text_of_this_reservation_trusts_no_stored_tally() {
+        wait = waitWith(
+                new Memory(new WaitTally(SharedRecord.nameOf(RENEWED), Duration.ZERO, 8, 8, 5), 80 * SECOND), 0);
+        read(100, RESERVED);
+
+        wait.tally.found(tally(45, 8, 8, 5).text());
+
+        assertThat(wait.endsAt()).isEqualTo(150 * SECOND);
+    }
+
+    @Test
     void a_refused_write_is_repeated_only_after_a_lease() {
         read(100, RESERVED);
         wait.tally.found("");
