@@ -24,6 +24,18 @@ import org.jspecify.annotations.Nullable;
  * and {@link #step} after it and at {@link #wakeAt}. {@link ResumePoint} decides where the term begins, and {@link Backlog} which ticks do
  * not run.
  *
+ * <pre>{@code
+ *        found          a tick, a retry or a request is due,              written
+ * unread -----> idle -- and the job has its turn -----------> beginning ---------> running --------+
+ *               ^  ^                                              |                   |            | time limit,
+ *               |  +--- taken back: a conflict, an outage, -------+                   | ended      | or a stop
+ *               |       an uncertain key, or too late                                 |            v
+ *               +---------------------- the outcome is written -----------------------+------- told to end
+ * }</pre>
+ *
+ * <p>The fields {@code record}, {@code beginning} and {@code running} are these states. A tick that is taken back is due again. Each change
+ * makes the record {@code dirty}, and one write at a time brings the store up to date.
+ *
  * <ul>
  *   <li>A run starts only after the record of its beginning is written. So a tick begins at most once.
  *   <li>A term writes the record as soon as it has read it. After that, no write of an earlier term can succeed.
