@@ -498,6 +498,18 @@ class ReservedRunTest {
         }
     }
 
+    @Test
+    void a_node_whose_tables_have_changed_since_its_look_writes_only_that_the_key_is_free() {
+        shelf.hasOtherTables = true;
+        Singleton singleton = start(node, HOURLY);
+        time.advance(ofSeconds(2));
+        assertThat(shelf.records).doesNotContainKey(ID);
+
+        ((OpenSingleton) singleton).beginToClose();
+        time.advance(ofSeconds(2));
+        assertThat(record().isFree()).isTrue();
+    }
+
     @ParameterizedTest
     @EnumSource
     @ResourceLock("the log of singletons")

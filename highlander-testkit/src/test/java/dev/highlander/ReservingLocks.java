@@ -22,6 +22,7 @@ final class ReservingLocks implements ReservationShelf {
     volatile boolean isAway;
     volatile boolean isUrgent;
     volatile boolean refusesWrites;
+    volatile boolean hasOtherTables;
     volatile boolean stopsOnOutage;
     volatile boolean isVolatile;
 
@@ -67,6 +68,14 @@ final class ReservingLocks implements ReservationShelf {
             return records.remove(id, expected);
         }
         return expected.isEmpty() ? records.putIfAbsent(id, text) == null : records.replace(id, expected, text);
+    }
+
+    @Override
+    public boolean reserve(String id, String expected, String text) {
+        if (hasOtherTables) {
+            throw new LocksUnavailableException("The tables have changed.", null);
+        }
+        return replace(id, expected, text);
     }
 
     @Override
