@@ -3,6 +3,7 @@ package dev.highlander.postgres.internal.session;
 import dev.highlander.lock.Lease;
 import dev.highlander.postgres.internal.protocol.Intervals;
 import dev.highlander.postgres.internal.protocol.ProtocolProblems;
+import dev.highlander.postgres.internal.session.LedgerAdmission.LedgerAccess;
 import dev.highlander.postgres.internal.session.LockRequests.Places;
 import dev.highlander.postgres.internal.url.ServerSettings;
 import java.sql.Connection;

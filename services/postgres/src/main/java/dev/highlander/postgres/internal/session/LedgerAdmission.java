@@ -32,6 +32,18 @@ public final class LedgerAdmission {
     private @Nullable Lineage present;
     private @Nullable Head head;
 
+    /**
+     * The ledger that a session keeps, as it was found when the session began.
+     *
+     * @param table where it is
+     * @param present the server's history, which stays the same for as long as the session lasts
+     * @param ceiling the longest lease that a node of the namespace may have
+     * @param database the OID of the database
+     * @param oid the OID of the table. A table that is restored from a dump has another one
+     * @param role the OID of the pool's role if the login lacks rights on the table, or else 0
+     */
+    public record LedgerAccess(LedgerTable table, Lineage present, Lease ceiling, long database, long oid, long role) {}
+
     /** The ledger's row about its namespace, and whether that names the present history and the present table. */
     private record Head(long oid, Lease ceiling, boolean isEntered, boolean isRecognized) {}
 

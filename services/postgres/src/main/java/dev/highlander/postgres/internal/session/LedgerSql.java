@@ -1,5 +1,6 @@
 package dev.highlander.postgres.internal.session;
 
+import dev.highlander.postgres.internal.session.LedgerAdmission.LedgerAccess;
 import java.util.stream.Collectors;
 
 /**

@@ -20,6 +20,7 @@ import dev.highlander.postgres.internal.protocol.Presence;
 import dev.highlander.postgres.internal.protocol.Presence.Standing;
 import dev.highlander.postgres.internal.protocol.Reply;
 import dev.highlander.postgres.internal.protocol.Request;
+import dev.highlander.postgres.internal.session.LedgerAdmission.LedgerAccess;
 import dev.highlander.spi.Claimants;
 import dev.highlander.spi.Sent;
 import dev.highlander.spi.Trust;

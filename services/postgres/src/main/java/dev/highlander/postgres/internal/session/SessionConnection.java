@@ -5,6 +5,7 @@ import dev.highlander.lock.Holder;
 import dev.highlander.postgres.internal.protocol.LockId;
 import dev.highlander.postgres.internal.protocol.Presence;
 import dev.highlander.postgres.internal.protocol.Reply;
+import dev.highlander.postgres.internal.session.LedgerAdmission.LedgerAccess;
 import java.sql.Array;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

@@ -13,7 +13,7 @@ import dev.highlander.lock.Loss;
 import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.internal.protocol.ExploreConfig.Promise;
 import dev.highlander.postgres.internal.protocol.SimOptions.Mistake;
-import dev.highlander.postgres.internal.session.LedgerAccess;
+import dev.highlander.postgres.internal.session.LedgerAdmission.LedgerAccess;
 import dev.highlander.postgres.internal.session.LedgerTable;
 import dev.highlander.postgres.internal.session.ProtocolRunner;
 import dev.highlander.postgres.internal.session.RefusedException;

@@ -1,6 +1,6 @@
 package dev.highlander.postgres.internal.protocol;
 
-import dev.highlander.postgres.internal.session.LedgerAccess;
+import dev.highlander.postgres.internal.session.LedgerAdmission.LedgerAccess;
 import dev.highlander.postgres.internal.session.SessionConnection;
 import java.util.List;
 

@@ -5,7 +5,7 @@ import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.internal.protocol.SimOptions.Beyond;
 import dev.highlander.postgres.internal.protocol.SimOptions.Mistake;
 import dev.highlander.postgres.internal.protocol.SimPacket.Mishap;
-import dev.highlander.postgres.internal.session.LedgerAccess;
+import dev.highlander.postgres.internal.session.LedgerAdmission.LedgerAccess;
 import dev.highlander.postgres.internal.session.LedgerTable;
 import dev.highlander.postgres.internal.session.SessionConnection;
 import java.util.ArrayDeque;
