@@ -3,6 +3,7 @@ package dev.highlander.jdbc.internal.protocol;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,11 +20,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class WantedKeys {
 
+    private static final int MOST_FORMER = 10_000;
+
     private final TableRules rules;
     private final Watchlist watchlist;
     private final Beats beats;
     private final Map<String, Contest> contests = new HashMap<>();
     private final Map<Long, Contest> claims = new HashMap<>();
+
+    /** The latest keys that this node has stopped claiming, because rule 16 must outlast a step-down or a drain. */
+    private final Map<String, Contest> former = new LinkedHashMap<>();
 
     /** Keys that this node claims and does not hold. */
     private final Set<String> open = new HashSet<>();
@@ -44,6 +50,11 @@ final class WantedKeys {
         Contest contest = contests.get(claim.key());
         if (contest == null) {
             contest = new Contest(claim.key(), claim.name());
+            Contest before = former.remove(claim.key());
+            if (before != null) {
+                contest.highest = before.highest;
+                contest.usedOn = before.usedOn;
+            }
             contests.put(claim.key(), contest);
             unknown.put(claim.key(), claim.name());
         }
@@ -72,6 +83,10 @@ final class WantedKeys {
         if (contest.isIdle()) {
             contests.remove(contest.key);
             unknown.remove(contest.key);
+            former.put(contest.key, contest);
+            if (former.size() > MOST_FORMER) {
+                former.remove(former.keySet().iterator().next());
+            }
         }
     }
 

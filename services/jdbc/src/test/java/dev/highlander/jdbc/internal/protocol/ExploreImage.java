@@ -78,6 +78,7 @@ final class ExploreImage extends Image {
                     "WantedKeys.rules",
                     "WantedKeys.watchlist",
                     "WantedKeys.beats",
+                    "WantedKeys.former", // only a close withdraws a claim here
                     "Contest.doubts",
                     "Watchlist.rules",
                     "Watchlist.setbacks",

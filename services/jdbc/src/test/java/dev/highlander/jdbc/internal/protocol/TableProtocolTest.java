@@ -884,7 +884,9 @@ final class TableProtocolTest {
         on(new Event.Claim(1, "a", "a"));
         passWhileOtherLives(20);
 
+        on(new Event.Withdraw(1)); // as after a step-down
         replaceKeys(Map.of());
+        on(new Event.Claim(2, "a", "a"));
         passWhileOtherLives(37);
         assertThat(all(Action.Grant.class)).isEmpty();
         assertThat(all(Action.Doubt.class)).hasSize(1);
