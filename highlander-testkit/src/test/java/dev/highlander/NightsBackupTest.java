@@ -11,6 +11,7 @@ import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.JobTask;
 import dev.highlander.job.Run;
+import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Loss;
@@ -44,7 +45,7 @@ class NightsBackupTest {
 
         @Override
         public void noticed(Notice notice) {
-            if (notice.isFailure()) {
+            if (notice.isFailure() || notice.entry().outcome() == Outcome.UNKNOWN) {
                 told.add(notice.entry().outcome() + (notice.isGivenUp() ? " given up" : ""));
             }
         }
@@ -196,5 +197,39 @@ class NightsBackupTest {
         locks.cutOff();
 
         assertThat(toldAfter(ofHours(3))).isEmpty();
+    }
+
+    @Test
+    void a_restarted_machine_that_has_run_the_job_last_reports_a_tick_that_no_node_takes() {
+        run(job -> job);
+        fails.release();
+        time.runUntil(() -> locks.jobRecords().readAll().toString().contains("failed"));
+        restart();
+        var before = locks.jobRecords().readAll();
+        locks.grant(KEY); // this term runs nothing
+        time.runUntil(() -> !locks.jobRecords().readAll().equals(before));
+        restart();
+        told.clear();
+
+        assertThat(toldAfter(ofHours(3))).containsExactly("OVERDUE");
+    }
+
+    private void restart() {
+        highlander.singletons().forEach(each -> ((OpenSingleton) each).beginToClose());
+        time.runUntil(() -> highlander.jobs().isEmpty());
+        standBy(job -> job);
+        time.runUntil(() -> !highlander.jobs().get(0).history().isEmpty());
+    }
+
+    @Test
+    void a_tick_that_is_unknown_because_its_record_is_lost_is_reported() {
+        hold(job -> job);
+        locks.lose(KEY, Loss.DISCONNECTED);
+        time.advance(ofMinutes(121));
+        locks.jobRecords().readAll().forEach((id, text) -> locks.jobRecords().replace(id, text, ""));
+
+        locks.grant(KEY);
+
+        time.runUntil(() -> told.contains("UNKNOWN"));
     }
 }

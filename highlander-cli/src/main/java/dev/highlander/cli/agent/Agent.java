@@ -278,7 +278,10 @@ public final class Agent {
         };
         var unusedUntilExit = parts.locks.listen(hurryIfAway);
         hurryIfAway.accept(parts.locks.condition());
-        all.forEach(slot -> slot.job.agentEnds(hurry));
+        for (Slot slot : all) { // a run without its lock can't give up its reservation
+            boolean staysReserved = ((OpenSingleton) slot.singleton).runsWithoutLock();
+            slot.job.agentEnds(staysReserved ? CompletableFuture.completedFuture(null) : hurry);
+        }
         closeQuietly(highlander);
         all.forEach(slot -> slot.singleton.closed().toCompletableFuture().join());
         var unused = CompletableFuture.allOf(

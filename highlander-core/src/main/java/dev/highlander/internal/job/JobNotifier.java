@@ -35,7 +35,7 @@ final class JobNotifier {
         listener = spec.task() instanceof Notice.Listener task ? Optional.of(task) : Optional.empty();
         locks = storage.locks();
         agenda = storage.agenda();
-        notices = new Notices(new Ticks(spec.schedule()));
+        notices = new Notices(new Ticks(spec.schedule()), locks.time().instant());
     }
 
     void termBegins(long token) {
@@ -67,13 +67,17 @@ final class JobNotifier {
         unwritten = () -> {};
     }
 
-    /** After a restart or a reload, only the latest entry can show that the record's term was on this machine. */
+    /**
+     * After a restart or a reload, only the latest entry can show that the record's term was on this machine. A later term that has run nothing
+     * leaves no name, so this machine stands in for it, except in an outage, which that holder reports itself.
+     */
     boolean isLastHolder(JobRecord record) {
         return listener.isPresent()
                 && (record.term() <= lastToken
                         || record.history().stream()
                                 .limit(1)
-                                .anyMatch(entry -> entry.token() == record.term()
+                                .anyMatch(entry -> (entry.token() == record.term()
+                                                || locks.condition().isReached())
                                         && NodeNames.isCalled(locks.node().name(), NodeNames.machineOf(entry.node()))));
     }
 

@@ -7,6 +7,7 @@ import dev.highlander.State;
 import dev.highlander.Term;
 import dev.highlander.internal.job.OpenJob;
 import dev.highlander.internal.job.record.LastOutput;
+import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
@@ -185,6 +186,10 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
     @Override
     public int hashCode() {
         return runner.hashCode();
+    }
+
+    public boolean runsWithoutLock() {
+        return runner.reservation().kind() == ReservationStatus.Kind.WITHOUT_LOCK;
     }
 
     /** Begins to close in a process that stays, so a run keeps its reservation during its grace. */

@@ -1,6 +1,8 @@
 package dev.highlander.internal.job.record;
 
 import dev.highlander.job.RunRecord;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  * outcome. An instance serves all terms of a job on one node, because a term may write what the one before could not.
  */
 public final class Notices {
+    private static final Duration FIRST_WAIT = Duration.ofMinutes(5);
+
     private final Ticks ticks;
+    private final Instant opened;
     /** The entries that need no notice any more. */
     private final List<RunRecord> known = new ArrayList<>();
     /** The term of this node's latest write. */
@@ -19,7 +24,9 @@ public final class Notices {
     /** The failed try whose retry is planned or running. */
     private @Nullable RunRecord retried;
 
-    public Notices(Ticks ticks) {
+    /** This node has had the job since {@code opened}. */
+    public Notices(Ticks ticks, Instant opened) {
+        this.opened = opened;
         this.ticks = ticks;
     }
 
@@ -43,7 +50,7 @@ public final class Notices {
         }
         List<RunRecord> ended = ended(record);
         // A tick in the wait of a very first start is unknown only because the node can't tell that it is the first.
-        boolean isNewJob = ended.size() == 1;
+        boolean isNewJob = ended.size() == 1 && ended.get(0).tick().isBefore(opened.plus(FIRST_WAIT));
         for (int i = ended.size() - 1; i >= 0; i--) {
             newPartOf(ended.get(i))
                     .filter(entry -> !isNewJob || entry.outcome() != RunRecord.Outcome.UNKNOWN)

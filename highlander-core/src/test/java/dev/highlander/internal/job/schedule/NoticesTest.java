@@ -12,6 +12,7 @@ import dev.highlander.internal.job.record.Notice;
 import dev.highlander.internal.job.record.Notices;
 import dev.highlander.internal.job.record.RunId;
 import dev.highlander.internal.job.record.Ticks;
+import java.time.Instant;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
@@ -72,7 +73,7 @@ class NoticesTest {
     void a_write_without_an_answer_is_noticed_later_and_one_that_the_store_has_lost_is_not_noticed_again() {
         OneJob job = new OneJob(EACH_MINUTE).until(60);
         JobRecord open = job.record();
-        Notices notices = new Notices(new Ticks(EACH_MINUTE.schedule()));
+        Notices notices = new Notices(new Ticks(EACH_MINUTE.schedule()), Instant.EPOCH);
         assertThat(notices.written(open)).isEmpty();
 
         notices.found(job.end(FAILED).record());
@@ -85,7 +86,7 @@ class NoticesTest {
     void a_late_answer_to_an_earlier_write_does_not_give_up_a_try_that_was_noticed_without_its_record() {
         OneJob job = new OneJob(EACH_MINUTE.retries(1, ofSeconds(10))).until(60);
         JobRecord open = job.record();
-        Notices notices = new Notices(new Ticks(EACH_MINUTE.schedule()));
+        Notices notices = new Notices(new Ticks(EACH_MINUTE.schedule()), Instant.EPOCH);
 
         assertThat(notices.unwritten(
                         RunId.of(open.open().orElseThrow()), job.end(FAILED).record()))

@@ -87,7 +87,7 @@ final class OneJob {
     OneJob termAt(long second, long newToken, OptionalLong previous) {
         now = millis(second);
         token = newToken;
-        notices = new Notices(new Ticks(spec.schedule()));
+        notices = new Notices(new Ticks(spec.schedule()), Instant.ofEpochMilli(now));
         unanswered = null;
         machine = new JobMachine(new JobTerm(
                 Key.of("key"),
