@@ -108,7 +108,7 @@ class TimelinesOfARunTest {
         void live(Runnable work) {
             Singleton job = Highlander.with(watchedLocks())
                     .withoutShutdownHook()
-                    .listener(change -> say("is " + change.to()))
+                    .listener(change -> say("singleton is " + change.to()))
                     .schedule(JobSpec.of(
                                     "report",
                                     Schedule.fixedRate(Duration.ofHours(1)).initialDelay(FIRST_TICK),
