@@ -276,8 +276,26 @@ class HungJobTest {
 
         answer.release();
         time.runUntil(() -> status("prices").running().isEmpty());
-        time.advance(ofMinutes(1));
+        time.advance(Duration.between(time.instant(), status("prices").next().orElseThrow()));
         time.runUntil(() -> begun.get() == 2);
         assertThat(terms.get(1).isHeld()).isTrue();
+    }
+
+    @Test
+    void a_stop_does_not_reach_into_the_next_run_through_a_term_that_the_task_has_kept() {
+        List<Term> terms = new CopyOnWriteArrayList<>();
+        startAndReachFirstTick(JobSpec.of("prices", EACH_MINUTE, run -> {
+                    terms.add(run.term());
+                    noteTheStop(run);
+                })
+                .timeLimit(ofSeconds(59)));
+        time.advance(ofSeconds(59));
+        time.runUntil(() -> status("prices").running().isEmpty());
+        time.advance(ofSeconds(1));
+        time.runUntil(() -> begun.get() == 2);
+
+        time.advance(ofSeconds(5));
+
+        assertThat(terms).allMatch(Term::isHeld);
     }
 }

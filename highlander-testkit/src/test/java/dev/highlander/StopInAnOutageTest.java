@@ -122,11 +122,31 @@ class StopInAnOutageTest {
     }
 
     @Test
+    void a_hurried_run_keeps_its_reservation_so_it_halts_nothing_itself() {
+        OpenSingleton export = (OpenSingleton) node.schedule("export", Schedule.oncePerTerm(), run -> {
+            begun.countDown();
+            Stage.deaf(done);
+        });
+        CountDownLatch loopEnds = new CountDownLatch(1);
+        Singleton loop = node.run("loop", term -> Stage.deaf(loopEnds));
+        loseTheKey(loop);
+        export.beginToClose();
+        time.runUntilIdle();
+        loopEnds.countDown();
+        time.runUntil(() -> loop.state() == State.STANDBY);
+
+        time.advance(ofMinutes(1));
+
+        assertThat(halts.prepared).isEmpty();
+    }
+
+    @Test
     void a_killed_job_ends_before_its_supervisor_would_call_it_stuck() {
         OpenSingleton export = succeedInAnOutage();
 
         export.runner().kill(StopReason.SHUTDOWN);
-        time.advance(ofMillis(900));
+        assertThat(JobLines.in(Level.WARNING, () -> time.advance(ofMillis(900))))
+                .anyMatch(line -> line.contains("retried"));
 
         assertThat(export.state()).isEqualTo(State.CLOSED);
     }

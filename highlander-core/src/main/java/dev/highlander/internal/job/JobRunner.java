@@ -50,6 +50,7 @@ final class JobRunner {
     private Agenda.Timer timer = () -> {};
     private Agenda.Timer limit = () -> {};
     private boolean finished;
+    private @Nullable RunTerm lastTerm;
     /** The number of runs whose background work goes on, as far as the machine knows. */
     private final AtomicInteger inBackground = new AtomicInteger();
 
@@ -208,7 +209,9 @@ final class JobRunner {
     }
 
     private void start(RunRecord entry) {
-        RunThread run = new RunThread(job, entry, new RunTerm(term, job.label(), time), this::left);
+        Optional.ofNullable(lastTerm).ifPresent(RunTerm::spare);
+        lastTerm = new RunTerm(term, job.label(), time);
+        RunThread run = new RunThread(job, entry, lastTerm, this::left);
         latest = run;
         if (!child.enter(run)) {
             machine.ended(Outcome.LOST, "its node gave up or lost the key just as it began", now());
@@ -342,10 +345,6 @@ final class JobRunner {
         return machine.isDone() && !hasBackground();
     }
 
-    void warnOfUnstoredSuccess() {
-        machine.unstoredSuccess().ifPresent(run -> JobLog.unstored(job.label(), run));
-    }
-
     boolean endsWithNode() {
         return job.endsWithNode();
     }
@@ -356,6 +355,9 @@ final class JobRunner {
             step(Turn.TAKEN);
         } finally {
             finished = true;
+            machine.unstoredSuccess()
+                    .filter(any -> record.isStored())
+                    .ifPresent(run -> JobLog.unstored(job.label(), run));
             leaveQueue();
             reservation.free();
             timer.cancel();

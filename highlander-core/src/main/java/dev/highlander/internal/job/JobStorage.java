@@ -87,9 +87,9 @@ public final class JobStorage {
         }
     }
 
-    /** Whether work is left, and the store is getting through it. */
-    synchronized boolean isBusy() {
-        return working && failure == null && queue.moves(locks.time().nanos());
+    /** Whether work is left, and the store has answered a write in the last {@code nanos}. */
+    synchronized boolean isBusy(long nanos) {
+        return working && failure == null && queue.hasMovedSince(locks.time().nanos() - nanos);
     }
 
     GoneJobs gone() {

@@ -157,10 +157,9 @@ final class JobsChild implements Child {
      */
     private void endIfIdle() {
         boolean outlasts = Reserver.of(term).isReserved() && !runners.get(0).endsWithNode();
-        if ((outlasts || storage.isBusy()) && !isOver()) {
+        if ((outlasts || storage.isBusy(RECORD_PATIENCE_NANOS)) && !isOver()) {
             patience = agenda.at(Time.plus(time.nanos(), RECORD_PATIENCE_NANOS), this::endIfIdle);
         } else if (isIdle()) {
-            runners.forEach(JobRunner::warnOfUnstoredSuccess);
             end(Exit.stopped(), "");
         }
     }

@@ -31,6 +31,7 @@ public final class RunTerm implements Term, Reserver.Source {
     private final String job;
     private final Time time;
     private final AtomicLong overAt = new AtomicLong(Long.MAX_VALUE);
+    private volatile boolean killed;
     private volatile boolean ended;
 
     // Guarded by this.
@@ -82,6 +83,7 @@ public final class RunTerm implements Term, Reserver.Source {
     void stop(StopReason why, long patienceNanos, Runnable interrupt) {
         callHooks(why, patienceNanos, () -> {
             overAt.compareAndSet(Long.MAX_VALUE, time.nanos() + CLEAN_UP_NANOS);
+            killed = true;
             try {
                 take(true, why).forEach(connection -> connection.accept(why));
             } finally {
@@ -118,9 +120,16 @@ public final class RunTerm implements Term, Reserver.Source {
         return hasCalledHooks;
     }
 
+    /** Keeps this view from ending in the middle of the next run, which may have taken over one of its connections. */
+    void spare() {
+        if (!isOver()) {
+            overAt.set(Long.MAX_VALUE);
+        }
+    }
+
     @Override
     public boolean isKilled() {
-        return overAt.get() != Long.MAX_VALUE || (ended && term.isKilled());
+        return killed || (ended && term.isKilled());
     }
 
     @Override

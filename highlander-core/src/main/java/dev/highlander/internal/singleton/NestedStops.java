@@ -2,7 +2,6 @@ package dev.highlander.internal.singleton;
 
 import java.util.HashSet;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the close of one singleton from causing the halt of another. A child that has lost its key has 3 s to end, and may have to close
@@ -46,17 +45,17 @@ final class NestedStops {
         }
     }
 
-    /** Returns a singleton that may be waiting for {@code inner}, and has no time for that. Call this on the thread of {@code inner}. */
-    static synchronized @Nullable SingletonRunner awaiting(SingletonRunner inner) {
+    /** Whether a singleton may be waiting for {@code inner}, and has no time for that. Call this on the thread of {@code inner}. */
+    static synchronized boolean isAwaited(SingletonRunner inner) {
         WOKEN.remove(inner);
         for (SingletonRunner outer : LOSING) {
             boolean sharesLoss = inner.locks() == outer.locks()
                     || (inner.hasLostLock()
                             && inner.locks().time() == outer.locks().time());
             if (outer != inner && sharesLoss) {
-                return outer;
+                return true;
             }
         }
-        return null;
+        return false;
     }
 }

@@ -150,13 +150,14 @@ public final class SingletonRunner implements Child {
 
     /** Ends a close without any wait for the lock service. A retired run keeps its grace, because nobody waits for it. */
     void hurryIfAwaited() {
-        SingletonRunner outer = NestedStops.awaiting(this);
-        if (outer != null) {
-            if (shutsDown && !jobs().isEmpty()) {
-                loseWith(outer);
-            }
-            resume(postponed);
+        if (!NestedStops.isAwaited(this)) {
+            return;
         }
+        if (shutsDown && !jobs().isEmpty()) {
+            endTerm(); // this aborts the connections of the runs, as after a loss
+            handle(new Event.Hurry());
+        }
+        resume(postponed);
     }
 
     /** Whether the hold is lost, or lasts only by a reservation. Call this on the decisions thread. */
@@ -377,9 +378,7 @@ public final class SingletonRunner implements Child {
         }
         asideUntil = machine.asideUntil();
         for (Action action : actions) {
-            if (action instanceof Action.Release
-                    && postponed == null
-                    && (!closing || NestedStops.awaiting(this) == null)) {
+            if (action instanceof Action.Release && postponed == null && (!closing || !NestedStops.isAwaited(this))) {
                 cleanUpBefore(action);
             }
             if (postponed != null) {

@@ -29,6 +29,7 @@ class SingletonMachineCellsTest {
             STANDBY  Broken    -> STANDBY:
             STANDBY  NotAsked  -> STANDBY:
             STANDBY  Close     -> CLOSED: withdraw, CLOSED CLOSED, over STOPPED
+            STANDBY  Hurry     -> STANDBY:
             STANDBY  Progressed -> STANDBY:
             STANDBY  StepDown  -> STANDBY: withdraw
             STANDBY  Standstill -> STANDBY: withdraw
@@ -45,6 +46,7 @@ class SingletonMachineCellsTest {
             SETTLING Broken    -> SETTLING:
             SETTLING NotAsked  -> SETTLING:
             SETTLING Close     -> CLOSED: withdraw, release, CLOSED CLOSED, over STOPPED
+            SETTLING Hurry     -> SETTLING:
             SETTLING Progressed -> SETTLING:
             SETTLING StepDown  -> STANDBY: withdraw, release, STANDBY STEPPED_DOWN
             SETTLING Standstill -> STANDBY: withdraw, release, STANDBY STEPPED_DOWN
@@ -54,13 +56,14 @@ class SingletonMachineCellsTest {
             STARTING Granted   -> STARTING:
             STARTING Startable -> STARTING:
             STARTING Lost      -> STOPPING: STOPPING DISCONNECTED, stop LOST 2.4s
-            STARTING Outlived  -> STOPPING: STOPPING EXPIRED, stop YIELDED 5.0s
+            STARTING Outlived  -> STOPPING: STOPPING STOPPED, stop YIELDED 5.0s
             STARTING Started   -> RUNNING: RUNNING STARTED
             STARTING Ended     -> CLOSED: withdraw, release, CLOSED COMPLETED, over COMPLETED
             STARTING FoundStuck -> STARTING:
             STARTING Broken    -> STOPPING: STOPPING FAILED, kill SHUTDOWN
             STARTING NotAsked  -> STARTING:
             STARTING Close     -> STOPPING: STOPPING CLOSED, stop SHUTDOWN 5.0s
+            STARTING Hurry     -> STARTING:
             STARTING Progressed -> STARTING:
             STARTING StepDown  -> STOPPING: STOPPING STEPPED_DOWN, stop YIELDED 5.0s
             STARTING Standstill -> STOPPING: STOPPING STEPPED_DOWN, stop YIELDED 5.0s
@@ -70,13 +73,14 @@ class SingletonMachineCellsTest {
             RUNNING  Granted   -> RUNNING:
             RUNNING  Startable -> RUNNING:
             RUNNING  Lost      -> STOPPING: STOPPING DISCONNECTED, stop LOST 2.4s
-            RUNNING  Outlived  -> STOPPING: STOPPING EXPIRED, stop YIELDED 5.0s
+            RUNNING  Outlived  -> STOPPING: STOPPING STOPPED, stop YIELDED 5.0s
             RUNNING  Started   -> RUNNING:
             RUNNING  Ended     -> CLOSED: withdraw, release, CLOSED COMPLETED, over COMPLETED
             RUNNING  FoundStuck -> RUNNING:
             RUNNING  Broken    -> STOPPING: STOPPING FAILED, kill SHUTDOWN
             RUNNING  NotAsked  -> RUNNING:
             RUNNING  Close     -> STOPPING: STOPPING CLOSED, stop SHUTDOWN 5.0s
+            RUNNING  Hurry     -> RUNNING:
             RUNNING  Progressed -> RUNNING:
             RUNNING  StepDown  -> STOPPING: STOPPING STEPPED_DOWN, stop YIELDED 5.0s
             RUNNING  Standstill -> STOPPING: STOPPING STEPPED_DOWN, stop YIELDED 5.0s
@@ -93,6 +97,7 @@ class SingletonMachineCellsTest {
             STOPPING Broken    -> STOPPING: kill SHUTDOWN
             STOPPING NotAsked  -> STOPPING: kill SHUTDOWN
             STOPPING Close     -> STOPPING:
+            STOPPING Hurry     -> STOPPING: stop SHUTDOWN 1.5s
             STOPPING Progressed -> STOPPING:
             STOPPING StepDown  -> STOPPING:
             STOPPING Standstill -> STOPPING:
@@ -109,6 +114,7 @@ class SingletonMachineCellsTest {
             STUCK    Broken    -> STUCK:
             STUCK    NotAsked  -> STUCK:
             STUCK    Close     -> STUCK:
+            STUCK    Hurry     -> STUCK:
             STUCK    Progressed -> STUCK:
             STUCK    StepDown  -> STUCK:
             STUCK    Standstill -> STUCK:
@@ -125,6 +131,7 @@ class SingletonMachineCellsTest {
             CLOSED   Broken    -> CLOSED:
             CLOSED   NotAsked  -> CLOSED:
             CLOSED   Close     -> CLOSED:
+            CLOSED   Hurry     -> CLOSED:
             CLOSED   Progressed -> CLOSED:
             CLOSED   StepDown  -> CLOSED:
             CLOSED   Standstill -> CLOSED:
@@ -182,6 +189,7 @@ class SingletonMachineCellsTest {
             case "Startable" -> MachineBench.STARTABLE;
             case "Lost" -> MachineBench.LOST;
             case "Outlived" -> new Event.Outlived();
+            case "Hurry" -> new Event.Hurry();
             case "Started" -> MachineBench.STARTED;
             case "Ended" -> MachineBench.ENDED;
             case "FoundStuck" -> new Event.FoundStuck();

@@ -27,23 +27,24 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code
  *        found          a tick, a retry or a request is due,              written
  * unread -----> idle -- and the job has its turn -----------> beginning ---------> running --------+
- *               ^  ^                                              |                   |            | time limit,
- *               |  +--- taken back: a conflict, an outage, -------+                   | ended      | or a stop
- *               |       an uncertain key, or too late                                 |            v
- *               +---------------------- the outcome is written -----------------------+------- told to end
+ *               ^  ^                                              |                   |            | a time limit, or
+ *               |  +--- taken back: a conflict, an outage, -------+                   |            | an operator's stop
+ *               |       an uncertain key, or too late                                 v            v
+ *               +-------------------------- the task ends ----------------------------+<------ told to end
  * }</pre>
  *
- * <p>The fields {@code record}, {@code beginning} and {@code running} are these states. A tick that is taken back is due again. Each change
- * makes the record {@code dirty}, and one write at a time brings the store up to date.
+ * <p>{@code record} is null until it is read. {@code beginning} and {@code running} mark their states, and {@code running} stays set until
+ * the task ends. A tick that is taken back is judged anew. Each change makes the record {@code dirty}, and one write at a time brings the
+ * store up to date.
  *
  * <ul>
- *   <li>A run starts only after the record of its beginning is written. So a tick begins at most once.
+ *   <li>A run starts only after the record of its beginning is written. So each try of a tick begins at most once.
  *   <li>A term writes the record as soon as it has read it. After that, no write of an earlier term can succeed.
  *   <li>A term that has met the write of a later one writes no more.
  *   <li>While the key is uncertain, no tick begins or is accounted for. Another node may be running it.
  *   <li>Nothing begins until the previous run was seen to end, even if it has timed out.
  *   <li>An operator's stop is recorded before it reaches the run. So no term retries that tick, even after a crash.
- *   <li>A stopping term leaves the tick that is due to its successor.
+ *   <li>A stopping term leaves the tick that is due to its successor, unless it has ordered the write of its beginning.
  * </ul>
  *
  * <p>This class is not final, so that tests can drop each rule.
@@ -508,9 +509,9 @@ public class JobMachine {
         return running != null ? Turn.TAKEN : beginning != null ? Turn.PROMISED : Turn.FREE;
     }
 
-    /** Whether this job needs a place in the {@link JobQueue}. */
+    /** Whether this job needs a place in the {@link JobQueue}. It gives that up in an outage, which may concern only its own record. */
     public boolean wantsToBegin() {
-        return beginning != null || dueWith != null;
+        return (beginning != null && !isStale(lastNow)) || dueWith != null;
     }
 
     /** The time since which this job wants to begin. Jobs of a group take their turns in this order, so none of them starves. */

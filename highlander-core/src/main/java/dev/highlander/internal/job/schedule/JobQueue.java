@@ -19,7 +19,7 @@ public final class JobQueue<J> {
 
     private final Map<J, Long> arrivals = new LinkedHashMap<>();
     private long answersSince;
-    private long answersUntil = Long.MIN_VALUE;
+    private long answeredAt = Long.MIN_VALUE;
 
     public boolean admits(J job) {
         return arrivals.size() < WIDTH || first().contains(job);
@@ -42,17 +42,17 @@ public final class JobQueue<J> {
 
     /** Reports that the store has answered a write of any job. */
     public void answered(long now) {
-        answersSince = moves(now) ? answersSince : now;
-        answersUntil = now + PATIENCE_NANOS;
+        answersSince = hasMovedSince(now - PATIENCE_NANOS) ? answersSince : now;
+        answeredAt = now;
     }
 
-    public boolean moves(long now) {
-        return now < answersUntil;
+    public boolean hasMovedSince(long time) {
+        return answeredAt > time;
     }
 
     /** Whether a job has waited long, although the store has answered all the while. */
     public boolean isBehind(long now) {
         long oldest = arrivals.values().stream().findFirst().orElse(now);
-        return moves(now) && now - Math.max(oldest, answersSince) > PATIENCE_NANOS;
+        return hasMovedSince(now - PATIENCE_NANOS) && now - Math.max(oldest, answersSince) > PATIENCE_NANOS;
     }
 }

@@ -217,4 +217,13 @@ class LatenessTest {
         assertThat(job.leapTo(21).history()).contains("11 SKIPPED");
         assertThat(job.record().history()).noneMatch(entry -> entry.detail().equals(JobRecord.BEHIND_ITS_GROUP));
     }
+
+    @Test
+    void a_job_whose_write_gets_no_answer_leaves_its_place_in_the_queue_to_others() {
+        OneJob job = new OneJob(EACH_MINUTE);
+        job.isStoreSlow = true;
+
+        assertThat(job.until(61).machine.wantsToBegin()).isTrue();
+        assertThat(job.leapTo(70).machine.wantsToBegin()).isFalse();
+    }
 }
