@@ -4,6 +4,7 @@ import dev.highlander.internal.job.record.Entries;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.Stall;
 import dev.highlander.internal.shared.MessageCodec;
+import dev.highlander.internal.shared.RereadRecords;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.Stamp;
 import dev.highlander.job.JobStatus;
@@ -181,11 +182,12 @@ public final class NodeJobs {
                 return;
             }
             reading = true;
-            List<String> ids = stale.stream().map(OpenJob::id).distinct().toList();
+            Map<String, String> known = new HashMap<>();
+            stale.forEach(job -> known.put(job.id(), job.lastRead()));
             storage.attempt(
                     false,
                     store -> storage.isStoredNow()
-                            ? Optional.of(store.read(ids))
+                            ? Optional.of(RereadRecords.read(store, known))
                             : Optional.<Map<String, String>>empty(),
                     found -> {
                         reading = false;

@@ -71,6 +71,8 @@ public final class OpenJob {
     /** Whether this standby has found no stored record, so that the holder may be one that only tells its records. */
     private boolean isMissingInStore;
 
+    private String lastRead = "";
+
     private volatile boolean nodeEnds;
 
     /** Until this time, a tick that has not begun needs no warning, because this node may be about to run it. */
@@ -414,8 +416,14 @@ public final class OpenJob {
         return stale && runner == null;
     }
 
+    /** The stored text as this node has last read it as a standby. */
+    String lastRead() {
+        return lastRead;
+    }
+
     /** Shows a stored text on a standby. */
     void showStored(String text) {
+        lastRead = text;
         if (runner == null) {
             isMissingInStore = text.isEmpty();
             latestOf(text).ifPresent(this::show);

@@ -283,7 +283,8 @@ class ReservationMachine implements ReservationAction.Answers {
             unmarked = wanted > 0 ? unmarked : List.of(); // the status names them while the run lasts
         } else if (now >= nextLook()) {
             isLooking = true;
-            lookAt = now + renewalNanos;
+            // All keys of a node look at the same moments, so that they share their requests.
+            lookAt = now - Math.floorMod(now, renewalNanos) + renewalNanos;
             actions.add(new ReservationAction.Look());
         }
         if (now >= nextRequest()) {

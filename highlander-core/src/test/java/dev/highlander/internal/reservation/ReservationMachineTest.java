@@ -86,6 +86,19 @@ class ReservationMachineTest {
     }
 
     @Test
+    void later_looks_fall_on_the_same_moments_whenever_the_run_began() {
+        machine.runs(true, 40 * SECOND);
+        assertThat(at(101)).containsExactly(new Look());
+        machine.looked(List.of());
+        step();
+        machine.written();
+
+        assertThat(at(102)).containsExactly(new Look());
+        machine.looked(List.of());
+        assertThat(machine.wakeAt()).isEqualTo(104 * SECOND);
+    }
+
+    @Test
     void an_unreserved_hold_keeps_the_deadline_of_its_lock() {
         at(100);
         machine.lockLost(Loss.REVOKED);

@@ -279,6 +279,22 @@ final class ReservationShelfTest {
     }
 
     @Test
+    void a_write_follows_a_table_that_has_moved_since_the_last_one() throws Exception {
+        createTable("orders");
+        ReservationShelf shelf = writer(node("a"));
+        assertThat(shelf.replace(ID, "", "one")).isTrue();
+
+        database.execute("alter schema orders rename to moved");
+        assertThat(shelf.replace(ID, "one", "two")).isTrue();
+
+        database.execute("alter schema moved rename to oldest");
+        createTable("moved");
+        insert("moved", "two");
+        assertThat(shelf.replace(ID, "two", "three")).isTrue();
+        assertThat(shelf.read(IDS)).isEqualTo(Map.of(ID, "three"));
+    }
+
+    @Test
     void a_holder_keeps_its_key_when_a_neighbour_moves_in_and_reserves_again_after_a_settle() throws Exception {
         createTable("orders");
         ReservationShelf shelf = writer(node("a").lease(Nodes.LEASE));

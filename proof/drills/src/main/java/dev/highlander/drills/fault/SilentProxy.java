@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -40,6 +41,8 @@ public final class SilentProxy implements AutoCloseable {
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     /** Sockets to the server that stay open, although their client has been reset. */
     private final Set<Socket> halfOpen = ConcurrentHashMap.newKeySet();
+
+    private final AtomicLong roundTrips = new AtomicLong();
 
     private volatile Runnable beforeReply = () -> {};
     private volatile boolean refuses;
@@ -80,13 +83,26 @@ public final class SilentProxy implements AutoCloseable {
                 .toList();
     }
 
+    /** The replies so far that followed a request on their connection. */
+    public long roundTrips() {
+        return roundTrips.get();
+    }
+
+    public long bytesToServer() {
+        return toServer.bytes.get();
+    }
+
+    public long bytesFromServer() {
+        return fromServer.bytes.get();
+    }
+
     /** Silent in one direction or in both, until healed. */
     public void silence(boolean towardsServer, boolean fromIt) {
         toServer.shut(towardsServer);
         fromServer.shut(fromIt);
     }
 
-    /** Runs {@code action} once for each round trip, and holds the server's reply back until it returns. */
+    /** Runs {@code action} once for each round trip, and holds the server's reply back until it returns. Each connection has its own thread. */
     public void beforeEachReply(Runnable action) {
         beforeReply = action;
     }
@@ -150,9 +166,11 @@ public final class SilentProxy implements AutoCloseable {
             OutputStream out = to.getOutputStream();
             for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
                 gate.pass();
+                gate.bytes.addAndGet(n);
                 if (gate == toServer) {
                     isAsked.set(true);
                 } else if (isAsked.getAndSet(false)) {
+                    roundTrips.incrementAndGet();
                     beforeReply.run();
                 }
                 out.write(gate == fromServer ? translate(buffer, n) : buffer, 0, n);
@@ -208,6 +226,7 @@ public final class SilentProxy implements AutoCloseable {
 
     /** Where bytes wait while a direction is silent. */
     private static final class Gate {
+        private final AtomicLong bytes = new AtomicLong();
         private final ReentrantLock lock = new ReentrantLock();
         private final Condition opened = lock.newCondition();
         private boolean shut;

@@ -1,6 +1,7 @@
 package dev.highlander.jdbc.internal.session;
 
 import dev.highlander.internal.shared.KeyShelf;
+import dev.highlander.internal.shared.RereadRecords;
 import dev.highlander.jdbc.internal.session.JobLink.Work;
 import dev.highlander.jdbc.internal.sql.JobTable;
 import dev.highlander.jdbc.internal.sql.Problems;
@@ -19,7 +20,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /** The records of jobs in the table {@code highlander_job}, and their output. A node and a visitor reach the table in different ways. */
-public abstract class TableJobRecords implements JobRecords, KeyShelf, OutputStore.Source {
+public abstract class TableJobRecords implements JobRecords, RereadRecords, KeyShelf, OutputStore.Source {
 
     TableJobRecords() {}
 
@@ -55,6 +56,11 @@ public abstract class TableJobRecords implements JobRecords, KeyShelf, OutputSto
     @Override
     public Map<String, String> read(Collection<String> ids) {
         return ids.isEmpty() ? Map.of() : call(table -> table.read(ids), any -> true);
+    }
+
+    @Override
+    public Map<String, String> reread(Map<String, String> known) {
+        return call(table -> table.reread(known), any -> true);
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.UUID;
 
 /** The differences between the databases. */
@@ -242,6 +243,15 @@ public enum Dialect {
         };
         return exact.replace("%s", column) + " = " + exact.replace("%s", "?")
                 + (this == OTHER ? " and " + column + " like '" + "_".repeat(length) + "'" : "");
+    }
+
+    /** The SHA-256 of a column's text in UTF-8, as hexadecimal digits. Empty unless it is tested on a server of this kind. */
+    final Optional<String> sha256(String column) {
+        return switch (this) {
+            case POSTGRES -> Optional.of("encode(sha256(convert_to(" + column + "::text, 'UTF8')), 'hex')");
+            case MYSQL, MARIADB -> Optional.of("cast(sha2(convert(" + column + " using utf8mb4), 256) as binary)");
+            default -> Optional.empty();
+        };
     }
 
     /** The end of a query that reads no table. */

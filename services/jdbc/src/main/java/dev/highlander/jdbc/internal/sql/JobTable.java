@@ -94,6 +94,10 @@ public final class JobTable {
         return explained(SideTable.READ, () -> texts.unlessHidden(texts.read(ids)));
     }
 
+    public Map<String, String> reread(Map<String, String> known) throws SQLException, RefusedException {
+        return explained(SideTable.READ, () -> texts.unlessHidden(texts.read(known.keySet(), known)));
+    }
+
     public Map<String, String> readAll() throws SQLException, RefusedException {
         return explained(SideTable.READ, () -> texts.unlessHidden(texts.all()));
     }

@@ -137,6 +137,13 @@ public final class Statements {
         return new Statements(connection, dialect, lease, fullPrefix(), leavesSession, true);
     }
 
+    /** Like {@link Dialect#sha256}, for this server. Postgres has the function since version 11. */
+    Optional<String> sha256(String column) throws SQLException {
+        boolean isTooOld =
+                dialect == Dialect.POSTGRES && connection.getMetaData().getDatabaseMajorVersion() < 11;
+        return isTooOld ? Optional.empty() : dialect.sha256(column);
+    }
+
     private String quoted(String name) throws SQLException {
         String quote = connection.getMetaData().getIdentifierQuoteString();
         return quote + name.replace(quote, quote + quote) + quote + ".";

@@ -1,5 +1,6 @@
 package dev.highlander.jdbc.internal.sql;
 
+import dev.highlander.internal.crypto.Sha256;
 import dev.highlander.jdbc.internal.sql.TableSql.Sql;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -7,6 +8,8 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** The texts of one namespace in a table, by their ids. Each write is one statement, so no transaction stays open. */
@@ -51,14 +54,29 @@ final class TextTable {
     }
 
     Map<String, String> read(Collection<String> ids) throws SQLException {
+        return read(ids, Map.of());
+    }
+
+    /** If the database can hash, it answers with null for a text that is still as {@code known} has it. */
+    Map<String, String> read(Collection<String> ids, Map<String, String> known) throws SQLException {
+        Optional<String> hash = known.isEmpty() ? Optional.empty() : statements.sha256("text_kept");
         List<String> all = List.copyOf(ids);
         Map<String, String> texts = new TreeMap<>();
         for (int from = 0; from < all.size(); from += BATCH) {
-            List<String> values = new ArrayList<>(all.subList(from, Math.min(all.size(), from + BATCH)));
-            String among =
-                    " and " + idColumn + " in (" + String.join(", ", Collections.nCopies(values.size(), "?")) + ")";
-            values.add(0, namespace);
-            texts.putAll(statements.queryMap(new Sql(select + among, values), row -> row.getString(2)));
+            List<String> batch = all.subList(from, Math.min(all.size(), from + BATCH));
+            String among = " in (" + String.join(", ", Collections.nCopies(batch.size(), "?")) + ")";
+            String sql = select + " and " + idColumn + among;
+            List<String> values = new ArrayList<>();
+            if (hash.isPresent()) {
+                String isKnown = "concat(" + idColumn + ", " + hash.get() + ")" + among;
+                sql = sql.replace("text_kept", "case when " + isKnown + " then null else text_kept end");
+                batch.forEach(id -> values.add(id + Sha256.of(known.getOrDefault(id, ""))));
+            }
+            values.add(namespace);
+            values.addAll(batch);
+            texts.putAll(statements.queryMap(
+                    new Sql(sql, values),
+                    row -> Objects.requireNonNullElse(row.getString(2), known.get(row.getString(1)))));
         }
         return texts;
     }
@@ -100,16 +118,21 @@ final class TextTable {
 
     /** Writes a text if it is {@code expected}, and returns whether it was. An empty text stands for no row. */
     boolean replace(String id, String expected, String text) throws SQLException {
-        String ifExpected = " and " + statements.dialect().isExactly("text_kept", expected.length());
+        Optional<String> hash = statements.sha256("text_kept");
+        String ifExpected = " and "
+                + (hash.isPresent()
+                        ? hash.get() + " = ?"
+                        : statements.dialect().isExactly("text_kept", expected.length()));
+        String old = hash.isPresent() ? Sha256.of(expected) : expected;
         // MySQL may not count a row that stays the same. But a read does not prove that the standbys have the text.
         if (text.equals(expected) && (text.isEmpty() || !statements.waitsForStandbys())) {
             return read(List.of(id)).getOrDefault(id, "").equals(expected);
         }
         if (text.isEmpty()) {
-            return statements.update(Sql.of(delete + ifExpected, namespace, id, expected)) > 0;
+            return statements.update(Sql.of(delete + ifExpected, namespace, id, old)) > 0;
         }
         return (expected.isEmpty() && insert(id, text))
-                || statements.update(Sql.of(update + ifExpected, text, namespace, id, expected)) > 0;
+                || statements.update(Sql.of(update + ifExpected, text, namespace, id, old)) > 0;
     }
 
     /** Returns false if the row exists. */

@@ -5,6 +5,7 @@ import static dev.highlander.postgres.internal.session.TableAccess.WRITE;
 
 import dev.highlander.internal.access.OptionalRecords;
 import dev.highlander.internal.shared.KeyShelf;
+import dev.highlander.internal.shared.RereadRecords;
 import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
@@ -40,7 +41,13 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("deprecation") // keeps the table of ticks of 0.2.0
 public final class PostgresJobRecords
-        implements JobRecords, KeyShelf, OptionalRecords, OutputStore.Source, ReservationShelf.Source, AutoCloseable {
+        implements JobRecords,
+                RereadRecords,
+                KeyShelf,
+                OptionalRecords,
+                OutputStore.Source,
+                ReservationShelf.Source,
+                AutoCloseable {
     private static final String NAME = "highlander-jobs";
     /** A visitor has no lease. This one gives it the time limits of other visits. */
     private static final Lease OF_VISITOR = Lease.of(Duration.ofSeconds(30));
@@ -195,6 +202,11 @@ public final class PostgresJobRecords
     public Map<String, String> read(Collection<String> ids) {
         List<String> copy = List.copyOf(ids);
         return ask((on, again) -> jobs.useTexts(on, suffix, READ, rows -> rows.read(copy)));
+    }
+
+    @Override
+    public Map<String, String> reread(Map<String, String> known) {
+        return ask((on, again) -> jobs.useTexts(on, suffix, READ, rows -> rows.reread(known)));
     }
 
     @Override

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * The tables that may have a reservation: {@code highlander_jobs} beside the ledger, or without a ledger, in any schema. If several have
  * the same record, that of the oldest table counts. A table that this role may not use is ignored, and the {@link #mark} shows that.
  *
- * <p>Each call searches the catalog anew, because another node may just have created a table. A read also asks the tables of the
- * previous search, so it takes one round trip unless they have changed. Used by one thread.
+ * <p>Each call searches the catalog anew, because another node may just have created a table. A read or an update also uses the tables
+ * of the previous search, so it takes one round trip unless they have changed. Used by one thread.
  */
 public final class ReservationTables {
     /** The type of a column is checked, because a foreign table of this name must neither fail each read nor run its owner's casts. */
@@ -76,10 +76,14 @@ public final class ReservationTables {
 
     /** Whether {@code condition} holds, and a search with the login's rights would find the same tables again. */
     boolean areUnchanged(Connection on, String condition) throws SQLException {
-        String sql = "select 1 where " + condition
-                + " and array(select case when t.usable then t.nspname::text end from (" + search + ") t) = ?";
+        String sql = "select 1 where " + condition + " and " + findsAgain();
         return !Query.texts(on, Query.within(lockMillis, sql), on.createArrayOf("text", found.toArray()))
                 .isEmpty();
+    }
+
+    /** The SQL condition that a search finds its parameter, an array like {@link #found}. */
+    private String findsAgain() {
+        return "array(select case when t.usable then t.nspname::text end from (" + search + ") t) = ?";
     }
 
     /** Reads only the catalog. */
@@ -206,7 +210,23 @@ public final class ReservationTables {
             Connection on, String id, String expected, String text, boolean isDurable, Predicate<LockId> accepts)
             throws SQLException, RefusedException {
         return pool.reach(on, SideTables.JOBS, () -> {
-            search(on);
+            boolean isUpdate = !expected.isEmpty() && !text.isEmpty();
+            if (isUpdate && schemas.size() == 1 && mark != null && accepts.test(mark)) {
+                LedgerTable table = SideTables.JOBS.in(schemas.get(0));
+                try {
+                    boolean isWritten = new TextRows(on, table.sql(), "record", namespace, lockMillis, isDurable)
+                            .updateIf(id, expected, text, findsAgain(), on.createArrayOf("text", found.toArray()));
+                    if (isWritten || !findsOthers(on)) {
+                        return isWritten;
+                    }
+                } catch (SQLException e) {
+                    if (Problems.isOfConnection(e) || !findsOthers(on)) {
+                        throw TableAccess.explain(on, table, e, TableAccess.WRITE);
+                    }
+                }
+            } else {
+                search(on);
+            }
             if (mark == null) {
                 throw new RefusedException(hindrance(on));
             }
@@ -215,6 +235,13 @@ public final class ReservationTables {
             }
             return replaceRow(on, id, expected, text, isDurable);
         });
+    }
+
+    /** Searches, and returns whether the tables have changed. */
+    private boolean findsOthers(Connection on) throws SQLException {
+        List<@Nullable String> before = found;
+        search(on);
+        return !before.equals(found);
     }
 
     private boolean replaceRow(Connection on, String id, String expected, String text, boolean isDurable)

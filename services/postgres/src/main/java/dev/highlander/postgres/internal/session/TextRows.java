@@ -1,5 +1,6 @@
 package dev.highlander.postgres.internal.session;
 
+import dev.highlander.internal.crypto.Sha256;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collection;
@@ -34,11 +35,30 @@ public record TextRows(
     }
 
     public Map<String, String> read(Collection<String> ids) throws SQLException {
-        return select(" and id = any (?::uuid[])", List.of(namespace, "{" + String.join(",", ids) + "}"));
+        return select(" and id = any (?::uuid[])", List.of(namespace, array(ids)));
+    }
+
+    /** Like {@link #read}, but the server leaves out the parts that the {@code known} texts have. */
+    public Map<String, String> reread(Map<String, String> known) throws SQLException {
+        String sql = "select id::text, " + TextDelta.betweenSql("known.hashes", column) + " from " + table
+                + " join unnest(?::uuid[], ?::text[]) as known (id, hashes) using (id) where namespace = ?";
+        List<String> ids = List.copyOf(known.keySet());
+        List<String> hashes =
+                ids.stream().map(known::get).map(TextDelta::hashes).toList();
+        Map<String, String> texts = query(sql, List.of(array(ids), array(hashes), namespace));
+        texts.replaceAll((id, delta) -> TextDelta.apply(delta, known.getOrDefault(id, "")));
+        return texts;
+    }
+
+    private static String array(Collection<String> words) {
+        return "{" + String.join(",", words) + "}";
     }
 
     private Map<String, String> select(String condition, List<String> parameters) throws SQLException {
-        String sql = "select id::text, " + column + " from " + table + " where namespace = ?" + condition;
+        return query("select id::text, " + column + " from " + table + " where namespace = ?" + condition, parameters);
+    }
+
+    private Map<String, String> query(String sql, List<String> parameters) throws SQLException {
         Query.Reader<Map.Entry<String, String>> entry = row -> Map.entry(row.getString(1), row.getString(2));
         return Query.all(connection, Query.within(lockMillis, sql), parameters, entry).stream()
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (first, second) -> second));
@@ -60,10 +80,16 @@ public record TextRows(
                     ? read(List.of(id)).values().stream().allMatch(String::isEmpty)
                     : write(upsert() + " where known." + column + " = ''", namespace, id, text);
         }
-        String ifExpected = OF_ID + " and " + column + " = ?";
         return text.isEmpty()
-                ? write("delete from " + table + ifExpected, namespace, id, expected)
-                : write("update " + table + " set " + column + " = ?" + ifExpected, text, namespace, id, expected);
+                ? write("delete from " + table + OF_ID + " and " + column + " = ?", namespace, id, expected)
+                : updateIf(id, expected, text, "?", true);
+    }
+
+    /** Like {@link #replace} for texts that are not empty, if the SQL {@code condition} holds for its one {@code parameter}. */
+    boolean updateIf(String id, String expected, String text, String condition, Object parameter) throws SQLException {
+        String sql = "update " + table + " set " + column + " = " + TextDelta.applySql("?", column) + OF_ID + " and "
+                + TextDelta.sha256Sql(column) + " = ? and " + condition;
+        return write(sql, TextDelta.between(expected, text), namespace, id, Sha256.of(expected), parameter);
     }
 
     private String upsert() {

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /** The notes of a namespace, or the records of its jobs: one text in each record. No view follows them. */
@@ -31,6 +32,9 @@ public sealed class Shelf implements JobRecords, KeyShelf, OutputStore.Source {
     private final String name;
     private final String prefix;
     private final Time time;
+
+    /** The results of this node's latest writes. A version never repeats, so it can stand for its text in the next write. */
+    private final Map<String, Item> written = new ConcurrentHashMap<>();
 
     private Shelf(Supplier<Store> store, String kind, Namespace namespace, Time time) {
         this.store = store;
@@ -108,6 +112,10 @@ public sealed class Shelf implements JobRecords, KeyShelf, OutputStore.Source {
     @Override
     public boolean replace(String id, String expected, String text) {
         NoteBoard.check(id, text);
+        Item own = written.get(id);
+        if (own != null && textOf(own).equals(expected) && write(id, Optional.of(own), text)) {
+            return true;
+        }
         Optional<Item> old = store.get().read(name, prefix + id);
         return old.map(Shelf::textOf).orElse("").equals(expected) && write(id, old, text);
     }
@@ -129,21 +137,24 @@ public sealed class Shelf implements JobRecords, KeyShelf, OutputStore.Source {
 
     /** Writes a text over any other. */
     void put(String id, String text) {
-        boolean written = false;
-        while (!written) {
-            written = write(id, store.get().read(name, prefix + id), text);
+        boolean isWritten = false;
+        while (!isWritten) {
+            isWritten = write(id, store.get().read(name, prefix + id), text);
         }
+        written.remove(id); // notes come and go, and other nodes remove them
     }
 
     private boolean write(String id, Optional<Item> old, String text) {
+        written.remove(id);
         if (text.isEmpty()) {
             return old.isEmpty() || store.get().delete(name, old.get());
         }
         long now = time.instant().toEpochMilli() * 1000;
         Content content = new Content("", now, now, 1, Map.of(TEXT, text));
-        return (old.isEmpty()
-                        ? store.get().create(name, prefix + id, content)
-                        : store.get().replace(name, old.get(), content))
-                .isPresent();
+        Optional<Item> next = old.isEmpty()
+                ? store.get().create(name, prefix + id, content)
+                : store.get().replace(name, old.get(), content);
+        next.ifPresent(item -> written.put(id, item));
+        return next.isPresent();
     }
 }
