@@ -15,18 +15,18 @@ import java.util.UUID;
 import org.bson.BsonDocument;
 import org.bson.Document;
 import org.bson.conversions.Bson;
-import org.bson.json.JsonMode;
-import org.bson.json.JsonWriterSettings;
 
 /**
  * The stored form of records. The {@code _id} has the shelf and the name, so that its index serves each list, and no edit can move a
  * record out of its shelf.
  *
- * <p>The version of an item is its whole document, because an edit by hand leaves the random field {@code version} as it is.
+ * <p>The version of an item is the {@link Fingerprint} of its whole document, because an edit by hand leaves the random field
+ * {@code version} as it is.
  */
 final class Documents {
-    private static final JsonWriterSettings EXACT =
-            JsonWriterSettings.builder().outputMode(JsonMode.EXTENDED).build();
+    /** The projection for {@link #found}. */
+    static final Bson WITH_FINGERPRINT =
+            new Document("_id", 0).append("record", "$$ROOT").append("hash", Fingerprint.OF_STORED);
 
     private Documents() {}
 
@@ -40,9 +40,12 @@ final class Documents {
     }
 
     static Bson unchanged(String shelf, Item old) {
-        Document literal = new Document("$literal", BsonDocument.parse(old.version()));
-        return Filters.and(
-                Filters.eq(id(shelf, old.name())), Filters.expr(new Document("$eq", List.of("$$ROOT", literal))));
+        Document isSame = new Document("$eq", List.of(Fingerprint.OF_STORED, fingerprint(old)));
+        return Filters.and(Filters.eq(id(shelf, old.name())), Filters.expr(isSame));
+    }
+
+    static long fingerprint(Item item) {
+        return Long.parseLong(item.version());
     }
 
     static BsonDocument newVersion(String shelf, String name, String birth, Content content) {
@@ -57,7 +60,11 @@ final class Documents {
                 .toBsonDocument();
     }
 
-    static Item item(BsonDocument stored) {
+    static Item found(BsonDocument projected) {
+        return item(projected.getDocument("record"), number(projected, "hash"));
+    }
+
+    static Item item(BsonDocument stored, long fingerprint) {
         Map<String, String> facts = new HashMap<>();
         if (stored.get("facts") instanceof BsonDocument all) {
             all.keySet().stream().filter(all::isString).forEach(name -> facts.put(name, text(all, name)));
@@ -69,7 +76,7 @@ final class Documents {
                 number(stored, "seconds"),
                 facts);
         String id = text(stored, "_id");
-        return new Item(id.substring(id.indexOf('/') + 1), text(stored, "birth"), stored.toJson(EXACT), content);
+        return new Item(id.substring(id.indexOf('/') + 1), text(stored, "birth"), Long.toString(fingerprint), content);
     }
 
     static String text(BsonDocument document, String field) {

@@ -57,7 +57,7 @@ final class MongoService extends StoreService {
             @Override
             public List<String> costs() {
                 return List.of(
-                        "A client for each 'highlander run', 5 writes in each lease, and about 10 reads each second.");
+                        "A client for each 'highlander run', 5 writes in each lease, and about 3 reads each second while nothing happens.");
             }
 
             @Override

@@ -18,11 +18,13 @@ import dev.highlander.store.spi.Store;
 import dev.highlander.store.spi.StoreException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
@@ -40,30 +42,40 @@ final class MongoStore implements Store, ReservingStore {
     private static final Bson KEYS = Filters.and(Documents.startingWith(LOCKS, ""), Filters.not(LIVES));
     private static final Bson NO_RECORD = Filters.eq(Documents.id(LOCKS, ""));
 
+    /** Three polls between two heartbeats of the default lease, which leaves a third of a second for a handover within one. */
+    private static final Duration LONGEST_IDLE_INTERVAL = Duration.ofMillis(670);
+
     private final Deployment deployment;
     private final boolean isVisitor;
     private final PollingView view;
 
+    // These two only say which records a list expects, so they may be outdated.
+    private final Map<Bson, List<Item>> listed = new ConcurrentHashMap<>();
+    private volatile @Nullable Item lastSent;
+
     MongoStore(MongoUrl url, Duration limit, Duration pollInterval, boolean isVisitor) {
         this.deployment = new Deployment(url, limit);
         this.isVisitor = isVisitor;
-        this.view = new PollingView(pollInterval);
+        Duration idle = Collections.min(List.of(limit.dividedBy(4), LONGEST_IDLE_INTERVAL));
+        this.view = new PollingView(pollInterval, Collections.max(List.of(pollInterval, idle)));
     }
 
     @Override
     public Optional<Item> create(String shelf, String name, Content content) {
         BsonDocument next = Documents.newVersion(shelf, name, UUID.randomUUID().toString(), content);
         boolean isWritten = write(shelf, records -> Documents.unlessTaken(records, new InsertOneModel<>(next)));
-        return isWritten ? Optional.of(Documents.item(next)) : Optional.empty();
+        return isWritten ? Optional.of(Documents.item(next, Fingerprint.of(next))) : Optional.empty();
     }
 
     @Override
     public Optional<Item> replace(String shelf, Item old, Content content) {
         BsonDocument next = Documents.newVersion(shelf, old.name(), old.birth(), content);
+        Item item = Documents.item(next, Fingerprint.of(next));
+        lastSent = item;
         Bson unchanged = Documents.unchanged(shelf, old);
         boolean isWritten =
                 write(shelf, records -> records.replaceOne(unchanged, next).getMatchedCount() == 1);
-        return isWritten ? Optional.of(Documents.item(next)) : Optional.empty();
+        return isWritten ? Optional.of(item) : Optional.empty();
     }
 
     @Override
@@ -86,9 +98,10 @@ final class MongoStore implements Store, ReservingStore {
         return deployment.ask(COLLECTION, link -> {
             BsonDocument found = (link.isStandalone() ? link.collection() : linearizable(link))
                     .find(named)
+                    .projection(Documents.WITH_FINGERPRINT)
                     .first();
             awaitJournal(link);
-            return Optional.ofNullable(found).map(Documents::item);
+            return Optional.ofNullable(found).map(Documents::found);
         });
     }
 
@@ -143,15 +156,36 @@ final class MongoStore implements Store, ReservingStore {
                 } else if (!link.isStandalone()) {
                     linearizable(link).find(session, NO_RECORD).first();
                 }
-                List<Item> items = link.collection()
-                        .find(session, filter)
-                        .map(Documents::item)
-                        .into(new ArrayList<>());
+                List<Item> items = fetch(link.collection(), session, filter);
                 clusterTime = session.getClusterTime();
                 operationTime = session.getOperationTime();
-                return List.copyOf(items);
+                return items;
             }
         }
+    }
+
+    /** Fetches only what has changed since the last list. The first list, and the one after a deletion, fetch everything. */
+    private List<Item> fetch(MongoCollection<BsonDocument> records, ClientSession session, Bson filter) {
+        List<Item> items = Optional.ofNullable(listed.get(filter))
+                .map(last -> new Difference(last.stream().map(this::orLastSent).toList()))
+                .flatMap(difference -> difference.apply(
+                        records.aggregate(session, difference.query(filter)).into(new ArrayList<>())))
+                .orElseGet(() -> List.copyOf(records.find(session, filter)
+                        .projection(Documents.WITH_FINGERPRINT)
+                        .map(Documents::found)
+                        .into(new ArrayList<>())));
+        listed.put(filter, items);
+        return items;
+    }
+
+    /** Spares a node the download of its own heartbeat. */
+    private Item orLastSent(Item known) {
+        Item sent = lastSent;
+        return sent != null
+                        && sent.name().equals(known.name())
+                        && sent.content().written() > known.content().written()
+                ? sent
+                : known;
     }
 
     private static MongoCollection<BsonDocument> linearizable(Link link) {

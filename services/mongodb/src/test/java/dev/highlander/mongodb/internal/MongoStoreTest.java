@@ -116,6 +116,56 @@ class MongoStoreTest {
     }
 
     @Test
+    void a_later_list_shows_each_edit_and_deletion_by_hand() {
+        Store store = storeOf("node");
+        Item kept = store.create(
+                        "listed", "kept", new Content("gr\u00fc\u00df \ud83d\ude00\0", -1, Long.MAX_VALUE, 0, Map.of()))
+                .orElseThrow();
+        Item old = store.create("listed", "other", CONTENT).orElseThrow();
+        assertThat(store.list("listed")).containsExactly(kept, old);
+
+        collection(MongoStore.COLLECTION).updateOne(Filters.eq("listed/other"), Updates.set("facts.text", "$two"));
+        assertThat(store.replace("listed", old, new Content("", 0, 9, 0, Map.of())))
+                .isEmpty();
+        assertThat(store.list("listed"))
+                .containsExactly(kept, store.read("listed", "other").orElseThrow())
+                .doesNotContain(old);
+
+        collection(MongoStore.COLLECTION).deleteOne(Filters.eq("listed/other"));
+        Item added = store.create("listed", "new", CONTENT).orElseThrow();
+        assertThat(store.list("listed")).containsExactly(kept, added);
+
+        collection(MongoStore.COLLECTION).deleteMany(Documents.startingWith("listed", ""));
+        assertThat(store.list("listed")).isEmpty();
+    }
+
+    @Test
+    void a_text_that_both_sides_know_is_not_sent_again() {
+        Store store = storeOf("node");
+        int size = 90_000;
+        Item large = store.create("large", "one", new Content("", 0, 0, 0, Map.of("text", "x".repeat(size))))
+                .orElseThrow();
+        assertThat(store.list("large")).containsExactly(large);
+        long before = bytesOnTheWire();
+
+        Item small = store.create("large", "two", CONTENT).orElseThrow();
+        assertThat(store.list("large")).containsExactly(large, small);
+        assertThat(store.replace("large", large, CONTENT)).isPresent();
+
+        long after = bytesOnTheWire();
+        long ofCounting = bytesOnTheWire() - after;
+        assertThat(after - before - ofCounting).isLessThan(size / 2);
+    }
+
+    private static long bytesOnTheWire() {
+        Document network = server.client()
+                .getDatabase("admin")
+                .runCommand(new Document("serverStatus", 1))
+                .get("network", Document.class);
+        return network.getLong("bytesIn") + network.getLong("bytesOut");
+    }
+
+    @Test
     void reads_and_writes_wait_for_the_journal() {
         Store store = store(url("node"), SHORT);
         await().atMost(PATIENCE)

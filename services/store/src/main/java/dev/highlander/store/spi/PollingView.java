@@ -22,15 +22,29 @@ public final class PollingView {
     public static final String LIFE_PREFIX = RecordNames.ofLife("");
 
     private final Duration interval;
+    private final Duration idleInterval;
     /** A call of {@link #follow} may begin before the previous one has noticed its interrupt. */
     private final Set<Semaphore> followers = ConcurrentHashMap.newKeySet();
 
     /** {@code interval} is the pause between polls. Choose 0.2 s or less, because a request and its answer each wait for a poll. */
     public PollingView(Duration interval) {
+        this(interval, interval);
+    }
+
+    /**
+     * Makes a view that pauses for {@code idleInterval} once ten polls have found no message, no release, and no node that came or left.
+     * Choose less than a second, and less than a tenth of the lease, because a handover waits for the next poll.
+     */
+    public PollingView(Duration interval, Duration idleInterval) {
         if (interval.isNegative() || interval.isZero()) {
             throw new IllegalArgumentException("The interval is " + interval + ". Choose a positive one.");
         }
+        if (idleInterval.compareTo(interval) < 0) {
+            throw new IllegalArgumentException(
+                    "The idle interval is " + idleInterval + ". Choose at least " + interval + ".");
+        }
         this.interval = interval;
+        this.idleInterval = idleInterval;
     }
 
     /** Polls at once if the shelf is {@link Store#LOCKS}. Call this when a write has ended, whatever its outcome. */
@@ -60,7 +74,7 @@ public final class PollingView {
                 next = switch (next) {
                     case READ_LIVES -> poll.lives(lives.get());
                     case READ_KEYS -> poll.keys(keys.get());
-                    case PAUSE -> poll.resume(awaitAny(writes));
+                    case PAUSE -> poll.resume(awaitAny(writes, poll.isIdle() ? idleInterval : interval));
                 };
             }
             throw new InterruptedException();
@@ -69,8 +83,8 @@ public final class PollingView {
         }
     }
 
-    private boolean awaitAny(Semaphore writes) throws InterruptedException {
-        boolean hasWritten = writes.tryAcquire(interval.toNanos(), TimeUnit.NANOSECONDS);
+    private static boolean awaitAny(Semaphore writes, Duration pause) throws InterruptedException {
+        boolean hasWritten = writes.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS);
         return writes.drainPermits() > 0 || hasWritten;
     }
 }

@@ -36,6 +36,11 @@ public final class Poll {
         this.viewer = viewer;
     }
 
+    /** Whether the last polls have found no text, no release, and no life that began or ended. The next pause may then be longer. */
+    public boolean isIdle() {
+        return pollsUntilIdle == 0;
+    }
+
     /** The pause has ended. {@code hasWritten} says whether a write of this node has ended since the previous pause. */
     public Next resume(boolean hasWritten) {
         pollsUntilKeys = hasWritten || pollsUntilIdle > 0 ? 0 : pollsUntilKeys - 1;

@@ -49,6 +49,16 @@ final class PollTest implements Store.Viewer {
     }
 
     @Test
+    void heartbeats_leave_a_view_idle_but_a_text_does_not() {
+        readsOfKeysIn(15, "");
+        polls(true, life(99, ""), MANY);
+        assertThat(poll.isIdle()).isTrue();
+
+        readsOfKeysIn(5, "0\nmove");
+        assertThat(poll.isIdle()).isFalse();
+    }
+
+    @Test
     void a_free_key_is_shown_with_the_text_that_preceded_its_release() {
         readsAFreedKey();
 

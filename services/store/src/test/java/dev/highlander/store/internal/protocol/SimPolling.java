@@ -15,7 +15,8 @@ import java.util.function.Consumer;
 
 /** A store without watches, whose views come from the real {@link Poll}. A cursor reads each record at a moment of its own. */
 final class SimPolling extends SimStore {
-    static final long INTERVAL = L / 50;
+    private static final long INTERVAL = L / 50;
+    static final long IDLE_INTERVAL = 3 * L / 40;
 
     private final Map<SimNode, Follower> followers = new HashMap<>();
     private final Map<SimNode, Long> losesKeysUntil = new HashMap<>();
@@ -66,6 +67,8 @@ final class SimPolling extends SimStore {
         /** The records of a deposed server that this view reads, or null. */
         final SimRecords outdated;
 
+        final Map<String, Item> fetched = new TreeMap<>();
+
         SimRecords shown;
         List<Item> earlyKeys;
         long pause;
@@ -104,11 +107,11 @@ final class SimPolling extends SimStore {
             if (next == Poll.Next.PAUSE) {
                 isPaused = true;
                 long mine = ++pause;
-                world.at(world.now() + (hasWritten ? 0 : INTERVAL), () -> resume(mine));
+                world.at(world.now() + (hasWritten ? 0 : poll.isIdle() ? IDLE_INTERVAL : INTERVAL), () -> resume(mine));
             } else if (next == Poll.Next.READ_KEYS && swaps) {
                 carryOut(poll.keys(earlyKeys));
             } else if (next == Poll.Next.READ_KEYS) {
-                read(false, keys -> carryOut(poll.keys(keys)));
+                read(false, keys -> carryOut(poll.keys(compared(keys))));
             } else if (swaps) {
                 read(false, keys -> {
                     earlyKeys = keys;
@@ -117,6 +120,23 @@ final class SimPolling extends SimStore {
             } else {
                 read(true, lives -> carryOut(poll.lives(lives)));
             }
+        }
+
+        /** Updates the node's copy of the keys by their differences, as on MongoDB. An edit by hand keeps the time of the write. */
+        List<Item> compared(List<Item> stored) {
+            fetched.keySet().retainAll(stored.stream().map(Item::name).toList());
+            boolean missesEdits = world.mistakes.contains(Mutant.POLL_MISSES_EDITS);
+            for (Item key : stored) {
+                fetched.merge(
+                        key.name(),
+                        key,
+                        (old, next) -> missesEdits
+                                        && old.content().written()
+                                                == next.content().written()
+                                ? old
+                                : next);
+            }
+            return List.copyOf(fetched.values());
         }
 
         void read(boolean lives, Consumer<List<Item>> then) {

@@ -43,7 +43,7 @@ final class SimRecovery {
     }
 
     private long trips() {
-        return TRIPS + (world.store instanceof SimPolling ? SimPolling.INTERVAL : 0);
+        return TRIPS + (world.store instanceof SimPolling ? SimPolling.IDLE_INTERVAL : 0);
     }
 
     private boolean allRun(List<SimNode> nodes) {

@@ -63,6 +63,7 @@ final class SimulationTest {
     void a_view_by_polling_makes_no_second_copy() {
         int count = LONG ? 500 : THOROUGH ? 8 : 2;
         run(1, count, Mutant.KEYS_BEFORE_LIVES.faults);
+        run(1, count, Mutant.POLL_MISSES_EDITS.faults);
         run(1, count, Mutant.HEARTBEAT_OF_ANOTHER_VIEW.faults);
         run(
                 1,
