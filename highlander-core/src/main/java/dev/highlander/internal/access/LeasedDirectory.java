@@ -9,6 +9,11 @@ public interface LeasedDirectory extends LastTerm.Source {
     /** Reads the leases of the nodes that the lock service knows now. Blocks. */
     List<Duration> leases() throws InterruptedException;
 
+    /** Whether a roll call costs as much as many heartbeats, because each node writes its recent answers again with each of them. */
+    default boolean isRollCallCostly() {
+        return false;
+    }
+
     /** Whether runs can reserve their keys on this lock service. Asks nobody, because a visit to a peer cluster takes seconds. */
     static boolean hasReservations(Access access) {
         return access.keys() instanceof LeasedDirectory;

@@ -51,6 +51,12 @@ final class Memory {
         return picture();
     }
 
+    /** Returns the last picture, which the lock service has confirmed {@code now}. */
+    Picture unchanged(Instant now) {
+        at = Optional.of(now);
+        return picture();
+    }
+
     Picture add(Reading reading) {
         Instant now = reading.at();
         boolean hadFailed = judged.error().isPresent();

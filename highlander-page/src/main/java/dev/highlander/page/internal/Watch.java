@@ -1,15 +1,20 @@
 package dev.highlander.page.internal;
 
+import dev.highlander.internal.access.LeasedDirectory;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.internal.verdict.NamespaceReader;
 import dev.highlander.internal.verdict.Reading;
 import dev.highlander.internal.verdict.Verdict;
+import dev.highlander.lock.JobRecords;
+import dev.highlander.lock.KeyDirectory.Entry;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.page.internal.Picture.Site;
 import dev.highlander.spi.Access;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +50,7 @@ final class Watch implements AutoCloseable {
      * The pauses between readings.
      *
      * @param watched the pause while a viewer has asked within the time {@code unwatched}
+     * @param unwatched the pause otherwise, and the length of the longest {@link Lull}
      * @param linger how long the readings go on without a viewer
      */
     record Pace(Duration watched, Duration unwatched, Duration linger) {}
@@ -72,6 +78,12 @@ final class Watch implements AutoCloseable {
         notifyAll();
     }
 
+    private synchronized boolean takeHurry() {
+        boolean wasHurried = isHurried;
+        isHurried = false;
+        return wasHurried;
+    }
+
     private void run() {
         String known = "";
         try (Readings readings = new Readings()) {
@@ -90,14 +102,21 @@ final class Watch implements AutoCloseable {
     /** The readings of one thread, which share an access and its connections. */
     private final class Readings implements AutoCloseable {
         private final Memory memory = new Memory(site, Instant.now());
+        private final Lull lull = new Lull(pace.unwatched);
         private @Nullable Access access;
 
         Picture next(String knownError) throws InterruptedException {
+            if (takeHurry() || !knownError.isEmpty()) {
+                lull.end();
+            }
             try {
                 if (access == null) {
                     access = source.open();
                 }
-                return memory.add(NamespaceReader.read(access, false, source.own(), source.ownJobs()));
+                Instant now = Instant.now();
+                return isUnchanged(access)
+                        ? memory.unchanged(now)
+                        : memory.add(NamespaceReader.read(access, false, source.own(), source.ownJobs()));
             } catch (LocksUnavailableException | UnsupportedOperationException e) {
                 return memory.failed(String.valueOf(e.getMessage()), own());
             } catch (RuntimeException e) {
@@ -106,6 +125,26 @@ final class Watch implements AutoCloseable {
                     LOG.log(System.Logger.Level.ERROR, "The page can't read the lock service.", e);
                 }
                 return memory.failed(error, own());
+            }
+        }
+
+        /** Asks only the lock service, which costs no write. */
+        private boolean isUnchanged(Access open) throws InterruptedException {
+            if (!(open.keys() instanceof LeasedDirectory directory && directory.isRollCallCostly())) {
+                return false;
+            }
+            Set<Entry> keys = Set.copyOf(open.keys().glance());
+            try {
+                List<String> nodes = open.keys().roster().connected().orElse(List.of()).stream()
+                        .sorted()
+                        .toList();
+                return lull.lasts(
+                        new Lull.Roles(keys, nodes, open.notes()),
+                        open.withJobRecords(JobRecords::readAll),
+                        System.nanoTime());
+            } catch (LocksUnavailableException e) {
+                lull.end();
+                return false; // a reading shows all other parts, and names this one as a gap
             }
         }
 
@@ -142,7 +181,6 @@ final class Watch implements AutoCloseable {
             Duration pause = alone.compareTo(pace.unwatched) < 0 ? pace.watched : pace.unwatched;
             long left = pause.toNanos() - (System.nanoTime() - began);
             if (left <= 0 || isHurried) {
-                isHurried = false;
                 return true;
             }
             TimeUnit.NANOSECONDS.timedWait(this, left);

@@ -5,8 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.Receipt;
 import dev.highlander.Request;
+import dev.highlander.internal.access.LastTerm;
+import dev.highlander.internal.access.LeasedDirectory;
 import dev.highlander.internal.job.record.LastOutput;
+import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Holder;
+import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.KeyDirectory.Entry;
@@ -21,13 +25,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -41,11 +48,35 @@ class PageTest {
 
     private final AtomicInteger readings = new AtomicInteger();
     private final List<String> requests = new CopyOnWriteArrayList<>();
+    private final AtomicInteger glances = new AtomicInteger();
     private final AtomicInteger accesses = new AtomicInteger();
     private final AtomicInteger closedAccesses = new AtomicInteger();
     private final List<Page> pages = new ArrayList<>();
     private final List<Thread> readers = new CopyOnWriteArrayList<>();
     private volatile Optional<RuntimeException> failure = Optional.empty();
+    private volatile boolean isStore;
+
+    private static final class NoJobs implements JobRecords {
+        @Override
+        public Optional<Problem> absence() {
+            return Optional.empty();
+        }
+
+        @Override
+        public Map<String, String> read(Collection<String> ids) {
+            return Map.of();
+        }
+
+        @Override
+        public Map<String, String> readAll() {
+            return Map.of();
+        }
+
+        @Override
+        public boolean replace(String id, String expected, String text) {
+            return false;
+        }
+    }
 
     private final class Counted implements Source {
         @Override
@@ -54,7 +85,12 @@ class PageTest {
             return new Access() {
                 @Override
                 public KeyDirectory keys() {
-                    return Counted.this::read;
+                    return isStore ? new OfStore() : Counted.this::read;
+                }
+
+                @Override
+                public <T> T withJobRecords(Function<JobRecords, T> work) throws InterruptedException {
+                    return isStore ? work.apply(new NoJobs()) : Access.super.withJobRecords(work);
                 }
 
                 @Override
@@ -62,6 +98,34 @@ class PageTest {
                     closedAccesses.incrementAndGet();
                 }
             };
+        }
+
+        private final class OfStore implements KeyDirectory, LeasedDirectory {
+            @Override
+            public List<Entry> read() {
+                return Counted.this.read();
+            }
+
+            @Override
+            public List<Entry> glance() {
+                glances.incrementAndGet();
+                return List.of();
+            }
+
+            @Override
+            public boolean isRollCallCostly() {
+                return true;
+            }
+
+            @Override
+            public List<Duration> leases() {
+                return List.of();
+            }
+
+            @Override
+            public Optional<List<LastTerm>> lastTerms() {
+                return Optional.empty();
+            }
         }
 
         private List<Entry> read() {
@@ -102,7 +166,7 @@ class PageTest {
         Page page = new Page(
                 new Counted(),
                 new Site("default", "a test", permit, "Switch it on.", permit, "Switch it on."),
-                new Watch.Pace(pause, pause, linger));
+                new Watch.Pace(pause, isStore ? NEVER : pause, linger));
         pages.add(page);
         return page;
     }
@@ -203,6 +267,21 @@ class PageTest {
                         "stop billing --job invoices",
                         "acknowledge billing --job invoices",
                         "drain b");
+        await().atMost(PATIENCE).until(() -> readings.get() > 1);
+    }
+
+    @Test
+    void on_a_store_that_does_not_change_the_picture_stays_current_and_only_a_request_brings_new_readings() {
+        isStore = true;
+        Page page = page(Permit.ON, Duration.ofMillis(10), NEVER);
+        JsonNode first = state(page).at("/at");
+        int before = glances.get();
+
+        await().atMost(PATIENCE).until(() -> glances.get() > before + 5 || readings.get() > 1);
+        assertThat(readings).hasValue(1);
+        assertThat(state(page).at("/at")).isNotEqualTo(first);
+
+        page.request("start", "relay", null, null);
         await().atMost(PATIENCE).until(() -> readings.get() > 1);
     }
 

@@ -122,6 +122,11 @@ public final class StoreDirectory implements KeyDirectory, LeasedDirectory {
     }
 
     @Override
+    public boolean isRollCallCostly() {
+        return true;
+    }
+
+    @Override
     public List<Duration> leases() {
         return list().values().stream()
                 .filter(record ->

@@ -1,0 +1,48 @@
+package dev.highlander.page.internal;
+
+import dev.highlander.lock.KeyDirectory.Entry;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Decides whether the last reading still stands, so that the nodes need not be asked. This class has no threads, no I/O and no clock. */
+final class Lull {
+    /** A child starts or stops a moment after its key has moved, and only its node can tell that. */
+    private static final int READINGS_AFTER_A_MOVE = 3;
+
+    /** The stored facts that say which node should run what. */
+    record Roles(Set<Entry> keys, List<String> nodes, Optional<Map<String, String>> notes) {}
+
+    private final Duration longest;
+    private @Nullable Roles roles;
+    private Map<String, String> jobs = Map.of();
+    private int readingsDue = 1;
+    private long readAt;
+
+    Lull(Duration longest) {
+        this.longest = longest;
+    }
+
+    /** A request or an outage may have changed something that is not stored. */
+    void end() {
+        readingsDue = READINGS_AFTER_A_MOVE;
+    }
+
+    /** If this returns false, the caller must read. {@code storedJobs} are the records of the jobs. */
+    boolean lasts(Roles storedRoles, Map<String, String> storedJobs, long now) {
+        if (roles != null && !roles.equals(storedRoles)) {
+            end();
+        }
+        if (readingsDue == 0 && jobs.equals(storedJobs) && now - readAt < longest.toNanos()) {
+            return true;
+        }
+        roles = storedRoles;
+        jobs = storedJobs;
+        readingsDue = Math.max(0, readingsDue - 1);
+        readAt = now;
+        return false;
+    }
+}

@@ -1,0 +1,37 @@
+package dev.highlander.page.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.page.internal.Lull.Roles;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class LullTest {
+    private final Lull lull = new Lull(Duration.ofSeconds(15));
+
+    @Test
+    void the_nodes_are_asked_now_and_then_although_nothing_stored_changes() {
+        assertThat(secondsOfReadings(0, 40, "a", "idle")).containsExactly(0, 15, 30);
+    }
+
+    @Test
+    void a_run_gets_one_reading_and_a_new_node_gets_several() {
+        secondsOfReadings(0, 5, "a", "idle");
+
+        assertThat(secondsOfReadings(5, 10, "a", "running")).containsExactly(5);
+        assertThat(secondsOfReadings(10, 20, "b", "running")).containsExactly(10, 11, 12);
+    }
+
+    private List<Integer> secondsOfReadings(int from, int until, String node, String job) {
+        Roles roles = new Roles(Set.of(), List.of(node), Optional.empty());
+        return IntStream.range(from, until)
+                .filter(second -> !lull.lasts(roles, Map.of("job", job), second * 1_000_000_000L))
+                .boxed()
+                .toList();
+    }
+}
