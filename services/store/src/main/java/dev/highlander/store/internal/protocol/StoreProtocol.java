@@ -32,14 +32,16 @@ public class StoreProtocol {
     private final Holds holds;
     private final Mail mail = new Mail();
 
+    /** Events of an earlier view may still arrive, and would mix old keys with new heartbeats. So each names its view. */
     private long viewNumber;
+
     private long followAt;
     private long followedAt;
     private boolean isListing;
     private boolean hasListed;
 
     private @Nullable Life life;
-    /** Runs that have ended, and are not yet marked as over. */
+    /** Lives that have ended, and are not yet marked as over. */
     private final List<Life> ended = new ArrayList<>();
 
     private long createAt;
@@ -134,6 +136,7 @@ public class StoreProtocol {
             isListing = false;
             hasListed = true;
             if (life != null) {
+                // A list that began before the creation may lack the life, although it exists.
                 life.isListed = life.precedesList;
             }
         }
@@ -173,7 +176,10 @@ public class StoreProtocol {
         }
     }
 
-    /** Answers a write. {@code result} is empty for a conflict, a deletion, and a write of a batch. */
+    /**
+     * Answers a write. {@code result} is empty for a conflict, a deletion, and a write of a batch. A reply extends no hold (rule 3),
+     * because it does not say whether somebody has deleted or edited a key meanwhile.
+     */
     public void replied(Action.Write write, Optional<Item> result, long now) {
         actions.replied(write.name(), now);
         Life present = life;
@@ -239,6 +245,7 @@ public class StoreProtocol {
 
     // Decisions.
 
+    /** Ends what has expired before it extends or takes anything, because the process may have been frozen since the last step. */
     public List<Action> step(Moment now) {
         actions.beginStep(now.at());
         holds.expire(now);
@@ -273,6 +280,10 @@ public class StoreProtocol {
         }
     }
 
+    /**
+     * Rule 1: each life has a new id, so a late write of an earlier life can never pass for one of its own. It begins only while the view
+     * works, because nothing else could confirm it.
+     */
     private void begin(Moment now) {
         if (hasListed && !isListing && followAt == NEVER && needsLife() && actions.hasCome(createAt, now.at())) {
             Life next = new Life(ids.get(), now);
@@ -302,27 +313,40 @@ public class StoreProtocol {
             confirm(present, reading, now);
             holds.check(present, now);
         } else if (reading != null && reading.isOver()) {
+            // Any node may take the keys of this life now, so none is taken back.
             holds.loseAll(Loss.REVOKED);
             end(present, now);
         } else if (reading != null || present.confirmed != null || present.isListed) {
+            // Rule 12: the record is lost. Others must wait for a stand-in, which leaves time to take the keys back in
+            // a new life.
             holds.missAll(now);
             end(present, now);
         }
     }
 
+    /**
+     * Rule 4: a life that was unconfirmed for a lease ends for good, even if a view confirms it later, because another node may be taking
+     * its keys by then.
+     */
     boolean hasExpired(Life present, Moment now) {
         Moment from = present.confirmed == null ? present.began : present.confirmed;
         return actions.hasCome(from.deadBy(rules.lease().nanos(), now.leap()), now.at());
     }
 
+    /** A record of another birth is a copy or a stand-in (rule 8), so its name alone proves nothing. */
     boolean isAlive(Life present, Reading reading) {
         return present.isRecordOf(reading);
     }
 
+    /**
+     * Rule 3: trust counts from the sending of the heartbeat that the view shows. Other nodes can't have seen that version earlier, so
+     * their wait ends after this trust, however late the view arrives.
+     */
     private void confirm(Life present, Reading reading, Moment now) {
         long written = reading.content().written();
         Item latest = present.latest;
         Moment sent = writes.sent(reading);
+        // The next heartbeat must name the stored version, which only the view knows after a lost reply or an edit.
         if (latest != null
                 && (written >= latest.content().written() || (sent == null && reading.seenAt() >= followedAt))) {
             present.latest = reading.item();
@@ -347,6 +371,10 @@ public class StoreProtocol {
         followAt = needsLife() ? Math.min(followAt, now.at()) : followAt;
     }
 
+    /**
+     * Sends the heartbeat first (rule 2), because all holds rest on it, and only one at a time, because each names the version of the one
+     * before.
+     */
     private void act(Life present, Item latest, Moment now) {
         boolean isBeatDue = actions.hasCome(mail.isPending() ? present.textsAt : present.beatAt, now.at());
         if (isBeatDue && !actions.isWriting(present.name)) {
@@ -360,6 +388,8 @@ public class StoreProtocol {
         if (!mail.isPending() && !overFrees) {
             keys.release(present, now);
         }
+        // Without a recent heartbeat of this node, the view may be what stands still, and a new child would have to
+        // stop at once.
         if (isReady && !isClosing && !identity.isVisitor()) {
             tendOthers(present, now);
             if (mayTake) {
@@ -373,7 +403,11 @@ public class StoreProtocol {
         }
     }
 
-    /** Marks lives that stand still as over, and deletes those that nobody needs. No deletion can make a second copy. */
+    /**
+     * Marks lives that stand still as over (rule 7). The wait counts from this node's receipt of a version, so it compares no clocks, and
+     * the write names that version, so it fails if a heartbeat has followed. Also deletes the lives that nobody needs (rule 9). That may
+     * rely on the wall clock, because a missing life frees no key.
+     */
     private void tendOthers(Life present, Moment now) {
         for (Reading other : view.lives()) {
             if (other.name().equals(present.name)) {
@@ -395,7 +429,10 @@ public class StoreProtocol {
         }
     }
 
-    /** Marks each own life that has ended as over, once its children are down. */
+    /**
+     * Rule 4: marks each own life that has ended as over, but only once its children are down, because other nodes then take its keys
+     * without a wait.
+     */
     private void markEnded(Moment now) {
         for (Life old : List.copyOf(ended)) {
             Reading reading = view.get(old.name);
@@ -416,6 +453,7 @@ public class StoreProtocol {
         }
     }
 
+    /** Rule 14: a hold that is being taken back counts for its earlier lives too, because its key may still name one of them. */
     boolean isDown(Life old) {
         return !holds.restOn(old);
     }
