@@ -5,6 +5,7 @@ import com.mongodb.WriteConcern;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
+import com.mongodb.connection.ClusterConnectionMode;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.internal.thread.Untraced;
 import dev.highlander.lock.Condition.Problem;
@@ -95,7 +96,8 @@ final class Deployment implements AutoCloseable {
         if (link == null) {
             MongoClient open = open();
             BsonDocument hello = greet(open);
-            warning = problems.admit(hello);
+            warning = problems.admit(
+                    hello, open.getClusterDescription().getConnectionMode() == ClusterConnectionMode.MULTIPLE);
             // With "majority", a standalone server does not wait for its journal, even if the write asks for that.
             WriteConcern servers = hello.containsKey("setName") ? WriteConcern.MAJORITY : WriteConcern.W1;
             var documents = open.getDatabase(url.database).getCollection(collection, BsonDocument.class);

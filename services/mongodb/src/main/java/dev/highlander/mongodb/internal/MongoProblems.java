@@ -6,6 +6,7 @@ import com.mongodb.MongoIncompatibleDriverException;
 import com.mongodb.MongoSecurityException;
 import com.mongodb.MongoServerException;
 import com.mongodb.MongoSocketException;
+import com.mongodb.MongoSocketReadTimeoutException;
 import com.mongodb.MongoTimeoutException;
 import com.mongodb.connection.ServerDescription;
 import dev.highlander.lock.Condition.Problem;
@@ -41,7 +42,7 @@ final class MongoProblems {
     }
 
     /** Throws unless the server that has answered {@code hello} can keep locks. Returns a warning about it. */
-    Optional<Problem> admit(BsonDocument hello) {
+    Optional<Problem> admit(BsonDocument hello, boolean driverSeeksPrimary) {
         if (MongoUrl.IMITATION.matcher(Documents.text(hello, "me")).find()) {
             throw unsupported("is Cosmos DB or DocumentDB");
         }
@@ -52,6 +53,13 @@ final class MongoProblems {
             throw unsupported("is older than 5.0, or only imitates MongoDB");
         }
         if (!BsonBoolean.TRUE.equals(hello.get("isWritablePrimary"))) {
+            if (driverSeeksPrimary) {
+                throw outage(
+                        "UNAVAILABLE",
+                        "has a primary that has just stepped down",
+                        "If this lasts, check rs.status().",
+                        null);
+            }
             String set = Documents.text(hello, "setName");
             throw refusal(
                     REPLICA,
@@ -123,8 +131,9 @@ final class MongoProblems {
             return outage(
                     "NO_MAJORITY",
                     "has no primary that answers and reaches a majority in time",
-                    "If this outlasts an election, check rs.status().",
-                    failure);
+                    "If this outlasts an election, check rs.status() for members that are down or lag behind."
+                            + " Use a lease of at least five times the longest replication lag.",
+                    asTimeoutIfLate(failure));
         }
         Throwable reason = servers.stream()
                 .<Throwable>flatMap(server -> Stream.ofNullable(server.getException()))
@@ -137,12 +146,22 @@ final class MongoProblems {
                     "has a certificate that is not trusted: " + root.getMessage(),
                     "Give tlsCAFile or the SSL bundle the certificate of its authority, and use a host name that the certificate has.");
         }
-        boolean isLate = reason instanceof TimeoutException || reason instanceof MongoTimeoutException;
         return outage(
                 "UNREACHABLE",
-                isLate ? "did not answer in time" : "is unreachable: " + root,
+                isLate(reason) ? "did not answer in time" : "is unreachable: " + root,
                 "Check the address, the option replicaSet, and whether the server expects TLS or a client certificate.",
-                failure);
+                asTimeoutIfLate(reason));
+    }
+
+    private static boolean isLate(Throwable failure) {
+        return failure instanceof TimeoutException
+                || failure instanceof MongoTimeoutException
+                || failure instanceof MongoSocketReadTimeoutException;
+    }
+
+    /** See {@link StoreException#outage}. */
+    private static Throwable asTimeoutIfLate(Throwable failure) {
+        return isLate(failure) ? new TimeoutException().initCause(failure) : failure;
     }
 
     private static Stream<Throwable> causes(Throwable failure) {

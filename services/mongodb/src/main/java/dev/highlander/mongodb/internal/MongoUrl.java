@@ -40,6 +40,9 @@ final class MongoUrl {
     /** The other drivers and the shell have this option, but the Java driver does not. */
     private static final Pattern CA_FILE = Pattern.compile("(?i)(?<=[?&])tlsCAFile=([^&]*)&?");
 
+    /** The Java driver ignores this option, and the server then only closes the connection. */
+    private static final Pattern KEY_FILE = Pattern.compile("(?i)[?&;]tlsCertificateKeyFile=");
+
     /** The host names of Cosmos DB and DocumentDB, which speak the protocol but have other read concerns. */
     static final Pattern IMITATION =
             Pattern.compile("(?i)\\.((cosmos|documents)\\.azure|docdb(-elastic)?\\.amazonaws)\\.");
@@ -63,6 +66,11 @@ final class MongoUrl {
             throw new IllegalArgumentException(
                     "The URL of MongoDB can't be read. Write it as mongodb://user:password@host:27017/database,"
                             + " and escape each of @ : / ? % in a password or an option, as %40 for an @.");
+        }
+        if (ownTls == null && KEY_FILE.matcher(given.url()).find()) {
+            throw new IllegalArgumentException(
+                    "The URL of MongoDB has the option tlsCertificateKeyFile, which the Java driver lacks."
+                            + " Remove it, and give the client certificate to MongoLocks.connect(settings, sslContext) or to an SSL bundle of Spring Boot.");
         }
         Matcher caFile = CA_FILE.matcher(given.url());
         tls = ownTls == null && caFile.find() ? trusting(caFile.group(1)) : ownTls;
@@ -117,6 +125,7 @@ final class MongoUrl {
                 .writeConcern(WriteConcern.MAJORITY.withJournal(true))
                 .retryWrites(false)
                 .retryReads(false)
+                .compressorList(List.of()) // zstd and snappy need libraries that may be missing
                 .timeout(millis, TimeUnit.MILLISECONDS)
                 .applyToConnectionPoolSettings(
                         pool -> pool.minSize(0).maxSize(0).maxConnectionIdleTime(1, TimeUnit.MINUTES))

@@ -12,9 +12,13 @@ import org.junit.jupiter.api.Test;
 /** The answers to {@code hello} of servers that are too expensive to start, or not available. */
 class MongoProblemsTest {
     private static Optional<Problem> admit(String difference) {
+        return admit(difference, false);
+    }
+
+    private static Optional<Problem> admit(String difference, boolean driverSeeksPrimary) {
         BsonDocument hello = BsonDocument.parse("{isWritablePrimary: true, maxWireVersion: 13, topologyVersion: {}}");
         hello.putAll(BsonDocument.parse(difference));
-        return new MongoProblems(Fixture.url("mongodb://a/shop")).admit(hello);
+        return new MongoProblems(Fixture.url("mongodb://a/shop")).admit(hello, driverSeeksPrimary);
     }
 
     private static Problem refusal(String difference) {
@@ -47,5 +51,12 @@ class MongoProblemsTest {
         assertThat(admit("{setName: 'main'}")).isEmpty();
         assertThat(admit("{setName: 'main', arbiters: ['c:1']}").map(Problem::code))
                 .contains("ARBITER");
+    }
+
+    @Test
+    void a_primary_that_steps_down_after_the_driver_has_chosen_it_is_no_refusal() {
+        assertThat(Fixture.failure(() -> admit("{isWritablePrimary: false, setName: 'main'}", true))
+                        .isRefusal())
+                .isFalse();
     }
 }

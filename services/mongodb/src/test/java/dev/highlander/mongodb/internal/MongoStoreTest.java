@@ -12,9 +12,12 @@ import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Updates;
 import dev.highlander.embedded.MongoServer;
 import dev.highlander.embedded.ServerCertificate;
+import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
 import dev.highlander.spi.OutputStore;
+import dev.highlander.spi.Visitors;
 import dev.highlander.store.spi.Content;
 import dev.highlander.store.spi.Item;
 import dev.highlander.store.spi.Store;
@@ -184,6 +187,27 @@ class MongoStoreTest {
             server.command("{configureFailPoint: 'pauseJournalFlusherBeforeFlush', mode: 'off'}");
         }
         assertThat(storeOf("node").list("volatile")).hasSize(1);
+    }
+
+    @Test
+    void a_compressor_needs_no_library() {
+        assertThat(store(url("node") + "&compressors=zstd", PATIENCE).list("empty"))
+                .isEmpty();
+    }
+
+    @Test
+    void a_first_request_that_times_out_is_no_problem_but_a_second_one_is() throws InterruptedException {
+        assertThat(firstConditionAfterSlowReads(1).problem()).isEmpty();
+        assertThat(firstConditionAfterSlowReads(2).problem()).isPresent();
+    }
+
+    private static Condition firstConditionAfterSlowReads(int reads) throws InterruptedException {
+        String maxTimeExpired = "{failCommands: ['find'], errorCode: 50, appName: 'slow'}";
+        server.command(
+                "{configureFailPoint: 'failCommand', mode: {times: %d}, data: %s}".formatted(reads, maxTimeExpired));
+        try (Locks locks = Fixture.openForContract(url("node") + "&appName=slow", "a", Namespace.DEFAULT)) {
+            return Visitors.firstCondition(locks);
+        }
     }
 
     @Test

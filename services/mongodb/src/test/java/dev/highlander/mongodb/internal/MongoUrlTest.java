@@ -75,4 +75,11 @@ class MongoUrlTest {
         assertThat(settings.getTimeout(TimeUnit.SECONDS)).isEqualTo(3);
         assertThat(settings.getConnectionPoolSettings().getMaxSize()).isZero();
     }
+
+    @Test
+    void a_file_with_a_client_certificate_is_refused_by_name() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> url("mongodb://a/shop?tls=true&tlsCertificateKeyFile=me.pem"))
+                .withMessageContaining("tlsCertificateKeyFile");
+    }
 }

@@ -20,7 +20,10 @@ public final class StoreException extends LocksUnavailableException {
         this.pause = pause;
     }
 
-    /** The store can't be reached, or did not answer in time. */
+    /**
+     * The store can't be reached, or did not answer in time. If {@code cause} is a {@link java.util.concurrent.TimeoutException}, a node
+     * that is starting tries once more before it reports the problem, because its first requests also load the client.
+     */
     public static StoreException outage(Problem problem, @Nullable Throwable cause) {
         return new StoreException(problem, false, Duration.ZERO, cause);
     }

@@ -82,7 +82,7 @@ final class StoreSession {
         this.store = store;
         this.rules = rules;
         this.time = time;
-        this.troubles = new Troubles(site.name());
+        this.troubles = new Troubles(site.name(), identity.isVisitor());
         this.server = site.server();
         this.protocol = new StoreProtocol(
                 rules, identity, () -> UUID.randomUUID().toString().replace("-", ""));

@@ -7,11 +7,13 @@ import dev.highlander.time.DurationText;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,11 +32,16 @@ final class Troubles {
     private final String where;
     private final Map<Kind, StoreException> failures = new EnumMap<>(Kind.class);
     private final Map<String, Problem> shortLeases = new TreeMap<>();
+    /** The kinds of which no request has ended yet. The first one loads classes and connects, so it may time out on a healthy server. */
+    private final Set<Kind> mayBeSlow;
+
     private List<Problem> warnings = List.of();
     private boolean wasReady;
 
-    Troubles(String where) {
+    /** A visitor gets no second try, because its requests have a longer limit, and somebody waits for its answer. */
+    Troubles(String where, boolean isVisitor) {
         this.where = where;
+        this.mayBeSlow = isVisitor ? EnumSet.noneOf(Kind.class) : EnumSet.allOf(Kind.class);
     }
 
     /** Any error of a store counts as an outage, even one that its author did not expect. */
@@ -50,11 +57,16 @@ final class Troubles {
     }
 
     void note(Kind kind, @Nullable Throwable failure) {
+        boolean isFirst = mayBeSlow.remove(kind) && !wasReady;
         if (failure == null) {
             failures.remove(kind);
             return;
         }
         StoreException next = explain(failure);
+        if (isFirst && next.getCause() instanceof TimeoutException) {
+            LOG.log(Level.INFO, "A first request to {0} has timed out. Highlander tries again.", where);
+            return;
+        }
         if (failures.values().stream()
                 .noneMatch(known -> known.problem().code().equals(next.problem().code()))) {
             LOG.log(Level.WARNING, "{0}", next.problem());
