@@ -20,6 +20,9 @@ class TallyMachine implements ReservationAction.Answers {
         static final Memory NONE = new Memory(WaitTally.NONE, 0);
     }
 
+    /** Differs from the hash of each text, so the next wait distrusts the stored tally too. */
+    private static final String NO_TEXT = "reverted";
+
     private final Reserving term;
     private long now;
 
@@ -29,8 +32,8 @@ class TallyMachine implements ReservationAction.Answers {
     private long at;
     private long reservingToken;
 
-    /** The last term in which this process has waited before; zero if there is none. */
-    private final long lastOwnWait;
+    /** The last term in which this process has waited before; zero if there is none, or once this term has stored its tally. */
+    private long lastOwnWait;
 
     /** Whether this process has seen another text of the same reservation, which a failover may have taken back. */
     private boolean mayHaveReverted;
@@ -110,6 +113,8 @@ class TallyMachine implements ReservationAction.Answers {
 
     @Override
     public void written() {
+        mayHaveReverted = false;
+        lastOwnWait = 0;
         answered(true);
     }
 
@@ -130,7 +135,7 @@ class TallyMachine implements ReservationAction.Answers {
             return List.of();
         }
         isAsking = true;
-        return List.of(isKnown ? write(memory().tally.text()) : new ReadTally());
+        return List.of(isKnown ? write(tally(hash, stood).text()) : new ReadTally());
     }
 
     /** A living holder renews more often than once a lease, so waiting for it costs only one write. */
@@ -169,6 +174,10 @@ class TallyMachine implements ReservationAction.Answers {
 
     /** True only as long as this term has not started. */
     Memory memory() {
-        return new Memory(new WaitTally(hash, Duration.ofNanos(stood), first, term.token(), previous), at);
+        return new Memory(mayHaveReverted ? tally(NO_TEXT, 0) : tally(hash, stood), at);
+    }
+
+    private WaitTally tally(String ofText, long nanos) {
+        return new WaitTally(ofText, Duration.ofNanos(nanos), first, term.token(), previous);
     }
 }

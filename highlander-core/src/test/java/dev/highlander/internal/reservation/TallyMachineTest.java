@@ -83,6 +83,8 @@ class TallyMachineTest {
         wait = waitWith(
                 new Memory(new WaitTally(SharedRecord.nameOf(RENEWED), Duration.ZERO, 8, 8, 5), 80 * SECOND), 0);
         read(100, RESERVED);
+        wait = waitWith(wait.tally.memory(), 0); // this hold is lost too, before it has replaced the stored tally
+        read(100, RESERVED);
 
         wait.tally.found(tally(45, 8, 8, 5).text());
 
