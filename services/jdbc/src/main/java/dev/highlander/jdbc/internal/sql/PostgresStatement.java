@@ -37,13 +37,14 @@ final class PostgresStatement {
             }
             Method setThreshold = DRIVER.getMethod("setPrepareThreshold", int.class);
             Method forceBinary = driver.getClass().getMethod("setForceBinary", boolean.class);
+            Object wasForced = driver.getClass().getMethod("getForceBinary").invoke(driver);
             forceBinary.invoke(driver, false);
             setThreshold.invoke(driver, 0);
             try {
                 return connection.createStatement();
             } finally {
                 setThreshold.invoke(driver, threshold);
-                forceBinary.invoke(driver, true);
+                forceBinary.invoke(driver, wasForced);
             }
         } catch (ReflectiveOperationException e) {
             throw new SQLException(

@@ -39,7 +39,9 @@ public final class Query {
         PgConnection driver = connection.unwrap(PGConnection.class) instanceof PgConnection own
                 ? own
                 : connection.unwrap(PgConnection.class);
-        driver.getQueryExecutor().setPreferQueryMode(PreferQueryMode.EXTENDED);
+        if (driver.getPreferQueryMode() != PreferQueryMode.EXTENDED) { // old drivers lack the setter
+            driver.getQueryExecutor().setPreferQueryMode(PreferQueryMode.EXTENDED);
+        }
         driver.setForceBinary(false);
         if (driver.getPrepareThreshold() < 0) {
             driver.setPrepareThreshold(1);
