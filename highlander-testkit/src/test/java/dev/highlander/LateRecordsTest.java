@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.JobStatus;
+import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.job.Schedule;
 import dev.highlander.testkit.ManualTime;
 import java.time.Instant;
@@ -58,6 +59,36 @@ class LateRecordsTest {
                 .hasSizeGreaterThan(650)
                 .doesNotHaveDuplicates()
                 .endsWith(ticks.get(0).plusSeconds(ticks.size() - 1));
+    }
+
+    @Test
+    void a_successor_asks_for_a_last_record_that_has_not_arrived() {
+        AtomicInteger backups = new AtomicInteger();
+        JobSpec backup = JobSpec.of("backup", Schedule.fixedRate(ofHours(24)), run -> backups.incrementAndGet());
+        Highlander holder = start("a", backup);
+        start("b", backup);
+        holder.singletons().get(0).listen(change -> holder.singletons().get(0).stepDown(ofHours(1)));
+        locks.loses = text -> text.startsWith("job ") && terms.get() < 2;
+
+        locks.store.storeJobRecords(true);
+        time.advance(ofMinutes(10));
+
+        assertThat(terms).hasValue(2);
+        assertThat(backups).hasValue(1);
+    }
+
+    @Test
+    void the_renewal_takes_no_due_tick_from_a_job_that_runs_none_late() {
+        locks.store.storeJobRecords(false);
+        Highlander node = Highlander.with(locks.open("a")).withoutShutdownHook();
+        node.schedule(JobSpec.of("bridged", Schedule.fixedRate(ofSeconds(7)), run -> {})
+                .withoutLateTicks());
+        time.advance(ofSeconds(30));
+
+        locks.store.storeJobRecords(true);
+        time.advance(ofMinutes(2));
+
+        assertThat(node.jobs()).allMatch(job -> job.stored() && job.counts().getOrDefault(Outcome.MISSED, 0L) == 0);
     }
 
     @Test

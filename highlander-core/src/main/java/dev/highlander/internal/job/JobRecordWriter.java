@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -64,8 +65,18 @@ final class JobRecordWriter {
             if (reading.text.isEmpty()) {
                 storage.ask(List.of(job));
             }
-            then.accept(told().orElseGet(() ->
+            Runnable answer = () -> then.accept(told().orElseGet(() ->
                     new Found(true, handedOver().or(() -> job.latestOf(expected)), reading.former, reading.restored)));
+            if (isStored()
+                    && expected.isEmpty()
+                    && job.told().isPresent()
+                    && handedOver().isEmpty()) {
+                storage.ask(List.of(job)); // the key may have been quicker than the last text of its holder
+                long patience = TimeUnit.MILLISECONDS.toNanos(job.during(term).answer());
+                storage.agenda().at(storage.locks().time().nanos() + patience, answer);
+            } else {
+                answer.run();
+            }
         });
     }
 

@@ -38,6 +38,9 @@ public final class JobStorage {
     private static final long RETRY_NANOS = 500_000_000L;
     private static final long ABSENT_FOR_NANOS = 10_000_000_000L;
 
+    /** Later looks for a missing store are rarer, because each one may leave a refusal in the log of the database. */
+    private static final int EAGER_LOOKS = 30;
+
     private final Locks locks;
     private final Agenda agenda;
     private final GoneJobs gone;
@@ -46,6 +49,7 @@ public final class JobStorage {
     // Used on the agenda.
     private final JobQueue<JobRunner> queue = new JobQueue<>();
     private boolean wasBehind;
+    private long looks;
 
     // Guarded by this.
     private final Deque<Runnable> urgent = new ArrayDeque<>();
@@ -174,7 +178,8 @@ public final class JobStorage {
     /** Looks for a missing store until it appears, as after a grant. */
     private void lookAgain() {
         if (!stored) {
-            agenda.at(Time.plus(locks.time().nanos(), ABSENT_FOR_NANOS), () -> submit(false, this::lookQuietly));
+            long pause = ++looks <= EAGER_LOOKS ? ABSENT_FOR_NANOS : 6 * ABSENT_FOR_NANOS;
+            agenda.at(Time.plus(locks.time().nanos(), pause), () -> submit(false, this::lookQuietly));
         }
     }
 

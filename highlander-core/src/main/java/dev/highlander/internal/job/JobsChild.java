@@ -136,11 +136,11 @@ final class JobsChild implements Child {
         }
     }
 
-    /** Lets the next term use a store that has appeared meanwhile, unless a new term would start a schedule again. */
+    /** Lets the next term use a store that has appeared meanwhile. */
     private void renewIfIdle() {
         if (storage.hasComeLate()
                 && jobs.stream().anyMatch(OpenJob::missesStore)
-                && jobs.stream().noneMatch(job -> job.spec().schedule().isAnewEachTerm())
+                && jobs.stream().allMatch(OpenJob::bearsNewTerm)
                 && mayLeave()) {
             isLeaving = true;
             jobs.get(0).renewTerm();

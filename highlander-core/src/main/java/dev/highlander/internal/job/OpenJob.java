@@ -302,6 +302,11 @@ public final class OpenJob {
         renewal = stepDown;
     }
 
+    /** Whether a new term would now neither start the schedule again nor drop a tick that is due. */
+    boolean bearsNewTerm() {
+        return !spec.schedule().isAnewEachTerm() && (spec.runsLateTicks() || shown.due() > now());
+    }
+
     void renewTerm() {
         JobLog.renews(label());
         renewal.run();

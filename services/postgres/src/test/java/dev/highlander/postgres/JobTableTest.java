@@ -570,4 +570,16 @@ final class JobTableTest {
     private List<String> schemas() throws SQLException {
         return database.ask("select schemaname from pg_tables where tablename = 'highlander_jobs'");
     }
+
+    @Test
+    void a_neighbour_does_not_take_the_place_of_a_table_that_its_owner_has_dropped() throws Exception {
+        mayCreateIn("public");
+        create("public");
+        JobRecords records = ready(node()).jobRecords();
+        assertThat(records.absence()).isPresent();
+
+        database.execute("drop table highlander_jobs");
+
+        assertThat(records.absence()).map(Problem::code).contains("JOBS_MISSING");
+    }
 }

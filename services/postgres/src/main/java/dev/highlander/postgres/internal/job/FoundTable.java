@@ -50,6 +50,9 @@ final class FoundTable {
     private final long lockMillis;
     private @Nullable TableAccess found;
 
+    /** Set once this node has met a table that it may not use. If it created the next one, that table's owner could not. */
+    private volatile boolean isNeighbour;
+
     interface Use<T> {
         T of(String table) throws SQLException;
     }
@@ -138,13 +141,18 @@ final class FoundTable {
     }
 
     private boolean mayCreate(TableAccess access) {
-        return !access.exists() && access.creates() && !visitor;
+        return !access.exists() && access.creates() && !visitor && !isNeighbour;
     }
 
     private Problem unusable(TableAccess access, boolean hasLedger) {
-        return access.exists()
-                ? denied(access, hasLedger)
-                : missing(access, visitor ? "." : ", and the role " + access.role() + " may not create it.");
+        if (access.exists()) {
+            isNeighbour = !hasLedger;
+            return denied(access, hasLedger);
+        }
+        String why = access.creates()
+                ? ", and until its restart this node leaves it to the role that owned the last one."
+                : ", and the role " + access.role() + " may not create it.";
+        return missing(access, visitor ? "." : why);
     }
 
     private Problem denied(TableAccess access, boolean hasLedger) {
