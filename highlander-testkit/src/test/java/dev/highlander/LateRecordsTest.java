@@ -11,6 +11,7 @@ import dev.highlander.job.JobSpec;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.job.Schedule;
+import dev.highlander.lock.Condition.Problem;
 import dev.highlander.testkit.ManualTime;
 import java.time.Instant;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that can store their records only later, as after a grant, in virtual time. */
@@ -40,6 +42,24 @@ class LateRecordsTest {
         node.start(node.jobs("shop", relay, other));
         time.advance(ofSeconds(30));
         return node;
+    }
+
+    @Test
+    void a_standby_that_awaits_its_grant_does_not_claim_that_a_tick_has_not_begun() {
+        locks.denials.put("b", new Problem("PRIVILEGE", "The role lacks a right.", "Grant it."));
+        for (String name : List.of("a", "b")) {
+            Highlander node = Highlander.with(locks.open(name)).withoutShutdownHook();
+            node.start(node.jobs("shop", relay));
+        }
+
+        List<String> warnings = JobLines.in(Level.WARNING, () -> time.advance(ofMinutes(10)));
+
+        assertThat(ticks).hasSizeGreaterThan(590);
+        assertThat(warnings)
+                .filteredOn(line -> line.contains("overdue"))
+                .singleElement()
+                .asString()
+                .contains("may be overdue", "Grant it.");
     }
 
     @Test

@@ -69,6 +69,9 @@ final class SharedLocks {
     /** Has the records of jobs that all nodes share, and their switches. */
     final FakeLocks store;
 
+    /** Why the nodes with these names can't use the records. */
+    final Map<String, Condition.Problem> denials = new HashMap<>();
+
     private final Map<Key, Long> lastStarted = new HashMap<>();
     private long lastToken;
 
@@ -230,7 +233,8 @@ final class SharedLocks {
 
         @Override
         public JobRecords jobRecords() {
-            return store.jobRecords();
+            Condition.Problem denial = denials.get(node.name());
+            return denial == null ? store.jobRecords() : JobRecords.none(denial);
         }
 
         @Override

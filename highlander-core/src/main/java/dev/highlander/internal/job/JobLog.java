@@ -152,6 +152,13 @@ public final class JobLog {
                                                                 + ", whether that node has this job, and whether another job of the key hangs.")));
     }
 
+    static void mayBeOverdue(String job, String problem) {
+        warn(
+                job,
+                "may be overdue. This node can't read its record, so it may not know of runs on other nodes. "
+                        + problem);
+    }
+
     static void behind() {
         warn(
                 "This node is behind with its jobs, because more ticks are due than the lock service can record at once. They begin late,"

@@ -229,7 +229,11 @@ public final class NodeJobs {
                     && !isEnding(status)
                     && now >= remindAt.getOrDefault(job.id(), 0L)) {
                 remindAt.put(job.id(), Time.plus(now, REMINDER_NANOS));
-                JobLog.overdue(job.label(), status);
+                storage.problem()
+                        .filter(any -> !job.isHere())
+                        .ifPresentOrElse(
+                                why -> JobLog.mayBeOverdue(job.label(), why),
+                                () -> JobLog.overdue(job.label(), status));
             }
         }
 
