@@ -2,6 +2,7 @@ package dev.highlander.postgres;
 
 import dev.highlander.internal.access.LastTerm;
 import dev.highlander.internal.access.LeasedDirectory;
+import dev.highlander.internal.access.VisitorDirectory;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
@@ -22,7 +23,6 @@ import dev.highlander.postgres.internal.session.Query;
 import dev.highlander.postgres.internal.session.SessionConnection;
 import dev.highlander.postgres.internal.session.SessionConnection.Notification;
 import dev.highlander.postgres.internal.session.Sql;
-import dev.highlander.postgres.internal.session.VisitorDirectory;
 import dev.highlander.spi.Access;
 import dev.highlander.spi.TermHistory;
 import java.security.SecureRandom;

@@ -1,5 +1,6 @@
 package dev.highlander.postgres.internal.provider;
 
+import dev.highlander.internal.access.VisitorDirectory;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;
@@ -10,7 +11,6 @@ import dev.highlander.lock.Node;
 import dev.highlander.postgres.DatabaseUrl;
 import dev.highlander.postgres.PostgresBounds;
 import dev.highlander.postgres.PostgresLocks;
-import dev.highlander.postgres.internal.session.VisitorDirectory;
 import dev.highlander.spi.Access;
 import dev.highlander.spi.Explanation;
 import dev.highlander.spi.Listen;
