@@ -21,6 +21,7 @@ final class Lull {
     private Map<String, String> jobs = Map.of();
     private int readingsDue = 1;
     private long readAt;
+    private boolean wasComplete = true;
 
     Lull(Duration longest) {
         this.longest = longest;
@@ -31,12 +32,21 @@ final class Lull {
         readingsDue = READINGS_AFTER_A_MOVE;
     }
 
+    /** A silent node or a failed read may last only a moment, so the first such reading does not stand. */
+    void read(boolean isComplete) {
+        if (wasComplete && !isComplete) {
+            end();
+        }
+        wasComplete = isComplete;
+    }
+
     /** If this returns false, the caller must read. {@code storedJobs} are the records of the jobs. */
     boolean lasts(Roles storedRoles, Map<String, String> storedJobs, long now) {
         if (roles != null && !roles.equals(storedRoles)) {
             end();
         }
-        if (readingsDue == 0 && jobs.equals(storedJobs) && now - readAt < longest.toNanos()) {
+        long length = longest.toNanos() / (jobs.equals(storedJobs) ? 1 : 3); // frequent runs share a reading
+        if (readingsDue == 0 && now - readAt < length) {
             return true;
         }
         roles = storedRoles;

@@ -53,6 +53,7 @@ final class Memory {
 
     /** Returns the last picture, which the lock service has confirmed {@code now}. */
     Picture unchanged(Instant now) {
+        seen.values().forEach(terms -> terms.confirm(now));
         at = Optional.of(now);
         return picture();
     }

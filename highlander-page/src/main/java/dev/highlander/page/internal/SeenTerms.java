@@ -98,6 +98,13 @@ final class SeenTerms {
         }
     }
 
+    /** The lock service still shows the holders of the last reading. */
+    void confirm(Instant now) {
+        terms.stream()
+                .filter(term -> term.missedAt.isEmpty() && !term.isLost && now.isAfter(term.began))
+                .forEach(term -> term.lastAlive = Optional.of(now));
+    }
+
     private Optional<Seen> termOf(Holder holder, KeyDirectory.State state, Instant now) {
         if (state == KeyDirectory.State.HELD && holder.token().isEmpty()) { // its child has not started
             return Optional.empty();

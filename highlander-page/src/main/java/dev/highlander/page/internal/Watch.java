@@ -114,9 +114,12 @@ final class Watch implements AutoCloseable {
                     access = source.open();
                 }
                 Instant now = Instant.now();
-                return isUnchanged(access)
-                        ? memory.unchanged(now)
-                        : memory.add(NamespaceReader.read(access, false, source.own(), source.ownJobs()));
+                if (isUnchanged(access)) {
+                    return memory.unchanged(now);
+                }
+                Reading reading = NamespaceReader.read(access, false, source.own(), source.ownJobs());
+                lull.read(reading.gaps().isEmpty() && reading.nodes().silent().isEmpty());
+                return memory.add(reading);
             } catch (LocksUnavailableException | UnsupportedOperationException e) {
                 return memory.failed(String.valueOf(e.getMessage()), own());
             } catch (RuntimeException e) {

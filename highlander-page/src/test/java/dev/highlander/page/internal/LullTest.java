@@ -27,6 +27,22 @@ class LullTest {
         assertThat(secondsOfReadings(10, 20, "b", "running")).containsExactly(10, 11, 12);
     }
 
+    @Test
+    void frequent_runs_share_a_reading() {
+        assertThat(IntStream.range(0, 12).boxed())
+                .flatMap(second -> secondsOfReadings(second, second + 1, "a", "run " + second))
+                .containsExactly(0, 5, 10);
+    }
+
+    @Test
+    void an_incomplete_reading_is_repeated_but_not_for_ever() {
+        secondsOfReadings(0, 1, "a", "idle");
+        lull.read(false);
+        assertThat(secondsOfReadings(1, 5, "a", "idle")).containsExactly(1, 2, 3);
+        lull.read(false);
+        assertThat(secondsOfReadings(5, 10, "a", "idle")).isEmpty();
+    }
+
     private List<Integer> secondsOfReadings(int from, int until, String node, String job) {
         Roles roles = new Roles(Set.of(), List.of(node), Optional.empty());
         return IntStream.range(from, until)

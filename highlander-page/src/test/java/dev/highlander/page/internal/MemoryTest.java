@@ -299,4 +299,13 @@ class MemoryTest {
                 .map(KeyView::sameMachine)
                 .containsExactly(Optional.of("relay"), Optional.of("relay"));
     }
+
+    @Test
+    void a_term_lasts_until_the_last_glance_that_has_confirmed_it() {
+        read(0, running("a", 1, 0));
+        memory.unchanged(at(14));
+
+        assertThat(read(16, running("b", 2, 15)).keys().get(0).terms().get(1).ended())
+                .contains(at(14));
+    }
 }
