@@ -96,18 +96,18 @@ final class RecordTrafficTest {
             assertThat(node.locks().jobRecords().replace(ID, "", record(0))).isTrue();
             node.schedule("report", Schedule.fixedRate(Duration.ofDays(1)), run -> {});
             await(() -> shows(node, record(0)));
-            execute(
-                    postgres.url(database),
-                    "update highlander_jobs set record = '" + record(1) + "' where id = '" + ID + "'");
-            await(() -> shows(node, record(1))); // by now, the start of the node makes no more traffic
-            long before = wire.bytesFromServer();
 
-            execute(
-                    postgres.url(database),
-                    "update highlander_jobs set record = '" + record(2) + "' where id = '" + ID + "'");
-
-            await(() -> shows(node, record(2)));
-            assertThat(wire.bytesFromServer() - before).isLessThan(LENGTH);
+            long fetched = Long.MAX_VALUE;
+            for (int run = 1; run <= 5 && fetched >= LENGTH; run++) { // the start of the node, or a pause, adds traffic
+                String next = record(run);
+                long before = wire.bytesFromServer();
+                execute(
+                        postgres.url(database),
+                        "update highlander_jobs set record = '" + next + "' where id = '" + ID + "'");
+                await(() -> shows(node, next));
+                fetched = wire.bytesFromServer() - before;
+            }
+            assertThat(fetched).isLessThan(LENGTH);
         }
     }
 

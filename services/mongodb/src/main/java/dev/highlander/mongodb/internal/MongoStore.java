@@ -63,8 +63,9 @@ final class MongoStore implements Store, ReservingStore {
     @Override
     public Optional<Item> create(String shelf, String name, Content content) {
         BsonDocument next = Documents.newVersion(shelf, name, UUID.randomUUID().toString(), content);
+        Item item = Documents.item(next, Fingerprint.of(next));
         boolean isWritten = write(shelf, records -> Documents.unlessTaken(records, new InsertOneModel<>(next)));
-        return isWritten ? Optional.of(Documents.item(next, Fingerprint.of(next))) : Optional.empty();
+        return isWritten ? Optional.of(item) : Optional.empty();
     }
 
     @Override

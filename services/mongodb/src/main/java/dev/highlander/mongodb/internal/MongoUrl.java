@@ -117,15 +117,19 @@ final class MongoUrl {
     /** Overrides all options that safety or the lease depends on. For {@code mongodb+srv}, this waits for the name server. */
     MongoClientSettings clientSettings(Duration limit) {
         long millis = limit.toMillis();
+        ConnectionString url = new ConnectionString(text);
         MongoClientSettings.Builder builder = MongoClientSettings.builder()
                 .applicationName("highlander")
-                .applyConnectionString(new ConnectionString(text))
+                .applyConnectionString(url)
                 .readPreference(ReadPreference.primary())
                 .readConcern(ReadConcern.MAJORITY)
                 .writeConcern(WriteConcern.MAJORITY.withJournal(true))
                 .retryWrites(false)
                 .retryReads(false)
-                .compressorList(List.of()) // zstd and snappy need libraries that may be missing
+                // zstd and snappy need libraries that may be missing.
+                .compressorList(url.getCompressorList().stream()
+                        .filter(each -> each.getName().equals("zlib"))
+                        .toList())
                 .timeout(millis, TimeUnit.MILLISECONDS)
                 .applyToConnectionPoolSettings(
                         pool -> pool.minSize(0).maxSize(0).maxConnectionIdleTime(1, TimeUnit.MINUTES))

@@ -191,7 +191,7 @@ class MongoStoreTest {
 
     @Test
     void a_compressor_needs_no_library() {
-        assertThat(store(url("node") + "&compressors=zstd", PATIENCE).list("empty"))
+        assertThat(store(url("node") + "&compressors=zstd,zlib", PATIENCE).list("empty"))
                 .isEmpty();
     }
 

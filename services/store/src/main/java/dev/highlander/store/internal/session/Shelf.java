@@ -27,6 +27,8 @@ public sealed class Shelf implements JobRecords, KeyShelf, OutputStore.Source {
     /** Beyond this number, one list is cheaper than single reads. */
     private static final int MOST_SINGLE_READS = 3;
 
+    private static final int MOST_WRITTEN = 2000;
+
     private final Supplier<Store> store;
     private final Namespace namespace;
     private final String name;
@@ -154,6 +156,9 @@ public sealed class Shelf implements JobRecords, KeyShelf, OutputStore.Source {
         Optional<Item> next = old.isEmpty()
                 ? store.get().create(name, prefix + id, content)
                 : store.get().replace(name, old.get(), content);
+        if (written.size() >= MOST_WRITTEN) {
+            written.clear(); // jobs may come and go, and a miss costs only a read
+        }
         next.ifPresent(item -> written.put(id, item));
         return next.isPresent();
     }
