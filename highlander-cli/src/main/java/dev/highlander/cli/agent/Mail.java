@@ -85,8 +85,8 @@ public record Mail(String subject, String facts) {
     static Mail ofMove(Key shared, String from, String node) {
         String to = NodeNames.machineOf(node);
         return new Mail(shared + " has moved from " + from + " to " + to, """
-                The jobs of %1$s now run on %2$s, but the files that they have written are still on %3$s.
-                If one job needs the file of another, run the first one again, or move the jobs back:
+                The jobs of %1$s now run on %2$s. Files that they wrote on %3$s stay there.
+                If a job needs such a file, run the job that writes it again, or move the jobs back:
 
                   highlander move %4$s --to %5$s""".formatted(
                         shared, to, from, Sentences.word(shared), Sentences.word(from)));

@@ -132,7 +132,10 @@ class MailTest extends Agents {
                 .satisfiesExactlyInAnyOrder(
                         mail -> assertThat(mail.replace("=\n", "")).contains("] poll on a: failed\n", "once a day"),
                         mail -> assertThat(mail)
-                                .contains("] shop has moved from a to b\n", "highlander move shop --to a"));
+                                .contains(
+                                        "] shop has moved from a to b\n",
+                                        "Files that they wrote on a",
+                                        "highlander move shop --to a"));
     }
 
     private List<String> mails() throws IOException {

@@ -170,7 +170,10 @@ final class JobRules {
                     case RUNNING, SUCCEEDED, SKIPPED -> null;
                     case FAILED -> PROBLEM.of(last + " failed" + detail, KeyRules.readFailure(facts) + ". " + fix);
                     case TIMED_OUT ->
-                        PROBLEM.of(last + " timed out.", "Find out why it took so long, or raise its time limit.");
+                        PROBLEM.of(
+                                last + " timed out.",
+                                KeyRules.readFailure(facts) + ". If it rightly takes this long, raise its time limit. "
+                                        + fix);
                     case MISSED -> PROBLEM.of("The last tick" + of + " was missed" + detail, ifNeeded);
                     case LOST -> WARNING.of(last + " was lost" + detail, ifNeeded);
                     case UNKNOWN ->

@@ -221,6 +221,12 @@ class VerdictTest {
     }
 
     @Test
+    void a_timeout_names_the_commands_that_end_its_problem() {
+        assertThat(running().job(TIMED_OUT).verdict().concerns().toString())
+                .contains("Read its output", "time limit", "highlander start", "highlander acknowledge");
+    }
+
+    @Test
     void a_job_whose_run_outlasts_its_time_limit_is_not_told_to_get_one() {
         String advice = "give the job a time limit";
         Verdict unlimited = running().job("daily", true, 0, RUNNING).verdict();
