@@ -6,6 +6,7 @@ import dev.highlander.drills.NodeProcess;
 import dev.highlander.drills.judge.MachineClock;
 import dev.highlander.upgrade.Version;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -75,6 +76,14 @@ final class Drills {
         List<String> words = new ArrayList<>(List.of("agent", file.toString(), "-v", "--allow-visible-password"));
         words.addAll(List.of("--locks", url, "--namespace", namespace, "--node", node, "--connect-timeout", "0"));
         words.addAll(List.of("--output-directory", file.resolveSibling(node).toString()));
+        if (url.startsWith("jdbc:mariadb:")) {
+            URI driver = URI.create(org.mariadb.jdbc.Driver.class
+                    .getProtectionDomain()
+                    .getCodeSource()
+                    .getLocation()
+                    .toString());
+            words.addAll(List.of("--drivers", Path.of(driver).getParent().toString()));
+        }
         words.addAll(List.of(more));
         return version.command(words);
     }
