@@ -196,6 +196,15 @@
       <artifactId>highlander-jdbc</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.highlander</groupId>
+      <artifactId>highlander-mongodb</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.highlander</groupId>
+      <artifactId>highlander-page</artifactId>
+    </dependency>
 
     <dependency>
       <groupId>io.fabric8</groupId>

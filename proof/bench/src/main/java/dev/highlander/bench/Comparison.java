@@ -23,7 +23,7 @@ import org.apache.curator.test.TestingServer;
 /** The same faults on each rival: three JVMs, one server, the same job and the same judge. */
 final class Comparison {
     /** After this time without a sign of life each of them gives a holder up, unless it has its defaults. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Lease.DEFAULT.length();
 
     /** For how long whoever was frozen or cut off is watched after it is back. */
     static final long LOOK = 4_000_000_000L;

@@ -9,13 +9,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/** Prints how Highlander compares with others, how long a first handover takes, or what keys and decisions cost. */
+/** Prints how Highlander compares with others, how long a first handover takes, or what jobs, keys and decisions cost. */
 public final class Main {
     private static final String HELP = """
             usage: highlander bench [--rounds N [WORD...]]
                    highlander bench defaults [N [WORD...]]
                    highlander bench ticks [N [FAULT...]]
                    highlander bench outage
+                   highlander bench costs [WORD...]
                    highlander bench first [N [WORD...]]
                    highlander bench keys [N...]
                    highlander bench decisions [options of JMH]
@@ -23,8 +24,8 @@ public final class Main {
             Without a word it causes the same faults for several ways to run one job on three nodes. On Postgres:
             Highlander's locks and tables, a plain pg_advisory_lock, Spring Integration and ShedLock. On Kubernetes:
             Highlander and fabric8's elector. On Redis: Highlander and Spring Integration. Also Curator on a ZooKeeper,
-            and Pekko's cluster singleton. Each is told to give up a holder that has been silent for 2 s.
-            Up to five faults, each N times, 3 unless given; a round takes some ten minutes. Then it prints what the
+            and Pekko's cluster singleton. Each is told to give up a holder that has been silent for 10 s.
+            Up to five faults, each N times, 3 unless given; a round takes some 20 minutes. Then it prints what the
             judge found in the logs of all processes: medians of times, and the longest time for which two worked at
             once ("for good": until one was killed, after 4 s). With words, only the rows whose title contains one of
             them. The words stop, kill, freeze, cut and restart choose faults instead.
@@ -39,6 +40,10 @@ public final class Main {
             outage: stops Postgres for 60 s during a long run, with Highlander and ShedLock. It shows whether the run
             finished, any overlap, and the time until the next run. It shows the same for a node that is killed during
             its run. This takes up to 8 minutes.
+
+            costs: counts the round trips and bytes of idle nodes, of a job's run and of an open page, on each lock service
+            and beside ShedLock and db-scheduler. This takes about five minutes. MongoDB needs mongod on the PATH. With
+            words, only the rows whose title contains one of them.
 
             first: how long the first handover in the life of two JVMs takes, on each lock service, with
             highlander run, and with a plain pg_advisory_lock. N times, 10 unless given, which takes
@@ -74,6 +79,8 @@ public final class Main {
             Ticks.run(times(rest, 2), words(rest));
         } else if (what.equals("outage") && rest.length == 0) {
             LongRun.run();
+        } else if (what.equals("costs") && !Costs.named(List.of(rest)).isEmpty()) {
+            Costs.run(Costs.named(List.of(rest)));
         } else if (what.equals("decisions")) {
             org.openjdk.jmh.Main.main(rest);
         } else if (args.length == 0

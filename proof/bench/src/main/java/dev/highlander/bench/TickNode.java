@@ -124,13 +124,17 @@ public final class TickNode {
         log.add(Line.Kind.READY, 0);
     }
 
-    private void dbScheduler() {
-        HikariDataSource pool = Pool.of(url, name);
+    /** Creates db-scheduler's table. */
+    static SchedulerBuilder dbSchedulerIn(HikariDataSource pool) {
         Pool.create(pool, """
                 create table if not exists scheduled_tasks (task_name text, task_instance text, task_data bytea,
                     execution_time timestamptz not null, picked boolean not null, picked_by text, last_success timestamptz,
                     last_failure timestamptz, consecutive_failures int, last_heartbeat timestamptz, version bigint not null,
                     priority smallint, primary key (task_name, task_instance))""");
+        return Scheduler.create(pool);
+    }
+
+    private void dbScheduler() {
         List<RecurringTask<Void>> tasks = IntStream.range(0, JOBS)
                 .mapToObj(job -> Tasks.recurring(
                                 Timetable.name(job), Schedules.cron(Timetable.cron(job), ZoneOffset.UTC))
@@ -139,7 +143,7 @@ public final class TickNode {
                                 () -> ensureAlive(
                                         context.getCurrentlyExecuting().getHeartbeatState()))))
                 .toList();
-        Scheduler.create(pool)
+        dbSchedulerIn(Pool.of(url, name))
                 .startTasks(tasks)
                 .schedulerName(new SchedulerName.Fixed(name))
                 .pollingInterval(Duration.ofMillis(500))

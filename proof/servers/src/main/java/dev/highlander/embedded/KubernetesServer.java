@@ -216,12 +216,26 @@ public final class KubernetesServer implements LocalServer {
 
     /** Sends a request as the administrator. The body of a {@code PATCH} is a merge patch. */
     public Answer request(String method, String path, String json) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(address() + path))
+        return send(HttpRequest.newBuilder(URI.create(address() + path))
                 .header("Authorization", "Bearer " + adminToken)
                 .header("Content-Type", method.equals("PATCH") ? "application/merge-patch+json" : "application/json")
-                .method(method, HttpRequest.BodyPublishers.ofString(json))
-                .timeout(Duration.ofSeconds(60))
-                .build();
+                .method(method, HttpRequest.BodyPublishers.ofString(json)));
+    }
+
+    /** The size of all keys and values that etcd has stored so far. */
+    public long bytesPutIntoEtcd() {
+        String name = "etcd_debugging_mvcc_total_put_size_in_bytes ";
+        return send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + etcdPort + "/metrics")))
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(name))
+                .mapToLong(line -> (long) Double.parseDouble(line.substring(name.length())))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private Answer send(HttpRequest.Builder builder) {
+        HttpRequest request = builder.timeout(Duration.ofSeconds(60)).build();
         try {
             HttpResponse<String> response = client().send(request, HttpResponse.BodyHandlers.ofString());
             return new Answer(response.statusCode(), response.body());

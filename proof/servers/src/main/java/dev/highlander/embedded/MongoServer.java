@@ -81,6 +81,14 @@ public final class MongoServer implements LocalServer {
         return new MongoServer(null, options);
     }
 
+    /** Starts a replica set of one member, which soon elects itself. */
+    public static MongoServer startAsOnlyMember() {
+        MongoServer server = start("--replSet=set", "--oplogSize=100");
+        server.command(
+                "{replSetInitiate: {_id: 'set', members: [{_id: 0, host: '127.0.0.1:%d'}]}}".formatted(server.port));
+        return server;
+    }
+
     /** Starts a server that accepts only TLS. A client adds {@code tls=true} to the URL. */
     public static MongoServer startWithTls(ServerCertificate certificate) {
         return new MongoServer(certificate);
