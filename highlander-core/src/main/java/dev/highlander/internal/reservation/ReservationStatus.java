@@ -4,12 +4,13 @@ package dev.highlander.internal.reservation;
 public record ReservationStatus(Kind kind, String detail) {
     public static final ReservationStatus NONE = new ReservationStatus(Kind.NONE, "");
 
-    /** The names are part of a {@link ReservationReport}, and of a metric. */
     /** The remedy for {@link Kind#PREVENTED}. A look does not show why a node lacks its mark. */
     public static final String FOR_PREVENTERS =
             "Upgrade these nodes if they are older than 0.6.0. Otherwise grant their roles select, insert, update and delete on the"
-                    + " table of job records; on Postgres, all nodes must be able to use the same tables named highlander_jobs.";
+                    + " table of job records; on Postgres, all nodes must be able to use the same tables named highlander_jobs."
+                    + " If these tables or their rights have just changed, this ends by itself.";
 
+    /** The names are part of a {@link ReservationReport}, and of a metric. */
     public enum Kind {
         NONE,
         /** The start waits for the reservation of the node {@code detail}. That is empty if the record is damaged. */

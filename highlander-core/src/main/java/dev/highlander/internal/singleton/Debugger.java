@@ -52,10 +52,11 @@ public enum Debugger {
         return this == LAUNCHED ? WhenStuck.REPORT : WhenStuck.HALT;
     }
 
-    /** A sentence for the message of a halt, or nothing. */
+    /** A sentence for the report of a stuck child and for its halt, or nothing. */
     String advice() {
         return this == NONE
                 ? ""
-                : " If a breakpoint has frozen this JVM, let it suspend only its own thread, or set when-stuck to report while you debug.";
+                : " If a breakpoint has frozen this JVM, let it suspend only its own thread."
+                        + (this == LAUNCHED ? "" : " Or set when-stuck to report while you debug.");
     }
 }

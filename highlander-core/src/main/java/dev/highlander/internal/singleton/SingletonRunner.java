@@ -576,14 +576,13 @@ public final class SingletonRunner implements Child {
     }
 
     private void stuck(boolean lost, boolean halting) {
-        String cause = lost ? LogLines.disturbed(disturbances) + " " + advice() : "";
+        String cause = lost ? LogLines.disturbed(disturbances) + Debugger.OF_THIS_JVM.advice() + " " + advice() : "";
         reporter.stuck(lost, halting, cause);
         if (halting) {
             ChildUnderTerm present = child;
             halt.prepare(
                     "the child " + spec.id() + " of singleton " + key
-                            + " still runs while its key is lost, and must not meet its successor." + cause
-                            + Debugger.OF_THIS_JVM.advice(),
+                            + " still runs while its key is lost, and must not meet its successor." + cause,
                     thread -> present != null && present.owns(thread));
         }
     }

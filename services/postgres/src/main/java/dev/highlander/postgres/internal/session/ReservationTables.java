@@ -104,7 +104,14 @@ public final class ReservationTables {
     Problem hindrance(Connection on) throws SQLException {
         TableAccess access =
                 pool.reach(on, SideTables.JOBS, () -> TableAccess.of(on, SideTables.JOBS.in(String.valueOf(unusable))));
-        return access.mayWrite() ? access.unfit(".") : access.denied(TableAccess.WRITE);
+        if (access.mayWrite()) {
+            return access.unfit(".");
+        }
+        Problem denied = access.denied(TableAccess.WRITE);
+        return new Problem(
+                denied.code(),
+                denied.what(),
+                "If another application uses that table, give this one its own instead of a grant. " + denied.remedy());
     }
 
     /** The result comes from the tables that the {@link #mark} names afterwards. */
