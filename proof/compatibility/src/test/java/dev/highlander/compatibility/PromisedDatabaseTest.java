@@ -78,7 +78,8 @@ class PromisedDatabaseTest {
         try (PostgresLocks locks = PostgresLocks.builder().url(database.url()).connect()) {
             await().atMost(PATIENCE).until(() -> locks.condition().isReached());
             lines.addAll(database.query("select mode, classid, objid, objsubid from pg_locks l join pg_database d"
-                    + " on d.oid = l.database where locktype = 'advisory' and datname = current_database()"));
+                    + " on d.oid = l.database where locktype = 'advisory' and datname = current_database()"
+                    + " and objsubid = 2")); // a new session also takes two random locks of the other kind for a moment
         }
 
         Promises.in("postgres-marks.txt").areExactly(lines);
