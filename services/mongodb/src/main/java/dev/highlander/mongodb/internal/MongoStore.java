@@ -6,6 +6,7 @@ import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.InsertOneModel;
+import dev.highlander.internal.shared.ComparingStore;
 import dev.highlander.internal.shared.ReservingStore;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Namespace;
@@ -23,9 +24,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.bson.conversions.Bson;
@@ -35,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * Records in one collection. The view polls, because a standalone server has no change streams. No read shows a node a write
  * that a crash or a failover can still undo.
  */
-final class MongoStore implements Store, ReservingStore {
+final class MongoStore implements Store, ReservingStore, ComparingStore {
     static final String COLLECTION = "highlander_locks";
 
     private static final Bson LIVES = Documents.startingWith(LOCKS, PollingView.LIFE_PREFIX);
@@ -104,6 +107,14 @@ final class MongoStore implements Store, ReservingStore {
             awaitJournal(link);
             return Optional.ofNullable(found).map(Documents::found);
         });
+    }
+
+    @Override
+    public Set<String> unchanged(String shelf, Map<String, String> versions) {
+        return list(shelf).stream() // a list fetches only what has changed
+                .filter(item -> item.version().equals(versions.get(item.name())))
+                .map(Item::name)
+                .collect(Collectors.toSet());
     }
 
     @Override

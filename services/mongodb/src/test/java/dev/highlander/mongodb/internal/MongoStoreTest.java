@@ -12,6 +12,7 @@ import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Updates;
 import dev.highlander.embedded.MongoServer;
 import dev.highlander.embedded.ServerCertificate;
+import dev.highlander.internal.shared.ComparingStore;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
@@ -277,5 +278,16 @@ class MongoStoreTest {
 
         assertThat(kept.read(KEY)).isPresent();
         assertThat(forgotten.read(KEY)).isEmpty();
+    }
+
+    @Test
+    void a_comparison_finds_only_the_records_that_still_have_their_versions() {
+        Store store = storeOf("node");
+        Item same = store.create("compared", "same", CONTENT).orElseThrow();
+        Item old = store.create("compared", "replaced", CONTENT).orElseThrow();
+        assertThat(store.replace("compared", old, CONTENT)).isPresent();
+        var versions = Map.of("same", same.version(), "replaced", old.version(), "gone", same.version());
+
+        assertThat(((ComparingStore) store).unchanged("compared", versions)).containsExactly("same");
     }
 }

@@ -1,5 +1,6 @@
 package dev.highlander.redis.internal;
 
+import dev.highlander.internal.shared.ComparingStore;
 import dev.highlander.internal.shared.ReservingStore;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Namespace;
@@ -12,6 +13,7 @@ import dev.highlander.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -20,7 +22,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import redis.clients.jedis.exceptions.JedisException;
 
 /** Records in hashes of Redis. A view reads only what has changed, when a write has published a {@linkplain HeartbeatFeed hint}. */
-final class RedisStore implements Store, ReservingStore {
+final class RedisStore implements Store, ReservingStore, ComparingStore {
     /** A node has one life at a time. The reserve is for late writes of earlier ones. */
     private static final int REMEMBERED_LIVES = 64;
     /** A script blocks all clients of the server. A batch of this size takes a few milliseconds, and has about 130 kB. */
@@ -89,6 +91,14 @@ final class RedisStore implements Store, ReservingStore {
 
     private static Optional<Item> only(Reply reply) {
         return reply.items().stream().findFirst();
+    }
+
+    @Override
+    public Set<String> unchanged(String shelf, Map<String, String> versions) {
+        List<String> words = new ArrayList<>();
+        versions.forEach((name, version) -> words.addAll(List.of(name, version)));
+        return Set.copyOf(
+                Link.texts(primary.ask(shelf, "compare", words).parts().get(1)));
     }
 
     @Override

@@ -147,6 +147,13 @@ elseif request == 'restored' then
   local isRestored = record and string.sub(record[3][2] or '', -#runId) ~= runId and field(disk, 'aof_enabled') ~= '1'
     and field(disk, 'rdb_last_load_keys_loaded') ~= '0' and (field(stats, 'total_net_repl_input_bytes') or '0') == '0'
   return answer(isRestored and 'restored' or 'read', {})
+elseif request == 'compare' then -- the arguments are names, each with a version
+  local same = {}
+  for i = 6, #ARGV, 2 do
+    local record = read(ARGV[i])
+    same[#same + 1] = record and record[2] == ARGV[i + 1] and ARGV[i] or nil
+  end
+  return answer('read', same)
 elseif request == 'list' then
   return answer('read', list())
 elseif request == 'view' then

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.embedded.RedisServer;
 import dev.highlander.embedded.RedisWire;
+import dev.highlander.internal.shared.ComparingStore;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.store.spi.Change;
 import dev.highlander.store.spi.Content;
@@ -245,5 +246,16 @@ class RedisStoreTest {
         });
         thread.start();
         fixture.closing(thread::interrupt);
+    }
+
+    @Test
+    void a_comparison_finds_only_the_records_that_still_have_their_versions() {
+        Store store = fixture.store(fixture.server().url());
+        Item same = store.create("compared", "same", content("x")).orElseThrow();
+        Item old = store.create("compared", "replaced", content("x")).orElseThrow();
+        assertThat(store.replace("compared", old, content("x"))).isPresent();
+        var versions = Map.of("same", same.version(), "replaced", old.version(), "gone", same.version());
+
+        assertThat(((ComparingStore) store).unchanged("compared", versions)).containsExactly("same");
     }
 }

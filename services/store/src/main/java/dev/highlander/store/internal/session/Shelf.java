@@ -1,6 +1,8 @@
 package dev.highlander.store.internal.session;
 
+import dev.highlander.internal.shared.ComparingStore;
 import dev.highlander.internal.shared.KeyShelf;
+import dev.highlander.internal.shared.RereadRecords;
 import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
@@ -19,9 +21,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** The notes of a namespace, or the records of its jobs: one text in each record. No view follows them. */
-public sealed class Shelf implements JobRecords, KeyShelf, OutputStore.Source {
+public sealed class Shelf implements JobRecords, RereadRecords, KeyShelf, OutputStore.Source {
     private static final String TEXT = "text";
     private static final String JOBS = "job";
     /** Beyond this number, one list is cheaper than single reads. */
@@ -37,6 +40,9 @@ public sealed class Shelf implements JobRecords, KeyShelf, OutputStore.Source {
 
     /** The results of this node's latest writes. A version never repeats, so it can stand for its text in the next write. */
     private final Map<String, Item> written = new ConcurrentHashMap<>();
+
+    /** The records that the last {@link #reread} has found unchanged, as during a long run. Only these are worth a comparison. */
+    private volatile Map<String, Item> resting = Map.of();
 
     private Shelf(Supplier<Store> store, String kind, Namespace namespace, Time time) {
         this.store = store;
@@ -80,24 +86,54 @@ public sealed class Shelf implements JobRecords, KeyShelf, OutputStore.Source {
 
     @Override
     public Map<String, String> read(Collection<String> ids) {
-        if (ids.size() > MOST_SINGLE_READS) {
-            Map<String, String> all = readAll();
-            all.keySet().retainAll(Set.copyOf(ids));
-            return all;
-        }
-        Map<String, String> texts = new HashMap<>();
-        ids.forEach(id -> store.get().read(name, prefix + id).ifPresent(item -> texts.put(id, textOf(item))));
-        return texts;
+        return textsOf(items(ids));
     }
 
     @Override
     public Map<String, String> readAll() {
-        Map<String, String> texts = new HashMap<>();
+        return textsOf(allItems());
+    }
+
+    @Override
+    public Map<String, String> reread(Map<String, String> known) {
+        Map<String, Item> found = new HashMap<>(resting);
+        found.keySet().retainAll(known.keySet());
+        Set<String> same = !found.isEmpty() && store.get() instanceof ComparingStore server
+                ? server.unchanged(name, found.values().stream().collect(Collectors.toMap(Item::name, Item::version)))
+                : Set.of();
+        found.values().removeIf(item -> !same.contains(item.name()));
+        found.putAll(items(
+                known.keySet().stream().filter(id -> !found.containsKey(id)).toList()));
+        Map<String, String> texts = textsOf(found);
+        found.entrySet().removeIf(each -> !textOf(each.getValue()).equals(known.get(each.getKey())));
+        resting = found;
+        return texts;
+    }
+
+    private Map<String, Item> items(Collection<String> ids) {
+        if (ids.size() > MOST_SINGLE_READS) {
+            Map<String, Item> all = allItems();
+            all.keySet().retainAll(Set.copyOf(ids));
+            return all;
+        }
+        Map<String, Item> items = new HashMap<>();
+        ids.forEach(id -> store.get().read(name, prefix + id).ifPresent(item -> items.put(id, item)));
+        return items;
+    }
+
+    private Map<String, Item> allItems() {
+        Map<String, Item> items = new HashMap<>();
         for (Item item : store.get().list(name)) {
             if (item.name().startsWith(prefix)) {
-                texts.put(item.name().substring(prefix.length()), textOf(item));
+                items.put(item.name().substring(prefix.length()), item);
             }
         }
+        return items;
+    }
+
+    private static Map<String, String> textsOf(Map<String, Item> items) {
+        Map<String, String> texts = new HashMap<>();
+        items.forEach((id, item) -> texts.put(id, textOf(item)));
         return texts;
     }
 

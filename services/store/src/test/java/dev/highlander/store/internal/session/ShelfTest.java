@@ -2,14 +2,19 @@ package dev.highlander.store.internal.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.internal.shared.ComparingStore;
+import dev.highlander.internal.shared.RereadRecords;
 import dev.highlander.lock.Namespace;
 import dev.highlander.store.memory.MemoryStore;
+import dev.highlander.store.spi.Item;
 import dev.highlander.store.spi.Store;
 import dev.highlander.time.Time;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** The requests that a write needs. The contract covers the records themselves. */
@@ -21,8 +26,16 @@ final class ShelfTest {
     private final List<String> requests = new ArrayList<>();
     private final Shelf other = shelf(store);
     private final Shelf own = shelf((Store) Proxy.newProxyInstance(
-            Store.class.getClassLoader(), new Class<?>[] {Store.class}, (self, method, arguments) -> {
+            Store.class.getClassLoader(),
+            new Class<?>[] {Store.class, ComparingStore.class},
+            (self, method, arguments) -> {
                 requests.add(method.getName());
+                if (method.getName().equals("unchanged")) {
+                    return store.list((String) arguments[0]).stream()
+                            .filter(item -> item.version().equals(((Map<?, ?>) arguments[1]).get(item.name())))
+                            .map(Item::name)
+                            .collect(Collectors.toSet());
+                }
                 return method.invoke(store, arguments);
             }));
 
@@ -45,6 +58,18 @@ final class ShelfTest {
 
         assertThat(other.replace(ID, "two", "three")).isTrue();
         assertThat(own.replace(ID, "two", "four")).isFalse();
+    }
+
+    @Test
+    void a_standby_only_compares_the_record_of_a_long_run() {
+        other.put(ID, "running");
+        for (int i = 0; i < 3; i++) {
+            assertThat(RereadRecords.read(own, Map.of(ID, "running"))).containsEntry(ID, "running");
+        }
+        other.put(ID, "done");
+
+        assertThat(RereadRecords.read(own, Map.of(ID, "running"))).containsEntry(ID, "done");
+        assertThat(requests).containsExactly("read", "unchanged", "unchanged", "unchanged", "read");
     }
 
     private static Shelf shelf(Store store) {
