@@ -275,14 +275,16 @@ class PageTest {
         isStore = true;
         Page page = page(Permit.ON, Duration.ofMillis(10), NEVER);
         JsonNode first = state(page).at("/at");
+        int atStart = 4; // no node answers here, and the first incomplete reading is repeated
+        await().atMost(PATIENCE).until(() -> readings.get() >= atStart);
         int before = glances.get();
 
-        await().atMost(PATIENCE).until(() -> glances.get() > before + 5 || readings.get() > 1);
-        assertThat(readings).hasValue(1);
+        await().atMost(PATIENCE).until(() -> glances.get() > before + 5 || readings.get() > atStart);
+        assertThat(readings).hasValue(atStart);
         assertThat(state(page).at("/at")).isNotEqualTo(first);
 
         page.request("start", "relay", null, null);
-        await().atMost(PATIENCE).until(() -> readings.get() > 1);
+        await().atMost(PATIENCE).until(() -> readings.get() > atStart);
     }
 
     @Test
