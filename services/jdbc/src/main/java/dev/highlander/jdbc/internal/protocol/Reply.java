@@ -5,6 +5,7 @@ import dev.highlander.lock.Holder;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The reply to a {@link Request}. */
 public sealed interface Reply {
@@ -23,10 +24,11 @@ public sealed interface Reply {
      * Keys with their tokens. Depending on the request, the keys are free, were just taken, or belong to the life.
      *
      * @param named the rows of a {@link Request.Find} that name a holder. The key is also free if that life has no row
+     * @param created the keys that had no row before a {@link Request.Find}
      */
-    record Keys(Map<String, Long> tokens, Map<String, HeldRow> named) implements Reply {
+    record Keys(Map<String, Long> tokens, Map<String, HeldRow> named, Set<String> created) implements Reply {
         public Keys(Map<String, Long> tokens) {
-            this(tokens, Map.of());
+            this(tokens, Map.of(), Set.of());
         }
     }
 

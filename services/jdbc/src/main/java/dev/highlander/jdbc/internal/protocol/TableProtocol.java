@@ -328,7 +328,10 @@ public final class TableProtocol {
     /** Rule 10: other nodes may still run keys that the table shows as free. */
     private void endForLostRows(Life present) {
         doubted = rules.waitsAfterLostRows() ? present.server.incarnation() : null;
-        holdsOf(present).forEach(held -> held.contest().usedOn = null); // rule 16: no other holder has to notice
+        if (present.change != null && present.change.target() != null) {
+            holdsOf(present)
+                    .forEach(held -> held.contest().usedOn = null); // rule 16: a failover has lost them, not a person
+        }
         end(present, Loss.REVOKED);
     }
 

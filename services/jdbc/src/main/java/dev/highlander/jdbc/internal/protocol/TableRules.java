@@ -164,6 +164,11 @@ public class TableRules {
         return 3 * deadAfter(server.longestLease());
     }
 
+    /** Rule 16: a row that is missing again may have had a whole take since the last read. */
+    boolean waitsAnew(boolean wasMissing) {
+        return wasMissing;
+    }
+
     /** Rule 16: whether a life whose beat has stood still for this long may be fenced by another node before the next poll. */
     final boolean isSilent(long stillFor, long itsLease) {
         return stillFor >= itsLease / 4 * 3;

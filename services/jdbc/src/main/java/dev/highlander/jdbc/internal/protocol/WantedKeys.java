@@ -140,7 +140,9 @@ final class WantedKeys {
 
     private void forget(Contest contest) {
         contest.lastHolder = null;
-        unknown.put(contest.key, contest.name);
+        if (contest.isOpen()) { // while a child may run here, the others must find its deleted row missing
+            unknown.put(contest.key, contest.name);
+        }
     }
 
     void readOpenAgain() {
@@ -161,6 +163,8 @@ final class WantedKeys {
             long token = keys.tokens().getOrDefault(key, named == null ? 0 : named.token());
             if (token != 0) {
                 contest.sawTerm(token, server);
+            } else if (rules.waitsAnew(keys.created().contains(key))) {
+                contest.deletedUntil = 0;
             }
             boolean isFree = keys.tokens().containsKey(key);
             long freeFrom = isFree ? freeFrom(contest, named, token, server, now) : now;

@@ -334,7 +334,7 @@ public final class Tables {
             statements.update(sql.create(missing));
             missing.keySet().forEach(key -> free.put(key, 0L));
         }
-        return new Reply.Keys(free, named);
+        return new Reply.Keys(free, named, missing.keySet());
     }
 
     /** The statement only returns how many keys it took. If it took some but not all, a second statement reads which ones. */

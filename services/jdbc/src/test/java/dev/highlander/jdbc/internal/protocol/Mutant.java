@@ -15,13 +15,13 @@ enum Mutant {
             return true;
         }
     }),
-    RULE_2_TRUSTS_FROM_THE_REPLY_ON(179, lease -> new TableRules(lease) {
+    RULE_2_TRUSTS_FROM_THE_REPLY_ON(5, lease -> new TableRules(lease) {
         @Override
         Moment trustedFrom(Moment sent, Moment received) {
             return received;
         }
     }),
-    RULE_2_TAKES_ANY_REPLY_FOR_A_CONFIRMATION(3, lease -> new TableRules(lease) {
+    RULE_2_TAKES_ANY_REPLY_FOR_A_CONFIRMATION(8, lease -> new TableRules(lease) {
         @Override
         boolean isConfirmed(long rows) {
             return true;
@@ -33,7 +33,7 @@ enum Mutant {
             return false;
         }
     }),
-    RULE_3_DOES_NOT_COUNT_WHAT_THE_MACHINE_SLEPT(2, new Mistakes() {
+    RULE_3_DOES_NOT_COUNT_WHAT_THE_MACHINE_SLEPT(5, new Mistakes() {
         @Override
         boolean countsWhatTheMachineSlept() {
             return false;
@@ -63,7 +63,7 @@ enum Mutant {
             return false;
         }
     }),
-    RULE_4_ADDS_ONE_TO_THE_TOKEN(3, lease -> new TableRules(lease) {
+    RULE_4_ADDS_ONE_TO_THE_TOKEN(4, lease -> new TableRules(lease) {
         @Override
         long nextToken(long seen, long clockMillis) {
             return seen + 1;
@@ -81,19 +81,19 @@ enum Mutant {
             return false;
         }
     }),
-    RULE_5_RELEASES_WITHOUT_THE_TOKEN(44, new Mistakes() {
+    RULE_5_RELEASES_WITHOUT_THE_TOKEN(47, new Mistakes() {
         @Override
         boolean releaseComparesTheToken() {
             return false;
         }
     }),
-    RULE_6_WAITS_ONE_LEASE_ONLY(24, lease -> new TableRules(lease) {
+    RULE_6_WAITS_ONE_LEASE_ONLY(12, lease -> new TableRules(lease) {
         @Override
         public long deadAfter(long itsLease) {
             return itsLease;
         }
     }),
-    RULE_6_COUNTS_FROM_THE_SENDING(223, lease -> new TableRules(lease) {
+    RULE_6_COUNTS_FROM_THE_SENDING(131, lease -> new TableRules(lease) {
         @Override
         long watchedFrom(Moment sent, Moment received) {
             return sent.at();
@@ -113,19 +113,19 @@ enum Mutant {
                     return false;
                 }
             }),
-    RULE_7_BEATS_ON_WHATEVER_SERVER_ANSWERS(283, new Mistakes() {
+    RULE_7_BEATS_ON_WHATEVER_SERVER_ANSWERS(46, new Mistakes() {
         @Override
         boolean beatNamesTheServer() {
             return false;
         }
     }),
-    RULE_7_TAKES_ON_WHATEVER_SERVER_ANSWERS(1908, new Mistakes() {
+    RULE_7_TAKES_ON_WHATEVER_SERVER_ANSWERS(1455, new Mistakes() {
         @Override
         boolean takeNamesTheServer() {
             return false;
         }
     }),
-    RULE_8_DOES_NOT_WAIT(4, lease -> new TableRules(lease) {
+    RULE_8_DOES_NOT_WAIT(23, lease -> new TableRules(lease) {
         @Override
         long firstWait(Server server) {
             return 0;
@@ -143,31 +143,31 @@ enum Mutant {
             return false;
         }
     }),
-    RULE_9_COMMITS_IN_A_SECOND_ROUND_TRIP(10, new Mistakes() {
+    RULE_9_COMMITS_IN_A_SECOND_ROUND_TRIP(12, new Mistakes() {
         @Override
         boolean statementCommitsByItself() {
             return false;
         }
     }),
-    RULE_9_GIVES_UP_ON_THE_CLIENT_ONLY(1, new Mistakes() {
+    RULE_9_GIVES_UP_ON_THE_CLIENT_ONLY(4, new Mistakes() {
         @Override
         boolean serverEndsAWaitForALock() {
             return false;
         }
     }),
-    RULE_10_TAKES_A_MISSING_ROW_FOR_PROOF(10, lease -> new TableRules(lease) {
+    RULE_10_TAKES_A_MISSING_ROW_FOR_PROOF(4, lease -> new TableRules(lease) {
         @Override
         boolean waitsAfterLostRows() {
             return false;
         }
     }),
-    RULE_10_BEATS_ON_AN_OLDER_ROW(40, new Mistakes() {
+    RULE_10_BEATS_ON_AN_OLDER_ROW(59, new Mistakes() {
         @Override
         boolean beatComparesTheOwnBeat() {
             return false;
         }
     }),
-    RULE_10_TAKES_WITH_AN_OLDER_ROW(615, new Mistakes() {
+    RULE_10_TAKES_WITH_AN_OLDER_ROW(59, new Mistakes() {
         @Override
         boolean takeComparesTheOwnBeat() {
             return false;
@@ -179,25 +179,25 @@ enum Mutant {
             return false;
         }
     }),
-    RULE_11_TAKES_AN_EARLIER_ANNOUNCEMENT_FOR_THE_PRESENT_TERM(3, new Mistakes() {
+    RULE_11_TAKES_AN_EARLIER_ANNOUNCEMENT_FOR_THE_PRESENT_TERM(2, new Mistakes() {
         @Override
         boolean announcementNamesItsTerm() {
             return false;
         }
     }),
-    RULE_11_STARTS_UNDER_ANOTHER_GUARD_THAN_IT_ANNOUNCED(150, lease -> new TableRules(lease) {
+    RULE_11_STARTS_UNDER_ANOTHER_GUARD_THAN_IT_ANNOUNCED(13, lease -> new TableRules(lease) {
         @Override
         boolean isStillTrue(String announced, String present) {
             return true;
         }
     }),
-    RULE_12_TAKES_ONE_CERTIFICATE_FOR_ALL_PROCESSES(18, new Mistakes() {
+    RULE_12_TAKES_ONE_CERTIFICATE_FOR_ALL_PROCESSES(14, new Mistakes() {
         @Override
         boolean needsTheCertificatesOfAllProcesses() {
             return false;
         }
     }),
-    RULE_12_FREES_WITHOUT_THE_HOLDER(796, new Mistakes() {
+    RULE_12_FREES_WITHOUT_THE_HOLDER(839, new Mistakes() {
         @Override
         boolean freeComparesTheHolder() {
             return false;
@@ -215,13 +215,13 @@ enum Mutant {
             return false;
         }
     }),
-    RULE_12_ENDS_THE_FIRST_WAIT(3075, lease -> new TableRules(lease) {
+    RULE_12_ENDS_THE_FIRST_WAIT(216, lease -> new TableRules(lease) {
         @Override
         long takesFromAfterCertificate(long takesFrom, long now) {
             return takesFrom == Long.MAX_VALUE ? takesFrom : now;
         }
     }),
-    RULE_13_KEEPS_A_HOLD_WITHOUT_ITS_ROW(28, lease -> new TableRules(lease) {
+    RULE_13_KEEPS_A_HOLD_WITHOUT_ITS_ROW(34, lease -> new TableRules(lease) {
         @Override
         boolean survivesMove(long token, Long shown) {
             return true;
@@ -232,55 +232,55 @@ enum Mutant {
             return true;
         }
     }),
-    RULE_13_EXTENDS_A_LOST_HOLD(86, new Mistakes() {
+    RULE_13_EXTENDS_A_LOST_HOLD(40, new Mistakes() {
         @Override
         boolean lostHoldKeepsItsDeadline() {
             return false;
         }
     }),
-    RULE_13_READS_ITS_KEYS_ON_WHATEVER_SERVER_ANSWERS(121, new Mistakes() {
+    RULE_13_READS_ITS_KEYS_ON_WHATEVER_SERVER_ANSWERS(80, new Mistakes() {
         @Override
         boolean readOfKeysNamesTheServer() {
             return false;
         }
     }),
-    RULE_13_MOVES_AFTER_AN_EMPTY_READ(646, lease -> new TableRules(lease) {
+    RULE_13_MOVES_AFTER_AN_EMPTY_READ(39, lease -> new TableRules(lease) {
         @Override
         boolean isReadFromTarget(int keys) {
             return true;
         }
     }),
-    RULE_13_TRUSTS_THE_REPLY_TO_A_RELEASE(60, lease -> new TableRules(lease) {
+    RULE_13_TRUSTS_THE_REPLY_TO_A_RELEASE(42, lease -> new TableRules(lease) {
         @Override
         boolean readsAgainAfterReleases() {
             return false;
         }
     }),
-    RULE_13_ADDS_ONE_TO_THE_BEAT(2, new Mistakes() {
+    RULE_13_ADDS_ONE_TO_THE_BEAT(3, new Mistakes() {
         @Override
         boolean beatIsAboveAllThatWereSent() {
             return false;
         }
     }),
-    RULE_13_HAS_NO_SECOND_WAIT(182, lease -> new TableRules(lease) {
+    RULE_13_HAS_NO_SECOND_WAIT(741, lease -> new TableRules(lease) {
         @Override
         boolean waitsAfterMove() {
             return false;
         }
     }),
-    RULE_13_MOVES_AFTER_ITS_LEASE(3, lease -> new TableRules(lease) {
+    RULE_13_MOVES_AFTER_ITS_LEASE(26, lease -> new TableRules(lease) {
         @Override
         long leaseEndsInMove(long deadBy) {
             return Long.MAX_VALUE;
         }
     }),
-    RULE_13_MOVES_ON_THE_SAME_SERVER(40, lease -> new TableRules(lease) {
+    RULE_13_MOVES_ON_THE_SAME_SERVER(93, lease -> new TableRules(lease) {
         @Override
         boolean isAnother(Server before, Server present) {
             return true;
         }
     }),
-    RULE_13_USES_A_TOKEN_AGAIN(1545, lease -> new TableRules(lease) {
+    RULE_13_USES_A_TOKEN_AGAIN(214, lease -> new TableRules(lease) {
         @Override
         long lastTokenAfterMove(long seen, long sent) {
             return seen;
@@ -292,19 +292,25 @@ enum Mutant {
             return true;
         }
     }),
-    RULE_15_GIVES_ALL_CONNECTIONS_THE_SAME_LITERAL(34, new Mistakes() {
+    RULE_15_GIVES_ALL_CONNECTIONS_THE_SAME_LITERAL(146, new Mistakes() {
         @Override
         boolean eachConnectionHasItsOwnLiteral() {
             return false;
         }
     }),
-    RULE_16_HAS_ONLY_A_FIRST_WAIT_FOR_A_DELETED_KEY(11, lease -> new TableRules(lease) {
+    RULE_16_HAS_ONLY_A_FIRST_WAIT_FOR_A_DELETED_KEY(3, lease -> new TableRules(lease) {
         @Override
         long waitAfterDeletedKey(Server server) {
             return firstWait(server);
         }
     }),
-    RULE_16_TAKES_EACH_MISSING_LIFE_FOR_FENCED(7, lease -> new TableRules(lease) {
+    RULE_16_IGNORES_A_SECOND_DELETION(5, lease -> new TableRules(lease) {
+        @Override
+        boolean waitsAnew(boolean wasMissing) {
+            return false;
+        }
+    }),
+    RULE_16_TAKES_EACH_MISSING_LIFE_FOR_FENCED(12, lease -> new TableRules(lease) {
         @Override
         long deadAfterDeletion(long deadAt, boolean wasSilent, long itsLease, long now) {
             return now;

@@ -30,8 +30,9 @@ final class SimMutantsTest {
         SimJudge judge = (switch (mutant) {
                     case RULE_14_TAKES_A_DELETED_LIFE_FOR_A_PROOF -> world.outlasting();
                     case RULE_15_GIVES_ALL_CONNECTIONS_THE_SAME_LITERAL -> world.portable(1);
-                    case RULE_16_HAS_ONLY_A_FIRST_WAIT_FOR_A_DELETED_KEY, RULE_16_TAKES_EACH_MISSING_LIFE_FOR_FENCED ->
-                        world.deleting();
+                    case RULE_16_HAS_ONLY_A_FIRST_WAIT_FOR_A_DELETED_KEY,
+                            RULE_16_IGNORES_A_SECOND_DELETION,
+                            RULE_16_TAKES_EACH_MISSING_LIFE_FOR_FENCED -> world.deleting();
                     default -> world;
                 })
                 .run(60);

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The tables as far as their statements go, with the history that a failover needs. */
@@ -254,8 +255,10 @@ final class SimTables {
     private Reply find(long now, Request.Find find) {
         Map<String, Long> free = new TreeMap<>();
         Map<String, Reply.HeldRow> named = new TreeMap<>();
+        Set<String> created = new TreeSet<>();
         for (String key : find.keys().keySet()) {
             if (!state.keys.containsKey(key)) {
+                created.add(key);
                 put(now, key, new KeyRow(NOBODY, firstToken));
             }
             KeyRow row = state.keys.get(key);
@@ -266,7 +269,7 @@ final class SimTables {
                 free.put(key, row.token);
             }
         }
-        return new Reply.Keys(free, named);
+        return new Reply.Keys(free, named, created);
     }
 
     private Reply take(long now, Request.Take take, Set<String> livesAtItsBegin, String here) {

@@ -183,12 +183,25 @@ final class SimWorld {
             tables.restore(
                     new State(now(), someOf(all.nodes()), someOf(all.keys()), settled, all.deleted(), all.terms()));
             trace(() -> "a person leaves only " + tables.state());
+            if (nodes.size() == 2 && chance(0.5)) {
+                deleteEachNewTerm();
+            }
             passUntil(now() + 7 * L);
             long since = now();
             passUntil(now() + 4 * L);
             keys.forEach(key -> judge.expectRunSince(key, since));
         }
         return judge;
+    }
+
+    /** An impatient person is quicker than a poll. With a third node, the one that does not make the row anew might miss that. */
+    private void deleteEachNewTerm() {
+        for (long end = now() + 10 * L; now() < end && judge.violation().isEmpty(); passUntil(now() + L / 20)) {
+            State all = tables.state();
+            if (all.keys().values().stream().anyMatch(row -> row.token() != 0)) {
+                tables.restore(new State(now(), all.nodes(), Map.of(), all.settled(), all.deleted(), all.terms()));
+            }
+        }
     }
 
     private <T> Map<String, T> someOf(Map<String, T> rows) {

@@ -438,7 +438,7 @@ final class TableProtocolTest {
         on(new Event.Claim(1, "a", "a"));
         awaitFirstGrants();
 
-        tables.restore(new State(0, Map.of(), Map.of(), tables.incarnation(), Set.of()));
+        tables.restore(new State(0, Map.of(), tables.state().keys(), tables.incarnation(), Set.of()));
         pass(L / 5);
         on(new Event.Release(all(Action.Grant.class).get(0).hold()));
 
