@@ -3,7 +3,9 @@ package dev.highlander.cli.agent;
 import dev.highlander.cli.log.LogFormat;
 import dev.highlander.internal.thread.Daemons;
 import java.io.PrintStream;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -13,12 +15,15 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Writes the lines of all jobs to the agent's standard output. It has its own thread, so that a stuck reader blocks no job. */
 public final class OutputLog {
     private static final int MOST_WAITING_CHARS = 1 << 20;
+    /** Jobs with fewer waiting characters share as much room again, so that a flood does not crowd them out. */
+    private static final int FEW_CHARS = 1 << 16;
     /** The memory of a waiting line beside its text, so that empty lines count too. */
     static final int OVERHEAD = 64;
 
     private final PrintStream out;
     private final LogFormat format;
     private final AtomicInteger waitingChars = new AtomicInteger();
+    private final Map<String, AtomicInteger> waitingCharsByKey = new ConcurrentHashMap<>();
     private final AtomicLong dropped = new AtomicLong();
     private final ExecutorService thread = Executors.newSingleThreadExecutor(Daemons.factory("highlander-output"));
 
@@ -34,15 +39,19 @@ public final class OutputLog {
     /** Returns false if the reader is too slow for this line. */
     boolean offer(String key, String line) {
         int size = line.length() + OVERHEAD;
-        if (waitingChars.get() + size > MOST_WAITING_CHARS) {
+        AtomicInteger own = waitingCharsByKey.computeIfAbsent(key, any -> new AtomicInteger());
+        int most = own.get() < FEW_CHARS ? 2 * MOST_WAITING_CHARS : MOST_WAITING_CHARS;
+        if (waitingChars.get() + size > most) {
             room().join();
         }
-        if (waitingChars.addAndGet(size) > MOST_WAITING_CHARS) {
+        if (waitingChars.addAndGet(size) > most) {
             waitingChars.addAndGet(-size);
             return false;
         }
+        own.addAndGet(size);
         thread.execute(() -> {
             out.println(format.output(key, line));
+            own.addAndGet(-size);
             waitingChars.addAndGet(-size);
         });
         return true;

@@ -90,7 +90,9 @@ class DaemonsTest extends Agents {
                 killer: {shell: 'kill 0', backoff: 100ms}
                 quiet: {shell: 'echo up $$; until [ -e DIR/go ]; do sleep 0.1; done; echo heard; exec sleep 600'}
                 """);
-        Wrapper agent = agent("a");
+        String slowReader = "while read -r line; do if [ \"$line\" != 'flood: y' ]; then echo \"$line\";"
+                + " elif ((++n % 1000 == 0)); then sleep 0.2; fi; done";
+        Wrapper agent = agentBy(List.of("bash", "-c", "exec \"$@\" > >(" + slowReader + ")", "-"), "a");
         ProcessHandle quiet = processOf(agent.awaitOut("quiet: up"));
         agent.awaitErr("left out");
         agent.awaitErr("status 143");

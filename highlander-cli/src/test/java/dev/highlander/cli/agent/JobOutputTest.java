@@ -70,6 +70,19 @@ class JobOutputTest {
     }
 
     @Test
+    void a_flood_leaves_room_for_the_lines_of_another_job() throws IOException {
+        synchronized (written) {
+            write("x\n".repeat(20_000));
+            log.offer("quiet", "the disk is full, so nothing was copied");
+            log.offer("quiet", "giving up");
+        }
+
+        assertThat(logged())
+                .filteredOn(line -> line.startsWith("quiet"))
+                .containsExactly("quiet: the disk is full, so nothing was copied", "quiet: giving up");
+    }
+
+    @Test
     void exactly_the_end_is_kept_whatever_the_sizes_of_the_writes() throws IOException {
         Random random = new Random(1);
         StringBuilder all = new StringBuilder();
