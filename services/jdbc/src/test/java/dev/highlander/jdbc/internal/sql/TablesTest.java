@@ -18,6 +18,7 @@ import java.sql.DriverManager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -84,7 +85,8 @@ public final class TablesTest {
 
     private static String key(Tables tables) throws Exception {
         String key = UUID.randomUUID().toString();
-        assertThat(tables.execute(new Request.Find(Map.of(key, "key ł")))).isEqualTo(new Reply.Keys(Map.of(key, 0L)));
+        assertThat(tables.execute(new Request.Find(Map.of(key, "key ł"))))
+                .isEqualTo(new Reply.Keys(Map.of(key, 0L), Map.of(), Set.of(key)));
         return key;
     }
 
