@@ -1,6 +1,7 @@
 package dev.highlander.spring.internal.connections;
 
 import dev.highlander.WhenStuck;
+import dev.highlander.internal.singleton.Debugger;
 import dev.highlander.jdbc.datasource.TermDataSource;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Lease;
@@ -30,7 +31,8 @@ public record PoolWaitCheck(Lease lease, boolean halts) {
 
     /** Returns the check. Empty if a key can't be lost while its process lives. */
     public static Optional<PoolWaitCheck> of(Guarantee guarantee, @Nullable WhenStuck given) {
-        boolean halts = given == null ? guarantee.neverTwo() : given == WhenStuck.HALT;
+        boolean haltsByDefault = guarantee.neverTwo() && Debugger.OF_THIS_JVM != Debugger.LAUNCHED;
+        boolean halts = given == null ? haltsByDefault : given == WhenStuck.HALT;
         return guarantee.lease().map(lease -> new PoolWaitCheck(lease, halts));
     }
 
