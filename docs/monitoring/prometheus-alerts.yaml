@@ -104,7 +104,7 @@ groups:
           severity: critical
         annotations:
           summary: "The job {{ $labels.name }} of {{ $labels.job }} has not succeeded in time."
-          description: "A run hangs, or no run has succeeded for over an hour. highlander history shows which, highlander stop ends a run, and highlander start runs the job now. If a run rightly takes this long, give the job a time limit."
+          description: "A run hangs, or no run has succeeded for over an hour. 'highlander history --key {{ $labels.key }}' shows which. 'highlander stop {{ $labels.key }} --job {{ $labels.name }}' ends a run, and 'highlander start {{ $labels.key }} --job {{ $labels.name }}' runs the job now. If a run rightly takes this long, give the job a time limit."
 
       - alert: HighlanderJobOverdue
         expr: min by (namespace, job, key, name) (highlander_job_overdue) == 1
@@ -156,4 +156,4 @@ groups:
           severity: info
         annotations:
           summary: "A key of {{ $labels.job }} has been paused for a day, or a node drained."
-          description: "The label key or instance says which, and highlander status shows who asked for it. End it with highlander resume or highlander undrain."
+          description: "The label key or instance says which, and highlander status shows who asked for it. End a pause with 'highlander resume {{ $labels.key }}'. For a drain, the status shows the command."

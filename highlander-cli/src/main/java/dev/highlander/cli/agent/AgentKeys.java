@@ -7,6 +7,7 @@ import dev.highlander.internal.access.NodeAccess;
 import dev.highlander.internal.job.record.KeyRecords;
 import dev.highlander.internal.request.NodeNames;
 import dev.highlander.internal.request.Requester;
+import dev.highlander.internal.request.Sentences;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
@@ -137,7 +138,9 @@ final class AgentKeys {
                 parts.narrator()
                         .say("the earlier agents " + String.join(", ", agents)
                                 + " can't be asked whether they still run,"
-                                + " so highlander status may go on naming them until highlander forget retires their keys. "
+                                + " so the status may go on naming them. If they are gone for good, use "
+                                + Sentences.command("forget --node " + Sentences.word(agents.get(0)))
+                                + Sentences.likewise(agents) + " "
                                 + e);
             }
         }

@@ -4,11 +4,13 @@ import dev.highlander.internal.job.record.FailedRuns;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.log.LastingLog;
 import dev.highlander.internal.log.TypedLog;
+import dev.highlander.internal.request.Sentences;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.Key;
 import dev.highlander.time.DurationText;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -20,10 +22,6 @@ public final class JobLog {
     private static final System.Logger LOG = LastingLog.named("dev.highlander.job");
 
     private static final long NOTABLE_WAIT_MILLIS = 10_000;
-
-    static final String MISSES_STORE =
-            "The record can be stored from the key's next term on, which begins when all its jobs are idle."
-                    + " If they never are, or if one of them begins anew in each term, use \"highlander step-down\".";
 
     private JobLog() {}
 
@@ -125,6 +123,12 @@ public final class JobLog {
                 job,
                 "has failed at least " + FailedRuns.IN_A_ROW
                         + " times in a row on this node, so its key moves to a standby.");
+    }
+
+    static String missesStore(Key key) {
+        return "The record can be stored from the key's next term on, which begins when all its jobs are idle."
+                + " If they never are, or if one of them begins anew in each term, use "
+                + Sentences.command("step-down " + Sentences.word(key)) + ".";
     }
 
     static void renews(String job) {

@@ -248,7 +248,6 @@ final class JobRunner {
                 run,
                 () -> on(() -> {
                     limit.cancel();
-
                     machine.ended(outcome, detail, end);
                     if (work != null || run.hasKilledBackground) {
                         machine.background(run.entry, work != null ? BackgroundWork.GOES_ON : BackgroundWork.KILLED);

@@ -372,7 +372,7 @@ public final class OpenJob {
 
     private Optional<String> problemOf(JobRecord record) {
         if (missesStore()) {
-            return Optional.of(JobLog.MISSES_STORE);
+            return Optional.of(JobLog.missesStore(key));
         }
         return isDamaged
                 ? Optional.of(JobLog.damaged(label()))

@@ -68,7 +68,9 @@ record MoveVerdict(RequestFindings before, MoveMachine machine, boolean stillSto
         Optional<Contends> refuser = machine.refuser();
         if (refuser.isPresent()) {
             return refuser.get().node() + " keeps " + key
-                    + ", because it obeys only requests that the lock service has stored. Drain that node if drains are stored, or else stop it.";
+                    + ", because it obeys only requests that the lock service has stored. If drains are stored, use "
+                    + Sentences.command("drain " + Sentences.word(refuser.get().node()))
+                    + ". Otherwise stop that node.";
         }
         if (machine.answers().isEmpty() && silent.isEmpty()) {
             List<String> keys = before.snapshot().keys().stream()

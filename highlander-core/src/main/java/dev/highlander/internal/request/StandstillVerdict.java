@@ -212,11 +212,12 @@ record StandstillVerdict(
                         && !RollCall.isOld(each)
                         && !each.machine().equals(name()))
                 .findFirst()
-                .ifPresent(each -> remarks.add(name() + " is the name of one process. Drain " + each.machine()
-                        + " if the drain has to outlast a restart."));
+                .ifPresent(each ->
+                        remarks.add(name() + " is the name of one process. If the drain has to outlast a restart, use "
+                                + Sentences.command("drain " + Sentences.word(each.machine())) + "."));
         if (!before.orphans().isEmpty()) {
-            remarks.add("No other node waits for " + Sentences.list(before.orphans())
-                    + ". Start another node, or undrain this one.");
+            remarks.add("No other node waits for " + Sentences.list(before.orphans()) + ". Start another node, or use "
+                    + Sentences.command("undrain " + Sentences.word(name())) + ".");
         }
         return remarks;
     }

@@ -8,7 +8,7 @@ const ACTIONS = {
   pause: ['Pause', 'Everything under this key stops on all nodes, until somebody resumes it.'],
   resume: ['Resume', 'The nodes claim the key again.'],
   move: ['Move', 'The holder stops its copy or finishes its runs, and the chosen node starts one.'],
-  drain: ['Drain', 'The node hands all its keys over, and takes none until somebody undrains it.'],
+  drain: ['Drain', 'The node hands all its keys over, and takes none while the drain lasts.'],
   undrain: ['Undrain', 'The node claims its keys again. Running copies stay where they are.'],
 };
 
