@@ -158,6 +158,10 @@ class NightsBackupTest {
 
         assertThat(toldAfter(ofMinutes(129))).isEmpty();
         assertThat(toldAfter(ofMinutes(2))).containsExactly("OVERDUE");
+        assertThat(toldAfter(ofMinutes(140))).containsExactly("OVERDUE");
+
+        locks.grant(KEY);
+        time.runUntil(() -> told.contains("MISSED given up"));
     }
 
     @Test

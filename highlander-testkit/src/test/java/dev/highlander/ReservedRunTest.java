@@ -14,6 +14,7 @@ import dev.highlander.internal.placement.PlacementMachine.Stage;
 import dev.highlander.internal.request.ClaimsMessage;
 import dev.highlander.internal.reservation.Exposure;
 import dev.highlander.internal.reservation.Reservation;
+import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.internal.reservation.ReservationStatus.Kind;
 import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.reservation.Shortfall;
@@ -554,6 +555,24 @@ class ReservedRunTest {
         });
 
         assertThat(log).containsOnlyOnce(Shortfall.VOLATILE_STORE.advice(""));
+    }
+
+    @Test
+    @ResourceLock("the log of singletons")
+    void a_node_warns_once_that_an_older_node_exposes_it_to_a_halt() {
+        shelf.unmarked = List.of("old");
+
+        String log = loggedIn(() -> start(node, Schedule.fixedRate(Duration.ofMillis(100))));
+
+        assertThat(log).containsOnlyOnce("halt the JVM").contains(ReservationStatus.FOR_PREVENTERS);
+    }
+
+    @Test
+    @ResourceLock("the log of singletons")
+    void the_wait_for_a_crashed_run_names_a_remedy_with_and_one_without_the_command() {
+        shelf.records.put(ID, "reservation export 7 dead 180000 - true 0 1 w");
+
+        assertThat(loggedIn(this::startLoop)).contains("highlander unreserve export --force", "highlander.locks=local");
     }
 
     @ParameterizedTest

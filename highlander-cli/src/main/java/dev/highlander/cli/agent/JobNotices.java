@@ -41,6 +41,13 @@ final class JobNotices {
 
     private record Try(Instant tick, int attempt, boolean byHand) {}
 
+    /** Starts the programs that deliver notices. */
+    interface Programs {
+        Process startNotice(List<String> words, Map<String, String> facts, byte[] input) throws IOException;
+
+        Process startMail(List<String> words, byte[] text) throws IOException;
+    }
+
     JobNotices(JobDefinition job, String node, NoticeSender sender) {
         this.node = node;
         this.silent =
@@ -66,13 +73,13 @@ final class JobNotices {
         }
     }
 
-    void give(Notice notice, JobSurroundings surroundings) {
+    void give(Notice notice, Programs programs) {
         CompletableFuture<RunOutput.Copy> output = outputOf(notice);
         JobDefinition.Audience audience = job.audience();
         boolean mailsOutput =
                 !audience.mailsOnlyFailures() && notice.entry().began().isPresent();
         if (notice.isNew() && !audience.mailTo().isEmpty() && (isBadNews(notice) || mailsOutput)) {
-            sender.send(Channel.mailOf(job.key()), () -> mail(notice, output.join(), surroundings));
+            sender.send(Channel.mailOf(job.key()), () -> mail(notice, output.join(), programs));
         }
         if (notice.isGivenUp() && audience.onFailure().isPresent()) {
             List<String> words = List.of(
@@ -83,7 +90,7 @@ final class JobNotices {
                     audience.onFailure().get());
             sender.send(
                     Channel.scriptOf(job.key()),
-                    () -> Optional.of(surroundings.startNotice(
+                    () -> Optional.of(programs.startNotice(
                             words, facts(notice.entry()), output.join().bytes())));
         }
     }
@@ -92,25 +99,25 @@ final class JobNotices {
         return notice.isFailure() || notice.entry().outcome() == Outcome.UNKNOWN;
     }
 
-    void give(Suspicion suspicion, JobSurroundings surroundings) {
+    void give(Suspicion suspicion, Programs programs) {
         List<String> to = job.audience().mailTo();
         boolean isOfAllJobs = suspicion.kind() == Suspicion.Kind.OUTAGE;
         send(
                 Mail.of(job.key(), node, suspicion),
                 isOfAllJobs ? sender.untold(to, suspicion.kind(), suspicion.since()) : to,
-                surroundings);
+                programs);
     }
 
-    void moved(String from, long token, JobSurroundings surroundings) {
+    void moved(String from, long token, Programs programs) {
         Key shared = job.sameMachine().orElseThrow();
-        send(Mail.ofMove(shared, from, node), sender.untold(job.audience().mailTo(), shared, token), surroundings);
+        send(Mail.ofMove(shared, from, node), sender.untold(job.audience().mailTo(), shared, token), programs);
     }
 
-    private void send(Mail mail, List<String> to, JobSurroundings surroundings) {
+    private void send(Mail mail, List<String> to, Programs programs) {
         if (!to.isEmpty()) {
             sender.send(
                     Channel.mailOf(job.key()),
-                    () -> Optional.of(surroundings.startMail(Mail.command(to), mail.text(to, RunOutput.Copy.EMPTY))));
+                    () -> Optional.of(programs.startMail(Mail.command(to), mail.text(to, RunOutput.Copy.EMPTY))));
         }
     }
 
@@ -124,8 +131,7 @@ final class JobNotices {
         return output;
     }
 
-    private Optional<Process> mail(Notice notice, RunOutput.Copy output, JobSurroundings surroundings)
-            throws IOException {
+    private Optional<Process> mail(Notice notice, RunOutput.Copy output, Programs programs) throws IOException {
         boolean isSilent = output.bytes().length == 0;
         boolean isLimited = isSilent
                 && notice.entry().outcome() == Outcome.FAILED
@@ -135,7 +141,7 @@ final class JobNotices {
         }
         List<String> to = job.audience().mailTo();
         Mail mail = Mail.of(job.key(), notice, isLimited ? silent.remark(notice) : "");
-        Process sendmail = surroundings.startMail(Mail.command(to), mail.text(to, output));
+        Process sendmail = programs.startMail(Mail.command(to), mail.text(to, output));
         if (isLimited) {
             silent.mailed(notice, () -> !sendmail.isAlive() && sendmail.exitValue() == 0);
         }

@@ -24,7 +24,7 @@ import java.util.function.UnaryOperator;
  */
 record JobSurroundings(
         Host.Setup setup, Agent.Parts parts, Narrator narrator, LongPredicate holds, UnaryOperator<OutputStream> copied)
-        implements Surroundings {
+        implements Surroundings, JobNotices.Programs {
     @Override
     public ProcessBuilder prepare(List<String> words) {
         return StartScript.shell(setup, words);
@@ -36,12 +36,14 @@ record JobSurroundings(
     }
 
     /** Starts a program like a script of {@code on-change}, but with an input. No guard watches it. */
-    Process startNotice(List<String> words, Map<String, String> facts, byte[] input) throws IOException {
+    @Override
+    public Process startNotice(List<String> words, Map<String, String> facts, byte[] input) throws IOException {
         return start(words, facts, new StartScript(setup.directory(), setup.present(), input));
     }
 
     /** Needs neither the job's directory nor its file of variables, because their loss may be the failure to report. */
-    Process startMail(List<String> words, byte[] text) throws IOException {
+    @Override
+    public Process startMail(List<String> words, byte[] text) throws IOException {
         Map<String, String> variables;
         try {
             variables = setup.present();

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
@@ -173,6 +174,30 @@ class ScheduledCommandsTest extends Agents {
         assertThat(agent.await()).isZero();
         assertThat(askHere("history", "short")).contains("succeeded").doesNotContain("lost");
         assertThat(agent.out()).containsOnlyOnce("short: up");
+    }
+
+    @Test
+    void background_work_shortens_the_wait_after_term_by_a_second_grace() {
+        assertThat(ScheduledCommand.timeToFinish(Duration.ofSeconds(30), false)).hasSeconds(30);
+        assertThat(ScheduledCommand.timeToFinish(Duration.ofSeconds(30), true)).hasSeconds(10);
+    }
+
+    /** The run would finish within the usual wait after TERM. */
+    @Test
+    void in_an_outage_term_waits_for_no_run() throws Exception {
+        try (PostgresServer server = PostgresServer.start(18)) {
+            use(server.libpqUrl(server.newDatabase()), "8s");
+            write("backup: {shell: 'echo up; sleep 30; echo finished', every: 1d}");
+            Wrapper agent = agent("a");
+            agent.awaitOut("backup: up");
+
+            server.crash();
+            agent.awaitErr("the run goes on");
+            agent.signal("TERM");
+
+            assertThat(agent.await()).isZero();
+            assertThat(agent.out()).doesNotContain("backup: finished");
+        }
     }
 
     @Test

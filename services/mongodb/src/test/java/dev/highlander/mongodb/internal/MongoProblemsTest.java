@@ -2,6 +2,11 @@ package dev.highlander.mongodb.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.mongodb.MongoTimeoutException;
+import com.mongodb.ServerAddress;
+import com.mongodb.connection.ServerConnectionState;
+import com.mongodb.connection.ServerDescription;
+import com.mongodb.connection.ServerType;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.store.spi.StoreException;
 import java.util.List;
@@ -58,5 +63,21 @@ class MongoProblemsTest {
         assertThat(Fixture.failure(() -> admit("{isWritablePrimary: false, setName: 'main'}", true))
                         .isRefusal())
                 .isFalse();
+    }
+
+    @Test
+    void a_timeout_on_a_replica_set_names_replication_lag_and_the_lease() {
+        ServerDescription primary = ServerDescription.builder()
+                .address(new ServerAddress("a"))
+                .state(ServerConnectionState.CONNECTED)
+                .type(ServerType.REPLICA_SET_PRIMARY)
+                .build();
+
+        Problem problem = new MongoProblems(Fixture.url("mongodb://a/shop"))
+                .of(new MongoTimeoutException("late"), MongoStore.COLLECTION, List.of(primary))
+                .problem();
+
+        assertThat(problem.code()).isEqualTo("NO_MAJORITY");
+        assertThat(problem.remedy()).contains("lag", "lease");
     }
 }
