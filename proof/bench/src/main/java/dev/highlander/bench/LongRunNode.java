@@ -22,7 +22,7 @@ import org.springframework.scheduling.support.CronTrigger;
 
 /** A node with the one job of {@link LongRun}. Highlander has its defaults, and ShedLock follows its guide. */
 public final class LongRunNode {
-    /** The shortest period with the longest default reservation, so a crash costs the same wait as with an hourly job. */
+    /** The wait after a crash does not depend on the period, so it is the same for an hourly job. */
     static final Duration PERIOD = Duration.ofMinutes(3);
 
     private static final Duration WORK = Duration.ofSeconds(80);

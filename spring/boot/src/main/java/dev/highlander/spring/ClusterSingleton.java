@@ -14,12 +14,13 @@ import org.springframework.aot.hint.annotation.Reflective;
  *
  * <pre>{@code
  * @Component
- * @ClusterSingleton("jobs")
  * class Jobs {
  *     @Scheduled(cron = "0 0 3 * * *")
+ *     @ClusterSingleton("clean-up")
  *     void cleanUp() { ... }
  *
  *     @Scheduled(fixedDelay = 1000)
+ *     @ClusterSingleton("mails")
  *     void sendMails(Term term) { ... }
  * }
  * }</pre>
@@ -28,8 +29,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  *
  * <ul>
  *   <li>On a {@link org.springframework.scheduling.annotation.Scheduled} method: that method, on its schedule. On the class of
- *       a bean with such methods, or on its {@code @Bean} method: all of them, with one key. A method with its own annotation
- *       has its own key.
+ *       a bean with such methods, or on its {@code @Bean} method: all of them, with one key. With Boot's single scheduler
+ *       thread, one long run then holds up all these jobs, on all instances. A method with its own annotation has its own key.
  *   <li>On any other method: a loop, which runs until it is interrupted and is started again if it returns.
  *   <li>On any other bean: a {@link Runnable}, a {@link dev.highlander.supervisor.Task} or a {@link dev.highlander.TermTask} is
  *       such a loop. A {@link org.springframework.context.Lifecycle} is started and stopped; it must not start by itself. A
