@@ -5,8 +5,8 @@ import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.time.Agenda;
 
 /**
- * Keeps the key reserved for one job: from before a run is recorded until its outcome is stored and its background work has ended. All
- * methods and callbacks run on the agenda of the jobs.
+ * Keeps the key reserved for one job: from before a run is recorded until its outcome is stored and its background work has ended, or
+ * until the term ends. All methods and callbacks run on the agenda of the jobs.
  */
 final class JobReservation {
     private final Outlast outlast;

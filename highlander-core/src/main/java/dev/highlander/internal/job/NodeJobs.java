@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The open jobs of one node. Keeps their status current on a standby, and reports those that are overdue.
  *
- * <p>A standby reads a stored record only when its next tick has passed, so jobs that are not due cost nothing. Without a store, it
- * hears each change, and asks the other nodes when it connects.
+ * <p>A standby reads a stored record only when it may have changed, as after its next tick, so jobs that are not due cost nothing.
+ * Without a store, it hears each change, and asks the other nodes when it connects.
  */
 public final class NodeJobs {
     static final long WATCH_MILLIS = 5_000;

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The term as one run sees it, and the stop of that run. A stop calls the run's hooks, then cancels its statements, and then interrupts
- * it. Three seconds later this view ends, so that a task which swallows its interrupt can't go on. Hooks that are left when the run ends
- * pass to the term itself.
+ * it. Three seconds later this view ends, so that a task which swallows its interrupt fails its checks of the term and loses its
+ * guarded connections. Hooks that are left when the run ends pass to the term itself.
  */
 public final class RunTerm implements Term, Reserver.Source {
     private static final long CLEAN_UP_NANOS = 3_000_000_000L;

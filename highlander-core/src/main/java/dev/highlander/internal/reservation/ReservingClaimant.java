@@ -7,7 +7,7 @@ public interface ReservingClaimant extends Claimant {
     /** The deadline of the hold has fallen, but still leaves the time for a stop. */
     void deadlineFell();
 
-    /** The child should stop in order, because the term has no lock, and its last run has ended. */
+    /** The child should stop in order, because the term has no lock, and the outcome of its last run is stored. */
     void outlived(ReservedHold hold);
 
     /** The store has lost the reservation of a run. */
