@@ -282,6 +282,24 @@ class HungJobTest {
     }
 
     @Test
+    void a_run_has_its_three_seconds_to_clean_up_after_the_grace_of_a_shutdown_too() {
+        List<Term> terms = new CopyOnWriteArrayList<>();
+        Singleton shop = startAndReachFirstTick(JobSpec.of("prices", EACH_MINUTE, run -> {
+            terms.add(run.term());
+            hang(run);
+        }));
+        ((OpenSingleton) shop).beginToClose();
+        time.runUntil(() -> shop.state() == State.STOPPING);
+        time.advance(ofSeconds(30));
+        time.runUntil(terms.get(0)::isKilled);
+
+        time.advance(ofSeconds(3));
+        assertThat(shop.state()).isEqualTo(State.STOPPING);
+        time.advance(ofSeconds(1));
+        assertThat(shop.state()).isEqualTo(State.STUCK);
+    }
+
+    @Test
     void a_stop_does_not_reach_into_the_next_run_through_a_term_that_the_task_has_kept() {
         List<Term> terms = new CopyOnWriteArrayList<>();
         startAndReachFirstTick(JobSpec.of("prices", EACH_MINUTE, run -> {

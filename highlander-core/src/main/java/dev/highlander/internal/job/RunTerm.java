@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * guarded connections. Hooks that are left when the run ends pass to the term itself.
  */
 public final class RunTerm implements Term, Reserver.Source {
-    private static final long CLEAN_UP_NANOS = 3_000_000_000L;
+    public static final long CLEAN_UP_NANOS = 3_000_000_000L;
 
     private final Term term;
     private final String job;

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * {@link Event.Tick} at {@link #wakeAt}.
  */
 public final class SingletonMachine {
-    /** In an orderly stop, a child is stuck if it still runs this long after its kill. */
+    /** In an orderly stop, a child is stuck if it still runs this long after its kill and its time to clean up. */
     static final long KILL_WAIT_NANOS = 1_000_000_000L;
 
     sealed interface Event {
@@ -132,6 +132,7 @@ public final class SingletonMachine {
      * @param restarts decides what follows when the child has ended by itself
      * @param progressNanos how long a child may show no progress
      * @param noProgress makes the failure of a child that was silent for that long; null if the child reports no progress
+     * @param cleanUpNanos how long the child may go on after the kill of an orderly stop. That kill is the first interrupt of a job's run
      */
     public record Policy(
             long graceNanos,
@@ -140,10 +141,11 @@ public final class SingletonMachine {
             boolean halt,
             Restarts restarts,
             long progressNanos,
-            @Nullable LongFunction<Throwable> noProgress) {
+            @Nullable LongFunction<Throwable> noProgress,
+            long cleanUpNanos) {
         /** Makes the policy of a child that reports no progress. */
         Policy(long graceNanos, long stopBudgetNanos, long marginNanos, boolean halt, Restarts restarts) {
-            this(graceNanos, stopBudgetNanos, marginNanos, halt, restarts, NEVER, null);
+            this(graceNanos, stopBudgetNanos, marginNanos, halt, restarts, NEVER, null, 0);
         }
     }
 
@@ -590,7 +592,7 @@ public final class SingletonMachine {
      */
     private long stuckAt() {
         if (!lost || !policy.halt) {
-            return plus(killAt, KILL_WAIT_NANOS);
+            return plus(killAt, KILL_WAIT_NANOS + (lost ? 0 : policy.cleanUpNanos));
         }
         return Math.min(plus(killAt, policy.stopBudgetNanos / 5), plus(lostDeadBy, -policy.marginNanos));
     }

@@ -5,6 +5,7 @@ import dev.highlander.TermStart;
 import dev.highlander.WhenStuck;
 import dev.highlander.internal.job.JobsStart;
 import dev.highlander.internal.job.OpenJob;
+import dev.highlander.internal.job.RunTerm;
 import dev.highlander.internal.singleton.OpenSingletons.Closer;
 import dev.highlander.internal.singleton.SingletonMachine.Policy;
 import dev.highlander.internal.singleton.SingletonMachine.Restarts;
@@ -47,7 +48,7 @@ public record SingletonOpener(
                         key, recipe, given.shutdown().nanos(), hints.obeysOnlyStored(), ofAgent, outlast));
         ChildSpec child = jobs.isPresent() ? startedBy(given, jobs.get()) : unwrapped;
 
-        Policy policy = policy(child, restarts);
+        Policy policy = policy(child, restarts, jobs.isPresent() ? RunTerm.CLEAN_UP_NANOS : 0);
         SingletonHints.Settings allHints = ofAgent.isPresent() ? hints.with(ofAgent.get()) : hints;
         SingletonRunner runner = runtime.enter(
                 threads -> new SingletonRunner(key, child, locks, policy, runtime, threads, halt, allHints));
@@ -73,7 +74,7 @@ public record SingletonOpener(
         return child.start(new StartWithTerm(child.id(), recipe));
     }
 
-    private Policy policy(ChildSpec child, Restarts restarts) {
+    private Policy policy(ChildSpec child, Restarts restarts, long cleanUpNanos) {
         Lease lease = locks.guarantee().lease().orElse(Lease.DEFAULT);
         Optional<Duration> progress = child.expectedProgress();
         return new Policy(
@@ -83,6 +84,7 @@ public record SingletonOpener(
                 whenStuck == WhenStuck.HALT,
                 restarts,
                 progress.isPresent() ? progress.get().toNanos() : Long.MAX_VALUE,
-                progress.isPresent() ? noProgress : null);
+                progress.isPresent() ? noProgress : null,
+                cleanUpNanos);
     }
 }

@@ -894,7 +894,8 @@ class SingletonMachineTest {
                         return next;
                     },
                     seconds(seconds),
-                    nanos -> new TimeoutException("no progress for " + nanos / SECOND + " s")));
+                    nanos -> new TimeoutException("no progress for " + nanos / SECOND + " s"),
+                    0));
         }
 
         /** Ticks when ticks are due, with the lease confirmed, until {@code seconds}; gives what was said. */

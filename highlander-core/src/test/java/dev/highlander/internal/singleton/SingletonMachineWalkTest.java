@@ -136,7 +136,8 @@ class SingletonMachineWalkTest {
                         default -> new Next.InPlace();
                     },
                     random.nextInt(3) > 0 ? NEVER : SECOND + random(8 * SECOND),
-                    nanos -> new TimeoutException());
+                    nanos -> new TimeoutException(),
+                    0);
             machine = new SingletonMachine(policy);
             prompt = random.nextInt(4) > 0;
             undead = random.nextInt(4) == 0;
