@@ -70,4 +70,12 @@ class LinesOfAJobTest {
 
         assertThat(linesOfAMinute(Level.WARNING)).hasSize(1);
     }
+
+    @Test
+    void a_standby_that_is_cut_off_only_suspects_that() {
+        restartAfter(ofHours(12));
+        locks.cutOff();
+
+        assertThat(linesOfAMinute(Level.WARNING)).singleElement().asString().contains("may be overdue");
+    }
 }

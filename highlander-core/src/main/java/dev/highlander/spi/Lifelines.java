@@ -228,7 +228,7 @@ public final class Lifelines {
         if (!listen.isOn() && !hinted.getAndSet(true)) {
             ADVICE.log(
                     Level.INFO,
-                    "node " + node + ": the last holder did not report that it stopped, which delays a takeover. With"
+                    "node " + node + ": no earlier holder has reported that it stopped, which delays a start. With"
                             + " listen=auto on all nodes, a killed process is replaced at once (Spring Boot:"
                             + " highlander.listen=auto, command line: --listen auto).");
         }

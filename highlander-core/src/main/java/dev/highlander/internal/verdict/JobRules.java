@@ -22,7 +22,7 @@ import java.util.Optional;
 
 /** Decides the state and the concerns of one job. */
 final class JobRules {
-
+    private static final String STARTS_SOON = "A node has its key, but has not started yet. Its log says why it waits.";
     private static final String RUNS_AGAIN = "A new run is under way, so wait for its outcome.";
     private static final String AT_REST = "The job is paused, so this can wait until it should run again.";
 
@@ -140,8 +140,10 @@ final class JobRules {
                 .map(run -> "Check the run on " + run.node() + ". If it hangs, use " + command("stop")
                         + ". If it rightly takes this long, give the job a time limit.")
                 .orElse(
-                        "Check that a node has this job, and that no other job of its key hangs. If it was removed, use "
-                                + command("forget") + ".");
+                        ofKey == KeyState.HELD
+                                ? STARTS_SOON
+                                : "Check that a node has this job, and that no other job of its key hangs. If it was removed, use "
+                                        + command("forget") + ".");
         // No tick begins until it is recorded, and a run whose end can't be recorded seems to hang.
         String remedy = job.problem().filter(why -> job.stored()).orElse(usual);
         if (stall.equals(Optional.of(Stall.HANGS))) {

@@ -267,6 +267,13 @@ class VerdictTest {
     }
 
     @Test
+    void a_job_that_is_overdue_while_its_node_settles_is_not_to_be_forgotten() {
+        assertThat(settling().overdueJob().verdict().concerns())
+                .anyMatch(each -> each.what().contains("overdue"))
+                .noneMatch(each -> each.remedy().contains("forget"));
+    }
+
+    @Test
     void the_remedy_for_a_dead_standby_says_how_to_retire_it() {
         assertThat(running().deadAgent().verdict().concerns().get(0).remedy()).contains("forget --node b");
     }

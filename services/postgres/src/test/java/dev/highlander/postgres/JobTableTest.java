@@ -115,6 +115,9 @@ final class JobTableTest {
         JobRecords records = ready(node()).jobRecords();
 
         assertThat(records.absence()).map(Problem::code).contains(code);
+        if (code.equals("CONNECTION_LIMIT")) { // each front end has its own words for this setting
+            assertThat(records.absence().orElseThrow().remedy()).contains("jobRecords()");
+        }
         assertThatThrownBy(() -> OutputStore.beside(records).orElseThrow().version(Key.of("backup")))
                 .isInstanceOf(LocksUnavailableException.class);
         assertThat(schemas()).isEmpty();

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DefaultUse {
     /** For a visitor, and for a node whose settings ask for the tables. */
-    static final DefaultUse ALWAYS = new DefaultUse(null);
+    static final DefaultUse ALWAYS = new DefaultUse(null, "");
 
     private static final long PATIENCE_SECONDS = 10;
     private static final long LOCK_MILLIS = 50;
@@ -40,11 +40,14 @@ final class DefaultUse {
             + " from pg_publication_namespace join pg_namespace n on n.oid = pnnspid where n.nspname = ?)";
 
     private final @Nullable PostgresSession session;
+    private final String howToAsk;
     private final Set<FoundTable> allowed = ConcurrentHashMap.newKeySet();
     private volatile boolean isAgent;
 
-    DefaultUse(@Nullable PostgresSession session) {
+    /** {@code howToAsk} is a sentence that says how to switch records on, in the words of the user's front end. */
+    DefaultUse(@Nullable PostgresSession session, String howToAsk) {
         this.session = session;
+        this.howToAsk = howToAsk;
     }
 
     void belongToAgent() {
@@ -120,7 +123,8 @@ final class DefaultUse {
                                     "CONNECTION_LIMIT",
                                     who + " has a connection limit below 100, and storing " + table.content()
                                             + " takes a second connection.",
-                                    "Set job-records=true if the limit allows two connections for each node.")));
+                                    "If the limit allows two connections for each node, ask for the records. "
+                                            + howToAsk)));
         } catch (SQLException e) {
             if (!NOT_ALLOWED.equals(e.getSQLState())) {
                 throw e;
@@ -128,7 +132,7 @@ final class DefaultUse {
             return Optional.of(new Problem(
                     "PRIVILEGE",
                     "This role may not read the catalog: " + Problems.message(e),
-                    "Set job-records=true to store " + table.content() + " without that check."));
+                    "To store " + table.content() + " without that check, ask for the records. " + howToAsk));
         }
     }
 

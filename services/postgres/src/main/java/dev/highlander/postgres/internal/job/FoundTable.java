@@ -159,7 +159,11 @@ final class FoundTable {
         Problem denied = access.denied(visitor ? TableAccess.READ : TableAccess.WRITE);
         String exposes = "A grant exposes " + content() + " of all applications in that table. ";
         if (kind == SideTables.JOBS && visitor) {
-            return denied;
+            return new Problem(
+                    denied.code(),
+                    denied.what(),
+                    denied.remedy()
+                            + " If the table belongs to another application, give this one a table of its own instead.");
         }
         String own = hasLedger
                 ? "a ledger in a schema of its own"

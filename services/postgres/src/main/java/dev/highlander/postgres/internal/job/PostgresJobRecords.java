@@ -78,7 +78,12 @@ public final class PostgresJobRecords
 
     /** For a node. {@code isAskedFor} says that a setting or a ledger asks for the records. */
     public PostgresJobRecords(
-            Connector connector, SessionSettings settings, Time time, PostgresSession session, boolean isAskedFor) {
+            Connector connector,
+            SessionSettings settings,
+            Time time,
+            PostgresSession session,
+            boolean isAskedFor,
+            String howToAsk) {
         this.connection = new JobConnection(
                 connector, NAME + " " + settings.node().name(), settings.lease(), session::generation);
         User user = settings.keepsLedger() ? User.NODE_WITH_LEDGER : User.NODE;
@@ -97,7 +102,7 @@ public final class PostgresJobRecords
                 session.migrations,
                 connection.lockMillis());
         this.suffix = "";
-        this.byDefault = isAskedFor ? DefaultUse.ALWAYS : new DefaultUse(session);
+        this.byDefault = isAskedFor ? DefaultUse.ALWAYS : new DefaultUse(session, howToAsk);
         this.outputs =
                 new OutputTable(connection, settings.namespace(), user, settings.pool(), session.migrations, byDefault);
         this.ticks = settings.keepsLedger() ? new TickTable(settings, connection.lockMillis()) : null;
