@@ -230,7 +230,7 @@ public final class JobStorage {
         submit(isUrgent, task);
     }
 
-    private void submit(boolean isUrgent, Runnable task) {
+    void submit(boolean isUrgent, Runnable task) {
         synchronized (this) {
             (isUrgent ? urgent : other).add(task);
         }

@@ -232,6 +232,11 @@ public final class OpenJob {
         storage.agenda().execute(() -> Optional.ofNullable(runner).ifPresent(JobRunner::doubtStore));
     }
 
+    /** Calls {@code then} on any thread, once the writes that this node's jobs have decided on so far have been tried. */
+    public void afterWrites(Runnable then) {
+        storage.agenda().execute(() -> storage.submit(false, then));
+    }
+
     /** Says that this job is closed together with its whole node. */
     public void nodeEnds() {
         nodeEnds = true;

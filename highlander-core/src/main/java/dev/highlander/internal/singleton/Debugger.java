@@ -47,16 +47,19 @@ public enum Debugger {
             log.log(
                     Level.WARNING,
                     "A debugger has launched this JVM, so Highlander does not halt it after a breakpoint. Two copies may then run"
-                            + " if other nodes share the database or lock service. Set when-stuck to halt to prevent that.");
+                            + " if other nodes share the database or lock service. To prevent that, set when-stuck to halt (Spring Boot: highlander.when-stuck=halt).");
         }
         return this == LAUNCHED ? WhenStuck.REPORT : WhenStuck.HALT;
     }
 
     /** A sentence for the report of a stuck child and for its halt, or nothing. */
-    String advice() {
-        return this == NONE
-                ? ""
-                : " If a breakpoint has frozen this JVM, let it suspend only its own thread."
-                        + (this == LAUNCHED ? "" : " Or set when-stuck to report while you debug.");
+    String advice(boolean hasLostKey) {
+        if (this == NONE) {
+            return "";
+        }
+        return hasLostKey
+                ? " If a breakpoint has frozen this JVM, let it suspend only its own thread."
+                        + (this == LAUNCHED ? "" : " Or set when-stuck to report while you debug.")
+                : " If it stands at a breakpoint, resume it.";
     }
 }

@@ -165,7 +165,7 @@ final class SingletonReporter {
         return Optional.ofNullable(lastFailure);
     }
 
-    /** {@code cause} says why the key was lost or the child's stop was short; empty if the key is not lost. */
+    /** {@code cause} says why the key was lost or the child's stop was short, and may be empty. */
     void stuck(boolean lost, boolean halting, String cause) {
         String then = !lost
                 ? "This node keeps the key, so no other node runs it before the child or this process ends."

@@ -18,6 +18,7 @@ import dev.highlander.internal.singleton.SingletonMachine.Event;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Loss;
 import dev.highlander.supervisor.Child;
@@ -81,8 +82,9 @@ public final class SingletonRunner implements Child {
     private final Runnable wake; // made beforehand, since there may be no memory for it later
     private boolean closing;
     private boolean shutsDown;
+    private boolean hasOutrunItsGrace;
 
-    /** A release that waits for the removal of the label or of a reservation, and all actions since. There is no child meanwhile. */
+    /** A release that waits for {@link #cleanUpBefore}, and all actions since. There is no child meanwhile. */
     private @Nullable List<Action> postponed;
 
     private long toldProgressOf = Long.MIN_VALUE;
@@ -389,18 +391,25 @@ public final class SingletonRunner implements Child {
         }
     }
 
-    /** Postpones all actions until the label and the reservation are removed, for a part of the lease at most. */
+    /** Postpones all actions until the label is removed, outcomes are stored and the key is freed, each for a part of the lease at most. */
     private void cleanUpBefore(Action release) {
         try {
             endTerm();
             List<Action> actions = new ArrayList<>();
             Runnable resume = () -> resume(actions);
-            Runnable afterLabel = () -> {
+            Runnable afterOutcomes = () -> {
                 if (!awaitsFreeing(resume)) {
                     resume.run();
                 }
             };
-            if ((hints.hasLabel() && hints.awaitsRemovalOfLabel(afterLabel)) || awaitsFreeing(resume)) {
+            Runnable afterLabel = () -> {
+                if (!awaitsOutcomes(afterOutcomes)) {
+                    afterOutcomes.run();
+                }
+            };
+            if ((hints.hasLabel() && hints.awaitsRemovalOfLabel(afterLabel))
+                    || awaitsOutcomes(afterOutcomes)
+                    || awaitsFreeing(resume)) {
                 postponed = actions;
             }
         } catch (Throwable t) {
@@ -414,6 +423,20 @@ public final class SingletonRunner implements Child {
             postponed = null;
             actions.forEach(this::tryToPerform);
         }
+    }
+
+    /** Jobs that are killed end without waiting for their records, so the next holder would blame a crash for their runs. */
+    private boolean awaitsOutcomes(Runnable then) {
+        if (!hasOutrunItsGrace || jobs().isEmpty()) {
+            return false;
+        }
+        hasOutrunItsGrace = false;
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        var unused = over.thenRun(then);
+        long patience = locks.guarantee().lease().orElse(Lease.DEFAULT).margin();
+        decisions.at(Time.plus(locks.time().nanos(), patience), () -> over.complete(null));
+        jobs().get(0).afterWrites(() -> decisions.execute(() -> over.complete(null)));
+        return true;
     }
 
     private boolean awaitsFreeing(Runnable then) {
@@ -446,6 +469,7 @@ public final class SingletonRunner implements Child {
             }
             withChild(present -> present.stop(stop.why(), stop.killAt()));
         } else if (action instanceof Action.KillChild kill) {
+            hasOutrunItsGrace = !machine.isLost();
             withChild(present -> present.kill(kill.why()));
         } else if (action instanceof Action.Stuck stuck) {
             stuck(stuck.lost(), stuck.halting());
@@ -576,7 +600,8 @@ public final class SingletonRunner implements Child {
     }
 
     private void stuck(boolean lost, boolean halting) {
-        String cause = lost ? LogLines.disturbed(disturbances) + Debugger.OF_THIS_JVM.advice() + " " + advice() : "";
+        String breakpoint = Debugger.OF_THIS_JVM.advice(lost);
+        String cause = lost ? LogLines.disturbed(disturbances) + breakpoint + " " + advice() : breakpoint;
         reporter.stuck(lost, halting, cause);
         if (halting) {
             ChildUnderTerm present = child;

@@ -24,6 +24,7 @@ class DebuggerTest {
         Debugger debugger = Debugger.of(List.of("-Xmx1g", argument));
 
         assertThat(debugger.whenStuck(System.getLogger("dev.highlander.test"))).isEqualTo(expected);
-        assertThat(debugger.advice().isEmpty()).isEqualTo(argument.startsWith("-D"));
+        assertThat(List.of(debugger.advice(true), debugger.advice(false)))
+                .allMatch(advice -> advice.contains("breakpoint") != argument.startsWith("-D"));
     }
 }

@@ -254,10 +254,12 @@ public final class ReservationTables {
     private boolean replaceRow(Connection on, String id, String expected, String text, boolean isDurable)
             throws SQLException, RefusedException {
         if (schemas.isEmpty()) {
-            throw new RefusedException(new Problem(
-                    "JOBS_MISSING",
-                    "There is no table highlander_jobs for the reservation.",
-                    "Let an administrator execute what \"highlander schema --job-records\" prints."));
+            throw new RefusedException(
+                    new Problem(
+                            "JOBS_MISSING",
+                            "There is no table highlander_jobs for the reservation.",
+                            "If the database was emptied, run its migrations, and the table is created afterwards."
+                                    + " Otherwise let an administrator execute what \"highlander schema --job-records\" prints."));
         }
         LedgerTable table = SideTables.JOBS.in(schemas.size() == 1 ? schemas.get(0) : schemaFor(on, id));
         try {
