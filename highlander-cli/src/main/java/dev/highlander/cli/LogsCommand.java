@@ -116,7 +116,7 @@ final class LogsCommand extends PlaceCommand {
                                 + latest.get().node
                                 + ", and that output is not available here or in " + folder.directory()
                                 + ". Unless the job has keep-output: false, run this command on that machine,"
-                                + " as the agent's user or as root."
+                                + " as the agent's user or as root, and with the agent's --output-directory if it has one."
                                 + (failed ? " An agent before 0.5.0 keeps only the output of the latest run." : ""));
             } else if (failures.isEmpty()) {
                 tell(

@@ -74,7 +74,7 @@ public record Mail(String subject, String facts) {
                     None of its jobs runs, unless another agent has taken over. This is its only mail about this outage.
                     Its log has the cause. After the repair, see which ticks were missed:
 
-                      highlander status""".formatted(key, tick, node, since));
+                      highlander history""".formatted(key, tick, node, since));
             case OVERDUE -> new Mail(key + " on " + node + ": overdue", """
                     No agent has begun the tick of %s, for example because all are drained. See why:
 
@@ -86,7 +86,7 @@ public record Mail(String subject, String facts) {
         String to = NodeNames.machineOf(node);
         return new Mail(shared + " has moved from " + from + " to " + to, """
                 The jobs of %1$s now run on %2$s. Files that they wrote on %3$s stay there.
-                If a job needs such a file, run the job that writes it again, or move the jobs back:
+                If a job needs such a file, run the job that writes it again. Or, once an agent runs on %3$s, move the jobs back:
 
                   highlander move %4$s --to %5$s""".formatted(
                         shared, to, from, Sentences.word(shared), Sentences.word(from)));

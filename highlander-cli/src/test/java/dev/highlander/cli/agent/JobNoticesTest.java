@@ -80,6 +80,7 @@ class JobNoticesTest implements JobNotices.Programs {
         assertThat(mails)
                 .map(mail -> mail.lines().findFirst().orElseThrow())
                 .containsExactlyInAnyOrder("To: ops", "To: dba");
+        assertThat(mails).allMatch(mail -> mail.contains("highlander history"));
         assertThat(scripts).isEmpty();
     }
 

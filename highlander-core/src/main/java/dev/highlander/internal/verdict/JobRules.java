@@ -19,10 +19,13 @@ import dev.highlander.job.RunRecord.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Decides the state and the concerns of one job. */
 final class JobRules {
-    private static final String STARTS_SOON = "A node has its key, but has not started yet. Its log says why it waits.";
+    private static final Set<KeyState> AWAITS_NODE = Set.of(KeyState.HELD, KeyState.SILENT, KeyState.WANTED);
+    private static final String AWAITS_START =
+            "It can begin once a node runs its key. The key's own finding, or the log of a waiting node, says why none does.";
     private static final String RUNS_AGAIN = "A new run is under way, so wait for its outcome.";
     private static final String AT_REST = "The job is paused, so this can wait until it should run again.";
 
@@ -140,8 +143,8 @@ final class JobRules {
                 .map(run -> "Check the run on " + run.node() + ". If it hangs, use " + command("stop")
                         + ". If it rightly takes this long, give the job a time limit.")
                 .orElse(
-                        ofKey == KeyState.HELD
-                                ? STARTS_SOON
+                        AWAITS_NODE.contains(ofKey)
+                                ? AWAITS_START
                                 : "Check that a node has this job, and that no other job of its key hangs. If it was removed, use "
                                         + command("forget") + ".");
         // No tick begins until it is recorded, and a run whose end can't be recorded seems to hang.

@@ -260,7 +260,10 @@ final class KeyRules {
             add(
                     NOTE,
                     "A node is about to start it.",
-                    "The node waits until no earlier copy can be running, even at a very first start.");
+                    "The node waits until no earlier copy can be running, even at a very first start."
+                            + (facts.shared.isPresent()
+                                    ? " It also waits for the end of all runs with the same shared key."
+                                    : ""));
         }
     }
 

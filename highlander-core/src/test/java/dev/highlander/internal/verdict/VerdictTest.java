@@ -267,10 +267,13 @@ class VerdictTest {
     }
 
     @Test
-    void a_job_that_is_overdue_while_its_node_settles_is_not_to_be_forgotten() {
-        assertThat(settling().overdueJob().verdict().concerns())
-                .anyMatch(each -> each.what().contains("overdue"))
-                .noneMatch(each -> each.remedy().contains("forget"));
+    void a_job_that_is_overdue_while_its_node_settles_or_is_drained_is_not_to_be_forgotten() {
+        for (Situation waiting : List.of(settling(), nothing().drained("a").standby("a"))) {
+            assertThat(waiting.overdueJob().verdict().concerns())
+                    .filteredOn(each -> each.what().contains("overdue"))
+                    .singleElement()
+                    .matches(each -> !each.remedy().contains("forget"));
+        }
     }
 
     @Test

@@ -135,7 +135,7 @@ const CIRCUMSTANCES = {
   drain: 'Its node was drained.',
   outage: 'The page could not read the lock service at that time.',
   node_gone: 'Its node had stopped, or did not answer.',
-  node_up: 'Its node was still up, as after a move or a step-down.',
+  node_up: 'Its node was still up, as in a move, a step-down or the beginning of a shutdown.',
 };
 
 function endOf(term) {
