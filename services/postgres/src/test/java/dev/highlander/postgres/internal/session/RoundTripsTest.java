@@ -40,6 +40,9 @@ final class RoundTripsTest {
     private static final Set<String> BESIDES = Set.of(Sql.ANSWER, Sql.HOLDER, Sql.ASK);
 
     private final Nodes nodes = new Nodes();
+    /** In a shared database, another test may create a table of records, and the next read of a reservation is then repeated. */
+    private final String database = nodes.server.newDatabase();
+
     private final List<String> executed = new CopyOnWriteArrayList<>();
 
     private enum Variant {
@@ -61,7 +64,7 @@ final class RoundTripsTest {
         String notify = "pg_notify('" + Channels.channel(nodes.namespace) + "', '";
         Singleton singleton;
         // An earlier holder, whose last words spare the new one the settle.
-        try (Connection earlier = nodes.server.connect("postgres");
+        try (Connection earlier = nodes.server.connect(database);
                 Statement statement = earlier.createStatement()) {
             statement.execute("select pg_advisory_lock(" + number + ")");
             PostgresLocks locks = nodes.open(builder(variant));
@@ -98,7 +101,7 @@ final class RoundTripsTest {
 
     private PostgresLocks.Builder builder(Variant variant) {
         PostgresLocks.Builder builder = PostgresLocks.builder()
-                .connections(() -> recorded(nodes.server.connect("postgres")))
+                .connections(() -> recorded(nodes.server.connect(database)))
                 .namespace(nodes.namespace)
                 .node(Node.named("a"))
                 .lease(LEASE);
