@@ -156,4 +156,4 @@ groups:
           severity: info
         annotations:
           summary: "A key of {{ $labels.job }} has been paused for a day, or a node drained."
-          description: "The label key or instance says which, and highlander status shows who asked for it. End a pause with 'highlander resume {{ $labels.key }}'. For a drain, the status shows the command."
+          description: "The label key or instance says which, and highlander status shows who asked for it, and the command that ends it."

@@ -86,7 +86,7 @@ public record Mail(String subject, String facts) {
         String to = NodeNames.machineOf(node);
         return new Mail(shared + " has moved from " + from + " to " + to, """
                 The jobs of %1$s now run on %2$s. Files that they wrote on %3$s stay there.
-                If a job needs such a file, run the job that writes it again. Or, once an agent runs on %3$s, move the jobs back:
+                If a job needs such a file, rerun the job that writes it. Or, once an agent runs on %3$s, move the jobs back:
 
                   highlander move %4$s --to %5$s""".formatted(
                         shared, to, from, Sentences.word(shared), Sentences.word(from)));

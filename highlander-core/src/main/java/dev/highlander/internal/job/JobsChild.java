@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The jobs of one key, during one term.
  *
- * <p>An orderly stop lets the runs finish, and waits for their records: for seconds, or through an outage if the key is reserved and the
- * node stays. A lost key or a kill cuts the runs short. The child then ends with its last run, and waits neither for the store nor for
- * the agenda of the jobs.
+ * <p>An orderly stop lets the runs finish, and waits for their records: for 5 s, or through an outage if the key is reserved and the
+ * node is not shutting down. A lost key or a kill cuts the runs short. The child then ends with its last run, and waits neither for the
+ * store nor for the agenda of the jobs.
  *
  * <p>The background work of commands is stopped after the last run, or at once if the key is lost. The child never ends before it.
  */

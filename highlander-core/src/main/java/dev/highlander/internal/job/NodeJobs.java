@@ -230,7 +230,8 @@ public final class NodeJobs {
                     && now >= remindAt.getOrDefault(job.id(), 0L)) {
                 remindAt.put(job.id(), Time.plus(now, REMINDER_NANOS));
                 storage.problem()
-                        .or(() -> Optional.of("The lock service is away.").filter(any -> !reached))
+                        .or(() ->
+                                Optional.of("The lock service is unreachable.").filter(any -> !reached))
                         .filter(any -> !job.isHere())
                         .ifPresentOrElse(
                                 why -> JobLog.mayBeOverdue(job.label(), why),

@@ -17,8 +17,8 @@
  *   <li>Only then does {@code RunThread} run the task, so that the next holder does not begin the same tick again. The task sees a
  *       {@code RunTerm}, through which a time limit, an operator, the end of the grace or a lost key stops it.
  *   <li>The outcome goes back to the machine, which orders another write. The reservation is freed only after that write, or else a
- *       successor would take the run for lost. A shutdown frees it at once if the term still has its lock, so a run does not
- *       outlast an outage that begins during its grace.
+ *       successor would take the run for lost. A shutdown frees the reservation at once if the term still has its lock, so a run
+ *       does not outlast an outage that begins during its grace.
  * </ol>
  *
  * <p>A run uses seven threads, so that no slow step can delay a heartbeat or a stop:
@@ -36,7 +36,8 @@
  * </table>
  *
  * <p>All but the first two exist only while they have work, as do the threads of stop hooks. A lost key stops a run from the thread that
- * stops all children, so that stop does not wait for the agenda of the jobs. If the run ignores it, {@code SingletonMachine} orders the halt.
+ * stops all children, so that stop does not wait for the agenda of the jobs. If the run ignores it, {@code SingletonMachine}
+ * orders the halt.
  *
  * <p>Only Highlander's own modules may use this package.
  */

@@ -32,7 +32,7 @@ public interface Reserver {
         then.run();
     }
 
-    /** Says that {@code job} has neither a run nor background work, and that its outcome is stored, or that its term is over. */
+    /** Says that {@code job} has no run, background work or unstored outcome left, or that its term is over. */
     default void free(Object job) {}
 
     /** Whether the term has a reservation now. */

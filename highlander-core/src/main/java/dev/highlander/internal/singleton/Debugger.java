@@ -47,7 +47,8 @@ public enum Debugger {
             log.log(
                     Level.WARNING,
                     "A debugger has launched this JVM, so Highlander does not halt it after a breakpoint. Two copies may then run"
-                            + " if other nodes share the database or lock service. To prevent that, set when-stuck to halt (Spring Boot: highlander.when-stuck=halt).");
+                            + " if other nodes share the database or lock service. To prevent that, set when-stuck to halt"
+                            + " (Spring Boot: highlander.when-stuck=halt).");
         }
         return this == LAUNCHED ? WhenStuck.REPORT : WhenStuck.HALT;
     }
@@ -60,6 +61,6 @@ public enum Debugger {
         return hasLostKey
                 ? " If a breakpoint has frozen this JVM, let it suspend only its own thread."
                         + (this == LAUNCHED ? "" : " Or set when-stuck to report while you debug.")
-                : " If it stands at a breakpoint, resume it.";
+                : " If the child is suspended at a breakpoint, resume it.";
     }
 }

@@ -132,7 +132,7 @@ public final class SingletonMachine {
      * @param restarts decides what follows when the child has ended by itself
      * @param progressNanos how long a child may show no progress
      * @param noProgress makes the failure of a child that was silent for that long; null if the child reports no progress
-     * @param cleanUpNanos how long the child may go on after the kill of an orderly stop. That kill is the first interrupt of a job's run
+     * @param cleanUpNanos how long the child may go on after the kill of an orderly stop, because that kill is a run's first interrupt
      */
     public record Policy(
             long graceNanos,

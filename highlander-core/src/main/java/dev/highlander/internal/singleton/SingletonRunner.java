@@ -391,7 +391,10 @@ public final class SingletonRunner implements Child {
         }
     }
 
-    /** Postpones all actions until the label is removed, outcomes are stored and the key is freed, each for a part of the lease at most. */
+    /**
+     * Postpones all actions until the label is removed, outcomes are stored and the reservation is freed. Each wait is limited to a part of
+     * the lease.
+     */
     private void cleanUpBefore(Action release) {
         try {
             endTerm();

@@ -25,7 +25,7 @@ import java.util.Set;
 final class JobRules {
     private static final Set<KeyState> AWAITS_NODE = Set.of(KeyState.HELD, KeyState.SILENT, KeyState.WANTED);
     private static final String AWAITS_START =
-            "It can begin once a node runs its key. The key's own finding, or the log of a waiting node, says why none does.";
+            "The job can't begin until a node runs its key. The concern about that key, or the log of a waiting node, says why none does.";
     private static final String RUNS_AGAIN = "A new run is under way, so wait for its outcome.";
     private static final String AT_REST = "The job is paused, so this can wait until it should run again.";
 

@@ -123,7 +123,7 @@ final class DefaultUse {
                                     "CONNECTION_LIMIT",
                                     who + " has a connection limit below 100, and storing " + table.content()
                                             + " takes a second connection.",
-                                    "If the limit allows two connections for each node, ask for the records. "
+                                    "If the limit allows two connections for each node, turn job records on. "
                                             + howToAsk)));
         } catch (SQLException e) {
             if (!NOT_ALLOWED.equals(e.getSQLState())) {
@@ -132,7 +132,7 @@ final class DefaultUse {
             return Optional.of(new Problem(
                     "PRIVILEGE",
                     "This role may not read the catalog: " + Problems.message(e),
-                    "To store " + table.content() + " without that check, ask for the records. " + howToAsk));
+                    "To store " + table.content() + " without that check, turn job records on. " + howToAsk));
         }
     }
 

@@ -163,7 +163,7 @@ final class FoundTable {
                     denied.code(),
                     denied.what(),
                     denied.remedy()
-                            + " If the table belongs to another application, give this one a table of its own instead.");
+                            + " If the table belongs to another application, give your application a table of its own instead.");
         }
         String own = hasLedger
                 ? "a ledger in a schema of its own"

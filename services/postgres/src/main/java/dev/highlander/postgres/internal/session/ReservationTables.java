@@ -258,7 +258,7 @@ public final class ReservationTables {
                     new Problem(
                             "JOBS_MISSING",
                             "There is no table highlander_jobs for the reservation.",
-                            "If the database was emptied, run its migrations, and the table is created afterwards."
+                            "If the database was emptied, run your migrations, and the node then creates the table."
                                     + " Otherwise let an administrator execute what \"highlander schema --job-records\" prints."));
         }
         LedgerTable table = SideTables.JOBS.in(schemas.size() == 1 ? schemas.get(0) : schemaFor(on, id));
