@@ -34,6 +34,7 @@ final class ReplicaSetSite implements Site {
 
     @Override
     public void strike(Fault fault, String holder, List<SilentProxy> wires) {
+        set.startEnded().forEach(why -> System.out.println("A mongod has ended by itself, with " + why));
         deposed = set.awaitWhole();
         switch (fault) {
             case PROMOTION -> set.stepDown(deposed);

@@ -84,6 +84,11 @@ public final class MongoReplicaSet implements AutoCloseable {
         return primary[0];
     }
 
+    /** Starts the members that have ended by themselves again, as a service manager would. Returns why each has ended. */
+    public List<String> startEnded() {
+        return members.stream().flatMap(each -> each.startIfEnded().stream()).toList();
+    }
+
     /** Lets the primary hand over, as for maintenance, and returns its successor. */
     public MongoServer stepDown(MongoServer primary) {
         primary.command("{replSetStepDown: 120, secondaryCatchUpPeriodSecs: 60}");

@@ -20,7 +20,9 @@ import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.bson.Document;
@@ -200,6 +202,21 @@ public final class MongoServer implements LocalServer {
     @Override
     public void startAgain() {
         serve();
+    }
+
+    /** Starts the server again if it has ended by itself, and returns the fatal lines of its log. Empty if it still runs. */
+    Optional<String> startIfEnded() {
+        if (process.isAlive()) {
+            return Optional.empty();
+        }
+        String why = "status " + process.exitValue() + "\n"
+                + log().lines()
+                        .filter(line -> line.contains("\"s\":\"F\""))
+                        .limit(10)
+                        .collect(Collectors.joining("\n"));
+        client.close();
+        serve();
+        return Optional.of(why);
     }
 
     private void serve() {
