@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Who hears of work that has not happened, or may not happen. */
+/** The mails and calls of {@code on-failure} about work that has not happened, or may not happen. */
 @Tag("thorough")
 class JobNoticesTest implements JobNotices.Programs {
     private final NoticeSender sender = new NoticeSender(30, (key, line) -> {}, () -> {});
