@@ -15,8 +15,8 @@ public final class Signals {
     private Signals() {}
 
     /**
-     * Calls {@code handler} on a new thread for each signal of that name. Returns false if the JVM or the system lacks the
-     * signal, or if it was ignored at the start, as under {@code nohup}.
+     * Calls {@code handler} on a new thread for each signal of that name. Returns false if the signal was ignored at the
+     * start, as under {@code nohup}.
      */
     public static boolean handle(String name, Consumer<String> handler) {
         try {
@@ -41,8 +41,16 @@ public final class Signals {
                     .invoke(null, signal.getConstructor(String.class).newInstance(name), proxy);
             return !callback.getField("SIG_IGN").get(null).equals(earlier);
         } catch (ReflectiveOperationException | RuntimeException e) {
+            if (name.equals("TERM")) { // Each command asks for it once, and every system has it.
+                LOG.log(
+                        Level.ERROR,
+                        "This Java can't catch signals, so there is no reload, and a stop may kill jobs without their grace. "
+                                + (e instanceof ClassNotFoundException
+                                        ? "Link it with the module jdk.unsupported."
+                                        : "Start it without -Xrs."));
+            }
             LOG.log(Level.DEBUG, "SIG" + name + " can't be caught here.", e);
-            return false;
+            return true;
         }
     }
 
