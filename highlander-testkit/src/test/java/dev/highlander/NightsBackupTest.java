@@ -102,12 +102,13 @@ class NightsBackupTest {
     }
 
     @Test
-    void a_hung_run_is_reported_once_and_so_is_the_first_tick_that_it_costs() {
+    void a_hung_run_is_reported_again_with_each_tick_that_it_costs_and_only_the_first_counts_as_missed() {
         run(job -> job);
 
         assertThat(toldAfter(ofMinutes(59))).isEmpty();
         assertThat(toldAfter(ofMinutes(2))).containsExactly("HANGS");
-        assertThat(toldAfter(ofHours(6))).containsExactly("HANGS", "MISSED given up");
+        assertThat(toldAfter(ofHours(2))).containsExactly("HANGS", "HANGS", "MISSED given up");
+        assertThat(toldAfter(ofHours(2))).containsExactly("HANGS", "HANGS", "MISSED given up", "HANGS");
     }
 
     @Test

@@ -9,6 +9,7 @@ import dev.highlander.cli.agent.OutputLog;
 import dev.highlander.cli.guard.AgentGuards;
 import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
+import dev.highlander.cli.jobfile.CronMachine;
 import dev.highlander.cli.jobfile.CrontabImport;
 import dev.highlander.cli.jobfile.JobFile;
 import dev.highlander.cli.jobfile.NextTicks;
@@ -19,6 +20,7 @@ import dev.highlander.cli.place.Place;
 import dev.highlander.cli.run.HttpOptions;
 import dev.highlander.lock.Lease;
 import dev.highlander.spi.Listen;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -114,10 +116,10 @@ final class AgentCommand extends PlaceCommand {
         if (checks && imports) {
             throw FailedException.usage("--check reads a job file, and --import writes one. Give one of them.");
         }
-        if (imports) {
-            return imported(given);
-        }
         Account account = Account.own(environment);
+        if (imports) {
+            return imported(given, account);
+        }
         boolean isTextOnly = checks && given.toString().equals("-");
         JobFile jobs = isTextOnly ? JobFile.read(Path.of("/dev/stdin"), false) : JobFile.read(given, account.isRoot());
         jobs.errors().forEach(error -> tell("ERROR", error));
@@ -134,13 +136,15 @@ final class AgentCommand extends PlaceCommand {
         return isTextOnly ? ExitStatus.OK : checkMachine(jobs, new Host(account, lease, environment));
     }
 
-    private int imported(Path crontab) {
-        CrontabImport result = importing.convert(crontab, error -> tell("ERROR", error));
+    private int imported(Path crontab, Account account) {
+        Host host = new Host(account, Lease.DEFAULT, environment);
+        CronMachine machine = CronMachine.read(Path.of("/"), environment, account.name(), host::lacksHome);
+        CrontabImport result = importing.convert(crontab, machine, error -> tell("ERROR", error));
         result.remarks().forEach(remark -> tell("WARN", remark));
         if (result.yaml().isEmpty()) {
             throw FailedException.usage("The crontab has no line that can become a job. Give another file.");
         }
-        out.print(result.yaml());
+        out.writeBytes(result.yaml().getBytes(StandardCharsets.UTF_8)); // whatever the locale is
         out.flush();
         return ExitStatus.OK;
     }
@@ -149,6 +153,14 @@ final class AgentCommand extends PlaceCommand {
         jobs.jobs()
                 .forEach(job -> Mail.hindrance(job)
                         .ifPresent(why -> tell("WARN", jobs.lineAbout(job, job.key() + " can't send mail. " + why))));
+        jobs.jobs().stream()
+                .filter(job -> job.user().filter(host::hasExpired).isPresent())
+                .forEach(job -> tell(
+                        "WARN",
+                        jobs.lineAbout(
+                                job,
+                                job.key() + " will run, although cron would refuse it, because its user's account or"
+                                        + " password has expired. Remove the job if it must not run.")));
         List<String> hindrances = jobs.jobs().stream()
                 .flatMap(job -> host.hindrance(job).stream()
                         .map(why -> jobs.lineAbout(job, job.key() + " can't run on this machine. " + why)))

@@ -59,7 +59,7 @@ final class MisreadWords {
     }
 
     private static String complaint(String what) {
-        return "Java can't read " + what + ", which has characters that this locale does not have. Set LC_ALL to an"
-                + " installed locale in which they are written, such as C.UTF-8.";
+        return "Java can't read " + what + ", which has characters that this locale does not have. Write them in UTF-8,"
+                + " and set LC_ALL to an installed locale such as C.UTF-8.";
     }
 }

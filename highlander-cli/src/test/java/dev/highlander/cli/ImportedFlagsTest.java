@@ -2,11 +2,13 @@ package dev.highlander.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.cli.jobfile.CronMachine;
 import dev.highlander.cli.jobfile.CrontabImport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,7 +31,8 @@ class ImportedFlagsTest {
                         Files.write(directory.resolve("tab"), lines),
                         Optional.of("app"),
                         Optional.empty(),
-                        CrontabImport.Names.NONE)
+                        CrontabImport.Names.NONE,
+                        CronMachine.read(directory, Map.of(), "app", user -> false))
                 .yaml();
 
         assertThat(yaml.lines().filter(line -> line.contains("shell: ")))

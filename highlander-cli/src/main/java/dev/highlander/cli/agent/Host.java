@@ -8,11 +8,15 @@ import dev.highlander.cli.jobfile.RootOnly;
 import dev.highlander.cli.run.Program;
 import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.lock.Lease;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,11 +30,19 @@ public final class Host {
     private static final List<String> INHERITED = List.of("LANG", "TZ");
 
     private static final long READ_SECONDS = 10;
+    /** An exit status that setpriv does not use. */
+    private static final int CLOSED = 42;
+
+    /** Java writes arguments and paths in one of these two character sets, and replaces what that lacks with a question mark. */
+    private static final boolean WRITES_UTF_8 = Charset.defaultCharset().equals(StandardCharsets.UTF_8)
+            && System.getProperty("sun.jnu.encoding", "UTF-8").equals("UTF-8");
 
     private final Account own;
     private final Lease lease;
     private final Map<String, String> environment;
     private final Map<String, Optional<Account>> accounts = new HashMap<>();
+    private final Map<String, Boolean> expired = new HashMap<>();
+    private final Map<List<String>, Boolean> closed = new HashMap<>();
 
     /** A job can't run on this machine. The message says why, and what to do. */
     static final class UnfitException extends Exception {
@@ -80,14 +92,49 @@ public final class Host {
         this.environment = environment;
     }
 
-    /** The reason why {@code job} can't run here; empty if it can. */
+    /**
+     * The reason why {@code job} can't run here; empty if it can. Unlike {@link #setUp}, this refuses a directory that is closed to
+     * the job's user. An agent starts such a job, so that its failure is mailed.
+     */
     public Optional<String> hindrance(JobDefinition job) {
         try {
-            var unused = setUp(job);
-            return Optional.empty();
+            Setup setup = setUp(job);
+            return isClosed(setup.directory().toString(), setup.user())
+                    ? Optional.of("Its user can't enter " + setup.directory()
+                            + ". Change the rights of that directory, or give another working-directory.")
+                    : Optional.empty();
         } catch (UnfitException e) {
             return Optional.ofNullable(e.getMessage());
         }
+    }
+
+    /** Whether cron would refuse the lines of {@code user}. The agent runs its jobs all the same. */
+    public boolean hasExpired(String user) {
+        return expired.computeIfAbsent(
+                user,
+                name -> known(name)
+                        .filter(found -> found.hasExpired(Instant.now(), environment))
+                        .isPresent());
+    }
+
+    /** False also if this process can't tell. */
+    public boolean lacksHome(String user) {
+        return known(user).filter(found -> isClosed(found.home(), found)).isPresent();
+    }
+
+    /** Tries it as that user, because root may enter every directory. */
+    private boolean isClosed(String directory, Account user) {
+        return closed.computeIfAbsent(List.of(directory, user.uid()), unused -> {
+            try {
+                List<String> words = new ArrayList<>(becoming(user));
+                words.addAll(List.of("/bin/sh", "-c", "cd -- \"$0\" || exit " + CLOSED, directory));
+                Process shell =
+                        StartScript.bare(words).redirectError(Redirect.DISCARD).start();
+                return Program.endsWithin(shell, READ_SECONDS) && shell.exitValue() == CLOSED;
+            } catch (IOException | UnfitException e) {
+                return false;
+            }
+        });
     }
 
     Setup setUp(JobDefinition job) throws UnfitException {
@@ -97,7 +144,9 @@ public final class Host {
             throw new UnfitException("its outlast is below the lease", String.valueOf(e.getMessage()));
         }
         Account user = job.user().isEmpty() ? own : account(job.user().get());
-        Path directory = job.workingDirectory().orElse(Files.isDirectory(user.home()) ? user.home() : Path.of("/"));
+        checkTexts(job, user);
+        Path directory =
+                job.workingDirectory().orElse(Path.of(new File(user.home()).isDirectory() ? user.home() : "/"));
         if (!Files.isDirectory(directory)) {
             throw new UnfitException(
                     "its working directory is missing",
@@ -105,13 +154,9 @@ public final class Host {
         }
         // A session of its own keeps a script's "kill 0" away from the agent and the other jobs.
         List<String> prefix = new ArrayList<>(List.of(tool("setsid")));
-        List<String> relay = List.of();
+        prefix.addAll(becoming(user));
         boolean changesUser = !user.uid().equals(own.uid());
-        if (changesUser) {
-            relay = List.of(tool("setsid"), "/bin/sh", "-c", "exec cat >&2");
-            prefix.addAll(
-                    List.of(tool("setpriv"), "--reuid", user.uid(), "--regid", user.gid(), "--init-groups", "--"));
-        }
+        List<String> relay = changesUser ? List.of(tool("setsid"), "/bin/sh", "-c", "exec cat >&2") : List.of();
         Setup setup = new Setup(job, prefix, relay, user, directory.toAbsolutePath(), variables(user), own.isRoot());
         String why = "its environment file can't be used";
         try {
@@ -128,6 +173,36 @@ public final class Host {
             throw new UnfitException(why, String.valueOf(e.getMessage()));
         }
         return setup;
+    }
+
+    /** Refuses a job that would run in another form, such as {@code rm ?*.csv}. Variables are safe, because a pipe carries them. */
+    private static void checkTexts(JobDefinition job, Account user) throws UnfitException {
+        if (user.home().indexOf('\ufffd') >= 0) {
+            throw new UnfitException(
+                    "its home is not in UTF-8", "The name of its user's home is not in UTF-8. Rename that directory.");
+        }
+        List<String> texts = new ArrayList<>(job.words());
+        texts.addAll(job.child().meaning());
+        texts.addAll(List.of(job.key().toString(), user.home()));
+        job.audience().onFailure().ifPresent(texts::add);
+        job.workingDirectory().ifPresent(path -> texts.add(path.toString()));
+        job.environmentFile().ifPresent(path -> texts.add(path.toString()));
+        Charset charset = WRITES_UTF_8 ? StandardCharsets.UTF_8 : StandardCharsets.US_ASCII;
+        if (!texts.stream().allMatch(charset.newEncoder()::canEncode)) {
+            throw new UnfitException(
+                    "a character can't be passed on",
+                    "Its name, a command or a path has a character that Java would replace. "
+                            + (WRITES_UTF_8
+                                    ? "Correct the escape that gives only half of a character."
+                                    : "Install the locale C.UTF-8, and start the agent with LC_ALL=C.UTF-8."));
+        }
+    }
+
+    /** The words that start a program as {@code user}. */
+    private List<String> becoming(Account user) throws UnfitException {
+        return user.uid().equals(own.uid())
+                ? List.of()
+                : List.of(tool("setpriv"), "--reuid", user.uid(), "--regid", user.gid(), "--init-groups", "--");
     }
 
     /** Reads as the job's user if the file could be replaced, for example by a link to a secret, a device or a pipe. */
@@ -147,11 +222,14 @@ public final class Host {
         }
     }
 
+    private Optional<Account> known(String user) {
+        return user.equals(own.name())
+                ? Optional.of(own)
+                : accounts.computeIfAbsent(user, name -> Account.named(name, environment));
+    }
+
     private Account account(String user) throws UnfitException {
-        if (user.equals(own.name())) {
-            return own;
-        }
-        Account found = accounts.computeIfAbsent(user, name -> Account.named(name, environment))
+        Account found = known(user)
                 .orElseThrow(() -> new UnfitException(
                         "its user is missing",
                         "The user " + PrintableText.of(user) + " does not exist here. Create it, or name another."));
@@ -174,16 +252,7 @@ public final class Host {
 
     private Map<String, String> variables(Account user) {
         Map<String, String> variables = new HashMap<>(Map.of(
-                "PATH",
-                PATH,
-                "SHELL",
-                "/bin/sh",
-                "HOME",
-                user.home().toString(),
-                "USER",
-                user.name(),
-                "LOGNAME",
-                user.name()));
+                "PATH", PATH, "SHELL", "/bin/sh", "HOME", user.home(), "USER", user.name(), "LOGNAME", user.name()));
         INHERITED.stream().filter(environment::containsKey).forEach(name -> variables.put(name, environment.get(name)));
         return variables;
     }

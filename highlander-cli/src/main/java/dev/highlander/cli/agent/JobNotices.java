@@ -1,5 +1,7 @@
 package dev.highlander.cli.agent;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.highlander.cli.agent.NoticeSender.Channel;
 import dev.highlander.cli.jobfile.JobDefinition;
 import dev.highlander.internal.job.record.Notice;
@@ -11,6 +13,8 @@ import dev.highlander.lock.Key;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
@@ -32,6 +36,7 @@ final class JobNotices {
     private final JobDefinition job;
     private final String node;
     private final NoticeSender sender;
+    private final ZoneId zone;
     private final SilentFailures silent;
 
     // Guarded by this.
@@ -46,12 +51,15 @@ final class JobNotices {
         Process startNotice(List<String> words, Map<String, String> facts, byte[] input) throws IOException;
 
         Process startMail(List<String> words, byte[] text) throws IOException;
+
+        /** The variables of the job, as far as they can be read. */
+        Map<String, String> variables();
     }
 
     JobNotices(JobDefinition job, String node, NoticeSender sender) {
         this.node = node;
-        this.silent =
-                new SilentFailures(job.timing().map(JobDefinition.Timing::zone).orElse(ZoneOffset.UTC));
+        this.zone = job.timing().map(JobDefinition.Timing::zone).orElse(ZoneOffset.UTC);
+        this.silent = new SilentFailures(zone);
         this.job = job;
         this.sender = sender;
     }
@@ -101,11 +109,16 @@ final class JobNotices {
 
     void give(Suspicion suspicion, Programs programs) {
         List<String> to = job.audience().mailTo();
-        boolean isOfAllJobs = suspicion.kind() == Suspicion.Kind.OUTAGE;
-        send(
-                Mail.of(job.key(), node, suspicion),
-                isOfAllJobs ? sender.untold(to, suspicion.kind(), suspicion.since()) : to,
-                programs);
+        List<String> untold = switch (suspicion.kind()) {
+            case OUTAGE -> sender.untold(to, suspicion.kind(), suspicion.since()); // once for all jobs
+            case HANGS ->
+                sender.untold(
+                        to,
+                        List.of(suspicion.kind(), job.key()),
+                        List.of(suspicion.since(), LocalDate.ofInstant(suspicion.tick(), zone)));
+            case OVERDUE -> to;
+        };
+        send(Mail.of(job.key(), node, suspicion), untold, programs);
     }
 
     void moved(String from, long token, Programs programs) {
@@ -117,7 +130,8 @@ final class JobNotices {
         if (!to.isEmpty()) {
             sender.send(
                     Channel.mailOf(job.key()),
-                    () -> Optional.of(programs.startMail(Mail.command(to), mail.text(to, RunOutput.Copy.EMPTY))));
+                    () -> Optional.of(
+                            programs.startMail(Mail.command(to), mail.text(to, RunOutput.Copy.EMPTY, UTF_8))));
         }
     }
 
@@ -141,7 +155,8 @@ final class JobNotices {
         }
         List<String> to = job.audience().mailTo();
         Mail mail = Mail.of(job.key(), notice, isLimited ? silent.remark(notice) : "");
-        Process sendmail = programs.startMail(Mail.command(to), mail.text(to, output));
+        Process sendmail = programs.startMail(
+                Mail.command(to), mail.text(to, output, OutputCharset.of(output, programs::variables)));
         if (isLimited) {
             silent.mailed(notice, () -> !sendmail.isAlive() && sendmail.exitValue() == 0);
         }

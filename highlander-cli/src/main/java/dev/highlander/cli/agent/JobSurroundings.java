@@ -44,14 +44,17 @@ record JobSurroundings(
     /** Needs neither the job's directory nor its file of variables, because their loss may be the failure to report. */
     @Override
     public Process startMail(List<String> words, byte[] text) throws IOException {
-        Map<String, String> variables;
+        return start(words, Map.of(), new StartScript(Path.of("/"), variables(), text));
+    }
+
+    @Override
+    public Map<String, String> variables() {
         try {
-            variables = setup.present();
+            return setup.present();
         } catch (IOException e) {
-            narrator.say("sendmail starts without the job's own variables. " + e.getMessage());
-            variables = setup.variables();
+            narrator.say("the mail is sent without the job's own variables. " + e.getMessage());
+            return setup.variables();
         }
-        return start(words, Map.of(), new StartScript(Path.of("/"), variables, text));
     }
 
     private Process start(List<String> words, Map<String, String> facts, StartScript variables) throws IOException {

@@ -10,6 +10,7 @@ import dev.highlander.internal.request.NodeNames;
 import dev.highlander.internal.request.Sentences;
 import dev.highlander.job.RunRecord;
 import dev.highlander.lock.Key;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -65,6 +66,7 @@ public record Mail(String subject, String facts) {
         return switch (suspicion.kind()) {
             case HANGS -> new Mail(key + " on " + node + ": hangs", """
                     The run that began at %1$s has not ended, and no later tick can begin until it does.
+                    This mail is repeated on each day on which the run costs a tick.
                     If it rightly takes this long, give the job a time-limit. Otherwise read its output, and end it:
 
                       highlander logs %2$s
@@ -93,7 +95,7 @@ public record Mail(String subject, String facts) {
     }
 
     /** Sendmail adds the sender and the date. */
-    byte[] text(List<String> recipients, RunOutput.Copy output) {
+    byte[] text(List<String> recipients, RunOutput.Copy output, Charset charset) {
         String body = facts
                 + (output.leftOut() > 0 ? "\nThe first " + output.leftOut() + " bytes of the output are left out." : "")
                 + "\n\n";
@@ -103,10 +105,10 @@ public record Mail(String subject, String facts) {
                         "Subject: " + header("[highlander] " + subject),
                         "Auto-Submitted: auto-generated",
                         "MIME-Version: 1.0",
-                        "Content-Type: text/plain; charset=UTF-8",
+                        "Content-Type: text/plain; charset=" + charset.name(),
                         "Content-Transfer-Encoding: quoted-printable",
                         "",
-                        quoted(body.getBytes(UTF_8)) + quoted(output.bytes()))
+                        quoted(body.getBytes(charset)) + quoted(output.bytes()))
                 .getBytes(US_ASCII);
     }
 

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /**
- * Decides which of a job's failures without output are mailed, because a line such as {@code test && work} fails whenever it has no
- * work. Days are those of the calendar, so that a nightly job is mailed each night, even if the night before was only 23 hours ago.
+ * Decides which of a job's failures without output are mailed, because a script may fail whenever it has no work, as
+ * {@code grep} does. Days are those of the calendar, so that a nightly job is mailed each night, even if the night before was only 23 hours ago.
  */
 final class SilentFailures {
     private final ZoneId zone;

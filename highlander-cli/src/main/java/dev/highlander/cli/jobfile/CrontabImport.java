@@ -10,7 +10,6 @@ import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
-import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 
@@ -68,11 +67,12 @@ public record CrontabImport(String yaml, List<String> remarks) {
      * @param format by default, the path or the text decides
      * @throws FailedException if the file can't be read
      */
-    public static CrontabImport of(Path file, Optional<String> user, Optional<Format> format, Names names) {
+    public static CrontabImport of(
+            Path file, Optional<String> user, Optional<Format> format, Names names, CronMachine machine) {
         Path source = file.toString().equals("-") ? Path.of("/dev/stdin") : file;
         String name = source.toString().equals("/dev/stdin") ? UNNAMED : file.toString();
         String path = source.toAbsolutePath().normalize().toString();
-        String owner = System.getProperty("user.name");
+        String owner = machine.user();
         Optional<Format> known = format;
         if (path.matches(".*/(spool/cron(/crontabs|/tabs)?|etc/crontabs)/[^/]+")) {
             owner = String.valueOf(source.getFileName());
@@ -84,7 +84,7 @@ public record CrontabImport(String yaml, List<String> remarks) {
         try (InputStream bytes = file.toString().equals("-")
                 ? System.in
                 : new BufferedInputStream(new FileInputStream(source.toFile()))) {
-            return new CrontabReader(name, user.orElse(owner), ZoneId.systemDefault())
+            return new CrontabReader(name, user.orElse(owner), machine)
                     .read(bytes.readNBytes(CrontabReader.MOST_BYTES + 1), known, names);
         } catch (IOException e) {
             throw FailedException.usage(

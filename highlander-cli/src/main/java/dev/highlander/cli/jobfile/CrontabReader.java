@@ -18,12 +18,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Turns the lines of a crontab into jobs. No remark shows a command or the value of a variable. */
 final class CrontabReader {
@@ -46,19 +48,18 @@ final class CrontabReader {
     private static final Set<String> NEEDLESS =
             Set.of("once-per", "if-free", "quiet", "hide-credentials", "job-records");
 
-    private static final List<String> ALWAYS = List.of(
-            "The job file may hold secrets, because it has all commands and variables. Keep it private, with mode 600.",
-            "Unlike cron, a job skips a tick while its previous run goes on, so give each job a time-limit. Add"
-                    + " overlap: wait to run that tick afterwards.",
-            "Only the exit status makes a run fail, so pg_dump | gzip succeeds even if pg_dump fails. Run such a line"
-                    + " with bash -o pipefail. And test && work fails whenever there is no work, so write: if test; then work; fi",
-            "Unlike under cron, a job gets neither the variables of /etc/environment or of its container, nor the limits of limits.conf."
-                    + " If a line needs them, add \"environment-file: /etc/environment\" to defaults, write the container's variables"
-                    + " to that file, and set the limits in the agent's unit.");
+    /** The {@code PATH} of Debian's cron. */
+    private static final String PATH = "/usr/bin:/bin";
+
+    private static final Pattern BOURNE_SHELL = Pattern.compile("(.*/)?(ba|da|a|k|z)?sh");
+    private static final Pattern PIPE = Pattern.compile("(?<![|>])\\|(?!\\|)");
+    /** Signs of a secret in a line. Any variable may be one too, except for those of cron. */
+    private static final Pattern SECRET = Pattern.compile(
+            "(?i)pass|pwd|secret|token|key|auth|://|\\s-[pu]|(^|\\s)(?!(PATH|SHELL|HOME|MAIL\\w+|CRON_TZ)\\b)\\w+\\s*=");
 
     private final String file;
     private final String user;
-    private final String zone;
+    private final CronMachine machine;
 
     private final Map<String, String> variables = new LinkedHashMap<>();
     private final List<String> comments = new ArrayList<>();
@@ -68,10 +69,10 @@ final class CrontabReader {
     /** The recipients of the next lines; absent before the first {@code MAILTO}, and blank for none. */
     private Optional<String> mailTo = Optional.empty();
 
-    CrontabReader(String file, String user, ZoneId zone) {
+    CrontabReader(String file, String user, CronMachine machine) {
         this.file = file;
         this.user = user;
-        this.zone = zone.normalized().equals(ZoneOffset.UTC) ? "UTC" : zone.getId();
+        this.machine = machine;
     }
 
     /** Without a {@code format}, a system's crontab is known by {@code root} in its column of users. */
@@ -96,9 +97,34 @@ final class CrontabReader {
         if (format.isEmpty()) {
             jobs.forEach(job -> doubtFormat(job.line, CronLine.possibleUser(lines.get(job.line - 1)), hasUsers));
         }
-        ALWAYS.forEach(remark -> remarks.add(Errors.WHOLE_FILE, remark));
+        remarkOnAll(lines);
         String shared = ImportedNames.assign(jobs, origin(hasUsers), names, remarks);
         return new CrontabImport(yaml(shared), remarks.lines(file));
+    }
+
+    private void remarkOnAll(List<String> lines) {
+        if (jobs.stream().anyMatch(ImportedJob::isScheduled)) {
+            remark(
+                    "Unlike cron, a job skips a tick while its previous run goes on, so give each job a time-limit. A job also"
+                            + " gets USER and HIGHLANDER_*, and its failure is reported even without output.");
+        }
+        if (lines.stream()
+                .anyMatch(line -> !line.startsWith("#") && SECRET.matcher(line).find())) {
+            remark(
+                    "The job file may hold secrets, because it has all commands and variables. Keep it private, with mode 600.");
+        }
+        if (machine.otherVariables().stream().anyMatch(name -> !name.equals("PATH"))) {
+            remark("Unlike under cron, a job does not get the variables of /etc/environment. If a line needs them, add"
+                    + " \"environment-file: /etc/environment\" to defaults.");
+        }
+        if (machine.hasLimits()) {
+            remark("Unlike under cron, a job does not get the limits of limits.conf. Set them in the agent's unit.");
+        }
+    }
+
+    /** Remarks on the whole crontab, once. */
+    private void remark(String text) {
+        remarks.add(Errors.WHOLE_FILE, text);
     }
 
     /** A system's crontab has no user of its own. Cron's spool names a file after its user, and {@code crontab -l} prints that file. */
@@ -139,7 +165,7 @@ final class CrontabReader {
         } else if (!hasUsers
                 && USER_NAME.matcher(word).matches()
                 && (isUser(word)
-                        || Program.find(word, Map.of("PATH", variables.getOrDefault("PATH", "/usr/bin:/bin")))
+                        || Program.find(word, Map.of("PATH", variables.getOrDefault("PATH", PATH)))
                                 .isEmpty())) {
             remarks.add(
                     line,
@@ -150,11 +176,17 @@ final class CrontabReader {
 
     private void variable(int line, String name, String typed) {
         Matcher quoted = QUOTED.matcher(typed);
-        String value = quoted.matches() ? quoted.group(2) : typed;
+        String inside = quoted.matches() ? quoted.group(2) : typed;
+        String value = inside.stripTrailing();
         if (!Values.VARIABLE.matcher(name).matches()) {
             remarks.add(
                     line, "The variable is dropped, because its name is not valid in a shell. " + Values.VARIABLE_RULE);
             return;
+        }
+        if (!value.equals(inside)) {
+            remarks.add(
+                    line,
+                    "The blanks at the value's end are dropped, as in Debian's cron. Add them again if your cron keeps them.");
         }
         variables.put(name, value);
         if (name.equals("MAILTO")) {
@@ -165,7 +197,7 @@ final class CrontabReader {
                     name + " reaches only the commands. "
                             + (name.equals("RANDOM_DELAY")
                                     ? "Jobs start at their ticks, so change the minutes to spread them."
-                                    : "The agent's mail comes from the job's user, as plain text in UTF-8."));
+                                    : "The agent's mail comes from the job's user, as plain text."));
         } else if (OF_RUN.contains(name)) {
             remarks.add(line, name + " is left out of the jobs' environment, because it is an option of highlander.");
         } else if (name.equals("CRON_TZ")) {
@@ -190,26 +222,28 @@ final class CrontabReader {
         }
     }
 
-    /** With {@code -n}, a line asks for mail even without {@code MAILTO}. Cron then writes to the line's user. */
+    /** Without {@code MAILTO}, cron writes to the line's user. */
     private void mail(ImportedJob job, CronLine line, String owner, List<String> said) {
-        boolean onlyFailures = line.options().contains("n");
-        String to = mailTo.orElseGet(() -> onlyFailures ? recipients(job.line, owner) : "");
-        if (!job.settings.containsKey(Setting.SCHEDULE.name)) {
+        boolean reachesOwner = machine.canMail() && !owner.matches("\\d+");
+        String to = mailTo.orElseGet(() -> reachesOwner ? recipients(job.line, owner) : "");
+        if (!job.isScheduled()) {
             if (!to.isEmpty()) {
                 said.add("A daemon sends no mail. Use on-change to hear of its end.");
             }
         } else if (!to.isEmpty()) {
             job.set(Setting.MAIL_TO, to);
-            if (onlyFailures) {
+            if (line.options().contains("n")) {
                 job.set(Setting.MAIL_ON, "failure");
             }
-            remarks.add(
-                    Errors.WHOLE_FILE,
-                    "The job file needs agents of 0.5.0 or newer, because it has mail-to. Each machine also needs /usr/sbin/sendmail.");
-        } else if (mailTo.isEmpty()) {
-            remarks.add(
-                    Errors.WHOLE_FILE,
-                    "Without MAILTO, cron mails a line's output to its user, but the agent does not. Add mail-to if you read that mail.");
+            if (!machine.canMail()) {
+                remark(
+                        "MAILTO becomes mail-to, but this machine has no /usr/sbin/sendmail. Install a mail program wherever"
+                                + " an agent runs, or remove mail-to.");
+            }
+        } else if (mailTo.isEmpty() && !reachesOwner) {
+            remark("No failure is mailed, because "
+                    + (machine.canMail() ? "the user has no name" : "this machine has no /usr/sbin/sendmail")
+                    + ". Add mail-to once mail works, or let your monitoring run highlander status --check.");
         }
     }
 
@@ -236,8 +270,9 @@ final class CrontabReader {
         try {
             CronLine line = CronLine.parse(text, hasUser);
             checkOptionsOfCron(line, said);
-            command(job, line, said);
-            mail(job, line, hasUser ? line.user() : user, said);
+            String owner = hasUser ? line.user() : user;
+            String script = command(job, line, said);
+            mail(job, line, owner, said);
             if (DUMP.matcher(text).find()
                     && !text.contains("--single-transaction")
                     && !text.contains("--skip-lock-tables")) {
@@ -248,22 +283,24 @@ final class CrontabReader {
                 said.add(
                         "Two backslashes in the command become one, as in Debian's cron. Double them again if your cron keeps both.");
             }
-            surroundings(job, hasUser ? line.user() : user);
-            String yaml = job.yaml();
-            size += yaml.length();
-            if (size > JobFile.MOST_BYTES) {
-                throw tooLarge();
+            surroundings(job, owner);
+            job.identity = Stream.of(Setting.SHELL, Setting.COMMAND, Setting.SCHEDULE, Setting.USER)
+                    .map(setting -> job.settings.getOrDefault(setting.name, ""))
+                    .toList();
+            JobDefinition plain = definition(job);
+            if (job.isScheduled()) {
+                setScript(job, line.withInput(withTrueStatus(script, said)));
             }
-            Errors errors = new Errors();
-            job.definition =
-                    JobFileReader.read("jobs:\n" + yaml, true, errors).stream().findFirst();
-            if (job.definition.isEmpty()) {
-                throw new IllegalArgumentException(errors.first());
-            }
+            addMachine(job, owner);
+            job.forms.addAll(List.of(definition(job), plain));
+            size += job.yaml().length();
         } catch (IllegalArgumentException e) {
             remarks.add(number, "The line is dropped. " + e.getMessage());
             comments.add("# Line " + number + " of the crontab was dropped.");
             return;
+        }
+        if (size > JobFile.MOST_BYTES) {
+            throw tooLarge();
         }
         said.forEach(remark -> remarks.add(number, remark));
         job.comments.addAll(comments);
@@ -271,7 +308,63 @@ final class CrontabReader {
         jobs.add(job);
     }
 
-    private void command(ImportedJob job, CronLine line, List<String> said) {
+    private JobDefinition definition(ImportedJob job) {
+        String yaml = job.yaml();
+        if (yaml.length() > JobFile.MOST_BYTES) {
+            throw tooLarge();
+        }
+        Errors errors = new Errors();
+        return JobFileReader.read("jobs:\n" + yaml, true, errors).stream()
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(errors.first()));
+    }
+
+    /** Cron ignores a line's exit status, but an agent judges the run by it. */
+    private String withTrueStatus(String script, List<String> said) {
+        if (PIPE.matcher(script).find() && !script.contains("pipefail")) {
+            remark(
+                    "Only the exit status makes a run fail, so pg_dump | gzip succeeds even if pg_dump fails. Run such a line"
+                            + " with bash -o pipefail.");
+        }
+        Optional<String> rewritten = LeadingTest.rewritten(script)
+                .filter(any -> BOURNE_SHELL.matcher(shell()).matches());
+        if (rewritten.isPresent()) {
+            said.add("The test becomes an if, so that the job succeeds when it has nothing to do.");
+        } else if (LeadingTest.isSuspected(script)) {
+            said.add(
+                    "A line like test && work fails whenever there is no work. If this one does, write: if test; then work; fi");
+        }
+        return rewritten.orElse(script);
+    }
+
+    private String shell() {
+        return variables.getOrDefault("SHELL", Values.SH);
+    }
+
+    private void setScript(ImportedJob job, String script) {
+        if (shell().equals(Values.SH)) {
+            job.set(Setting.SHELL, script);
+        } else {
+            job.settings.put(
+                    Setting.COMMAND.name, "[" + ImportedJob.scalar(shell()) + ", -c, " + Yaml.quoted(script) + "]");
+        }
+    }
+
+    private String zone() {
+        String name = machine.zone()
+                .filter(zone -> !zone.normalized().equals(ZoneOffset.UTC))
+                .map(ZoneId::getId)
+                .orElse("UTC");
+        remark(
+                machine.zone().isPresent()
+                        ? "The jobs get this machine's zone, " + name
+                                + ". Change zone if the crontab comes from another machine."
+                        : "The jobs get the zone UTC, because neither TZ nor /etc/localtime names a zone. Set zone to a name such as Europe/Berlin.");
+        return name;
+    }
+
+    /** Returns the line's script, without its wrapper and its input. */
+    private String command(ImportedJob job, CronLine line, List<String> said) {
         Optional<Unwrapped> unwrapped = Unwrapped.of(line.script(), variables);
         if (unwrapped.isEmpty() && Unwrapped.wrappers(line.script()) > 0) {
             throw new IllegalArgumentException("Its highlander run is nested, or has a key or an option that the import"
@@ -291,22 +384,13 @@ final class CrontabReader {
         }
         job.key = options.getOrDefault("key", LineName.of(script).whole());
         job.suffixes = LineName.suffixes(LineName.publicWords(script), line);
-        job.formerKey = options.getOrDefault("key", LineName.former(script));
-        job.formerSuffixes = LineName.suffixes(ShellWord.split(script), line);
         job.hasGivenKey = unwrapped.isPresent();
         if (!line.input().isEmpty()) {
             said.add(
                     "Cron ends the command at the first %, and makes the rest its input. The job does the same, so check"
                             + " it if you meant \\%.");
         }
-        script = line.withInput(script);
-        String shell = variables.getOrDefault("SHELL", Values.SH);
-        if (shell.equals(Values.SH)) {
-            job.set(Setting.SHELL, script);
-        } else {
-            job.settings.put(
-                    Setting.COMMAND.name, "[" + ImportedJob.scalar(shell) + ", -c, " + Yaml.quoted(script) + "]");
-        }
+        setScript(job, line.withInput(script));
         if (isDaemon) {
             job.set(Setting.RESTART, "never"); // the default of highlander run
             said.add("The line becomes a daemon without a schedule."
@@ -320,9 +404,10 @@ final class CrontabReader {
                         + ", and so does the job. For a rate, replace schedule with a key such as every: 90m.");
             }
             job.settings.put(Setting.SCHEDULE.name, Yaml.quoted(schedule));
-            job.set(Setting.ZONE, variables.getOrDefault("CRON_TZ", zone));
+            job.set(Setting.ZONE, Objects.requireNonNullElseGet(variables.get("CRON_TZ"), this::zone));
         }
         unwrapped.ifPresent(wrapper -> options(job, wrapper, !isDaemon, said));
+        return script;
     }
 
     private static void options(ImportedJob job, Unwrapped wrapper, boolean isScheduled, List<String> said) {
@@ -365,6 +450,22 @@ final class CrontabReader {
         });
     }
 
+    /** Writes what cron gives a line and an agent does not. The agent's defaults must stay, because existing job files rely on them. */
+    private void addMachine(ImportedJob job, String owner) {
+        if (job.environment.putIfAbsent("PATH", ImportedJob.scalar(PATH)) == null
+                && machine.otherVariables().contains("PATH")) {
+            remark("The jobs get PATH=" + PATH
+                    + ", as from Debian's cron. If your cron runs with -P, replace it with the PATH of"
+                    + " /etc/environment.");
+        }
+        machine.locale().forEach((name, value) -> job.environment.putIfAbsent(name, ImportedJob.scalar(value)));
+        if (!variables.containsKey("HOME") && machine.lacksHome().test(owner)) {
+            job.set(Setting.WORKING_DIRECTORY, "/");
+            remark("The jobs of " + owner + " start in /, because that user has no home that it may enter. Change"
+                    + " working-directory if a line uses relative paths.");
+        }
+    }
+
     private String yaml(String shared) {
         ImportedJob defaults = new ImportedJob(0);
         defaults.set(Setting.SAME_MACHINE, shared);
@@ -374,7 +475,7 @@ final class CrontabReader {
         }
         List<Map<String, String>> environments =
                 jobs.stream().map(job -> job.environment).toList();
-        variables.keySet().forEach(name -> share(name, environments, defaults.environment));
+        List.copyOf(environments.get(0).keySet()).forEach(name -> share(name, environments, defaults.environment));
         String yaml = "---\ndefaults:\n" + defaults.body("  ") + "\n"
                 + jobs.stream().map(ImportedJob::yaml).collect(Collectors.joining("\n", "jobs:\n", ""))
                 + comments.stream().map(comment -> "  " + comment + "\n").collect(Collectors.joining());

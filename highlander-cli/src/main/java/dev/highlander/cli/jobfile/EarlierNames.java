@@ -66,10 +66,15 @@ final class EarlierNames {
     }
 
     private void match(List<ImportedJob> lines, Likeness likeness, boolean isGuess) {
+        match(lines, likeness, isGuess, 0);
+        match(lines, likeness, isGuess, 1);
+    }
+
+    private void match(List<ImportedJob> lines, Likeness likeness, boolean isGuess, int form) {
         Map<List<?>, List<JobDefinition>> earlier = left.values().stream().collect(groupingBy(likeness));
         Map<List<?>, List<ImportedJob>> open = lines.stream()
                 .filter(line -> !line.hasEarlierKey)
-                .collect(groupingBy(line -> likeness.apply(line.definition.orElseThrow())));
+                .collect(groupingBy(line -> likeness.apply(line.forms.get(form))));
         open.forEach((traits, alike) -> {
             List<JobDefinition> jobs = earlier.getOrDefault(traits, List.of());
             if (!isGuess || (alike.size() == 1 && jobs.size() == 1)) {

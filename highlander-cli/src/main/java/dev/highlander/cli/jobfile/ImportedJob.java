@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** A job that an import writes. The values of its maps are already YAML. */
@@ -25,12 +24,14 @@ final class ImportedJob {
     /** Whether the key comes from the earlier job file. */
     boolean hasEarlierKey;
 
-    // The key and the suffixes that 0.4.0 gave this job.
-    String formerKey = "";
-    List<String> formerSuffixes = List.of();
+    /** The settings that tell this line from others with its name. They have the command as it is in the crontab. */
+    List<String> identity = List.of();
 
-    /** The job as an agent reads it, before its key is final. */
-    Optional<JobDefinition> definition = Optional.empty();
+    /**
+     * The job as an agent reads it, before its key is final: with the import's additions, and without. An earlier job file may have
+     * either form.
+     */
+    final List<JobDefinition> forms = new ArrayList<>();
 
     ImportedJob(int line) {
         this.line = line;
@@ -43,6 +44,10 @@ final class ImportedJob {
 
     void set(Setting<?> setting, String text) {
         settings.put(setting.name, scalar(text));
+    }
+
+    boolean isScheduled() {
+        return settings.containsKey(Setting.SCHEDULE.name);
     }
 
     String yaml() {

@@ -20,7 +20,6 @@ final class ImportedNames {
      * @param origin the crontab's user and file name
      */
     static String assign(List<ImportedJob> jobs, List<String> origin, CrontabImport.Names given, Errors remarks) {
-        List<ImportedJob> former = jobs.stream().map(ImportedNames::former).toList();
         Optional<Key> kept = given.earlier().flatMap(file -> new EarlierNames(file, remarks).giveTo(jobs));
         for (ImportedJob job : makeUnique(jobs)) {
             remarks.add(
@@ -37,40 +36,12 @@ final class ImportedNames {
                     "A job has the name of the shared key, " + shared + ". Give another name with --same-machine.");
         }
         if (given.earlier().isEmpty()) {
-            compare(jobs, shared, former, remarks);
-        }
-        return shared;
-    }
-
-    /** The job as 0.4.0 has imported it. */
-    private static ImportedJob former(ImportedJob job) {
-        ImportedJob former = new ImportedJob(job.line);
-        former.settings.putAll(job.settings);
-        former.hasGivenKey = job.hasGivenKey;
-        former.key = job.formerKey;
-        former.suffixes = job.formerSuffixes;
-        return former;
-    }
-
-    private static void compare(List<ImportedJob> jobs, String shared, List<ImportedJob> former, Errors remarks) {
-        var unused = makeUnique(former);
-        List<String> changed = new ArrayList<>();
-        if (!shared.equals(
-                sharedKey(former.stream().map(job -> job.key).sorted().toList()))) {
-            changed.add("the shared key");
-        }
-        for (int i = 0; i < jobs.size(); i++) {
-            if (!jobs.get(i).key.equals(former.get(i).key)) {
-                changed.add("line " + jobs.get(i).line);
-            }
-        }
-        if (!changed.isEmpty()) {
             remarks.add(
                     Errors.WHOLE_FILE,
                     "If an agent already runs this crontab, import with --names-from and its job file, or lines may run"
-                            + " twice or apart. Version 0.4.0 named these differently: " + String.join(", ", changed)
-                            + ".");
+                            + " twice or apart.");
         }
+        return shared;
     }
 
     /** Gives each job that shares its name a suffix: a word that only this job has, or else a hash. Returns these jobs. */
@@ -89,15 +60,12 @@ final class ImportedNames {
             }
         }
         for (ImportedJob job : renamed) {
-            List<String> own = List.of(Setting.SHELL, Setting.COMMAND, Setting.SCHEDULE, Setting.USER).stream()
-                    .map(setting -> job.settings.getOrDefault(setting.name, ""))
-                    .toList();
             String stem = look(job.key) + "-";
             String suffix = job.suffixes.stream()
                     .filter(word -> !stem.contains(word + "-"))
                     .filter(word -> longer.getOrDefault(stem + word, 0) == 1 && !uses.containsKey(stem + word))
                     .findFirst()
-                    .orElse(JobEntry.hash(own).substring(0, 4));
+                    .orElse(JobEntry.hash(job.identity).substring(0, 4));
             String base = (job.key.matches("[^#].{0,39}") ? job.key : "job") + "-" + suffix;
             job.key = base;
             for (int count = 2; !taken.add(look(job.key)); count++) {

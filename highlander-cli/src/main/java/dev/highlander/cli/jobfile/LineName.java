@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -51,15 +50,6 @@ final class LineName {
         this.stem = stem;
         this.words = words;
         this.program = program;
-    }
-
-    static LineName of(String script) {
-        return of(script, LineName::publicWords);
-    }
-
-    /** The name that 0.4.0 gave a line before it added a suffix. It may hold a secret. */
-    static String former(String script) {
-        return of(script, ShellWord::split).stem;
     }
 
     /** Splits a script, and blanks its URLs and the values that could pass for paths. */
@@ -141,8 +131,8 @@ final class LineName {
     }
 
     /** Finds the program that matters. */
-    private static LineName of(String script, Function<String, List<ShellWord>> split) {
-        List<ShellWord> words = split.apply(script);
+    static LineName of(String script) {
+        List<ShellWord> words = publicWords(script);
         boolean isPreparation = false;
         int brackets = 0;
         String wrapper = "";
@@ -162,7 +152,7 @@ final class LineName {
                     || option.matches("(perl|python|ruby|php)[\\d.]* -[cer]")) {
                 isPreparation = true;
             } else if (isScript(before, word)) {
-                return of(word.text(), split);
+                return of(word.text());
             } else if (word.fileName().matches("flock|sudo|timeout|env|ionice")) {
                 wrapper = word.fileName();
             } else if (!word.isAssignment() && !PREFIX.matcher(word.fileName()).matches()) {

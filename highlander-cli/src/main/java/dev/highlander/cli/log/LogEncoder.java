@@ -19,6 +19,12 @@ final class LogEncoder extends EncoderBase<ILoggingEvent> {
 
     private final LogFormat format;
 
+    /** Is loaded with the first line that shows a time, because most starts need no zone. */
+    private static final class Times {
+        static final DateTimeFormatter FORMAT = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT)
+                .withZone(Logging.zone());
+    }
+
     LogEncoder(LogFormat format) {
         this.format = format;
     }
@@ -51,9 +57,7 @@ final class LogEncoder extends EncoderBase<ILoggingEvent> {
                 && (Logging.ALWAYS_SHOWN.contains(logger) || logger.equals(Logging.JOBS))) {
             return "highlander: " + event.getFormattedMessage(); // same form as the narrator's lines
         }
-        return DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT)
-                        .withZone(Logging.ZONE)
-                        .format(event.getInstant())
+        return Times.FORMAT.format(event.getInstant())
                 + String.format(" %-5s ", event.getLevel()) + event.getLoggerName() + ": "
                 + event.getFormattedMessage();
     }

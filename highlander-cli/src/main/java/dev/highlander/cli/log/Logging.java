@@ -1,6 +1,7 @@
 package dev.highlander.cli.log;
 
 import java.lang.System.Logger.Level;
+import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.TimeZone;
@@ -27,7 +28,7 @@ public final class Logging {
     /** The logger of jobs, whose warnings are shown without {@code -v}. They name each tick that does not run. */
     static final String JOBS = "dev.highlander.job";
 
-    static final ZoneId ZONE = ZoneId.systemDefault();
+    private static final ZoneId ZONE_OF_JAVA = ZoneId.systemDefault();
 
     @Option(
             names = {"-v", "--verbose"},
@@ -52,7 +53,11 @@ public final class Logging {
      * server, and the server refuses a connection with a zone that it does not know.
      */
     public static void keepZone() {
-        TimeZone.setDefault(TimeZone.getTimeZone("UTC")); // after ZONE, which is read when this class is loaded
+        TimeZone.setDefault(TimeZone.getTimeZone("UTC")); // after ZONE_OF_JAVA, which is read when this class is loaded
+    }
+
+    static ZoneId zone() {
+        return MachineZone.find(System.getenv(), Path.of("/")).orElse(ZONE_OF_JAVA);
     }
 
     public void configure() {

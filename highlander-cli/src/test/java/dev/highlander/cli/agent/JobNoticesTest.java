@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -38,7 +39,7 @@ class JobNoticesTest implements JobNotices.Programs {
     void readJobs(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("jobs.yaml"), """
                 jobs:
-                  backup: {shell: dump, every: 1d, mail-to: ops, on-failure: page}
+                  backup: {shell: dump, schedule: '@hourly', zone: Asia/Tokyo, mail-to: ops, on-failure: page}
                   upload: {shell: send, every: 1d, mail-to: 'ops, dba', mail-on: failure, on-failure: page}
                 """);
         List<JobNotices> jobs = JobFile.read(file, false).jobs().stream()
@@ -58,6 +59,40 @@ class JobNoticesTest implements JobNotices.Programs {
     public Process startMail(List<String> words, byte[] text) throws IOException {
         mails.add(new String(text, US_ASCII).replace("=\n", ""));
         return new ProcessBuilder("true").start();
+    }
+
+    @Override
+    public Map<String, String> variables() {
+        return Map.of();
+    }
+
+    @Test
+    void a_hung_run_is_mailed_once_on_each_local_day_on_which_it_costs_a_tick() {
+        for (int hour : List.of(0, 14, 15, 16, 38, 39)) { // The days in Tokyo begin at the hours 15 and 39.
+            backup.give(new Suspicion(Suspicion.Kind.HANGS, Instant.ofEpochSecond(3600L * hour), Instant.EPOCH), this);
+        }
+        Instant nextRun = Instant.ofEpochSecond(3600L * 40);
+        backup.give(new Suspicion(Suspicion.Kind.HANGS, nextRun, nextRun), this);
+        sender.finish();
+
+        assertThat(mails).hasSize(4);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "4dc3a4, 0, de_DE.ISO-8859-1, UTF-8",
+        "82ac4defbfbd, 7, C, UTF-8",
+        "4de472, 0, de_DE.UTF-8, UTF-8",
+        "4de472, 0, de_DE, ISO-8859-1",
+        "4de472, 0, de_DE@euro, ISO-8859-15",
+        "4de472, 0, pl_PL.iso88592@x, ISO-8859-2",
+    })
+    void a_mail_names_the_character_set_of_its_output(String hex, long leftOut, String locale, String charset) {
+        RunOutput.Copy output = new RunOutput.Copy(HexFormat.of().parseHex(hex), leftOut);
+
+        assertThat(OutputCharset.of(output, () -> Map.of("LANG", "ru_RU.KOI8-R", "LC_CTYPE", locale))
+                        .name())
+                .isEqualTo(charset);
     }
 
     @ParameterizedTest

@@ -19,22 +19,43 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CrontabImportTest {
+    private static final CronMachine WITHOUT_MAIL = machine(false, Set.of());
+
     @TempDir
     private Path directory;
+
+    private static CronMachine machine(boolean canMail, Set<String> otherVariables) {
+        return new CronMachine(
+                Optional.of(ZoneId.of("Asia/Tokyo")),
+                Map.of("LANG", "ja_JP.UTF-8"),
+                otherVariables,
+                false,
+                canMail,
+                "present",
+                "homeless"::equals);
+    }
+
+    private static CrontabImport convert(CronMachine machine, String crontab) {
+        return new CrontabReader("crontab", "app", machine).read(crontab.getBytes(UTF_8), Optional.empty(), Names.NONE);
+    }
 
     private static CrontabImport convert(String crontab) {
         return convert(crontab.getBytes(UTF_8), Optional.empty());
     }
 
     private static CrontabImport convert(byte[] crontab, Optional<Format> format) {
-        return new CrontabReader("crontab", "app", ZoneId.of("Asia/Tokyo")).read(crontab, format, Names.NONE);
+        return new CrontabReader("crontab", "app", WITHOUT_MAIL).read(crontab, format, Names.NONE);
     }
 
     private List<JobDefinition> jobs(CrontabImport imported) throws IOException {
@@ -76,6 +97,7 @@ class CrontabImportTest {
                   environment:
                     MAILFROM: ops@example.com
                     PATH: "/opt/bin:/bin"
+                    LANG: ja_JP.UTF-8
 
                 jobs:
                   # every night
@@ -110,12 +132,9 @@ class CrontabImportTest {
         assertThat(String.join("\n", imported.remarks()))
                 .contains(
                         "secrets",
-                        "overlap",
-                        "environment-file: /etc/environment",
-                        "test && work",
+                        "Asia/Tokyo",
                         "crontab:11: CRON_TZ",
                         "time-limit",
-                        "pipefail",
                         "crontab:1: MAILFROM reaches only",
                         "crontab:3: HIGHLANDER_LOCKS is left out",
                         "no use for them: --once-per.",
@@ -129,7 +148,7 @@ class CrontabImportTest {
 
     @Test
     void mail_goes_to_the_recipients_above_each_line() throws IOException {
-        CrontabImport imported = convert("""
+        CrontabImport imported = convert(machine(true, Set.of()), """
                 @daily /a
                 @daily -n /b
                 MAILTO="root, ops@example.com"
@@ -145,12 +164,118 @@ class CrontabImportTest {
         assertThat(jobs(imported))
                 .map(job -> job.audience().mailTo() + (job.audience().mailsOnlyFailures() ? " -n" : ""))
                 .containsExactly(
-                        "[]", "[app] -n", "[ops@example.com, root]", "[ops@example.com, root] -n", "[]", "[]", "[]");
+                        "[app]", "[app] -n", "[ops@example.com, root]", "[ops@example.com, root] -n", "[]", "[]", "[]");
         assertThat(String.join("\n", imported.remarks()))
-                .containsOnlyOnce("0.5.0")
-                .contains("Without MAILTO", "crontab:6: A daemon", "crontab:9: ")
-                .doesNotContain("hunter");
-        assertThat(convert("MAILTO=\n@daily -n /a").remarks()).noneMatch(remark -> remark.contains("0.5.0"));
+                .contains("crontab:6: A daemon", "crontab:9: ")
+                .doesNotContain("hunter", "sendmail");
+    }
+
+    @Test
+    void without_a_mail_program_only_mailto_asks_for_mail() throws IOException {
+        CrontabImport imported = convert("@daily /a\n@daily -n /b\nMAILTO=ops\n@daily /c");
+
+        assertThat(jobs(imported))
+                .map(job -> job.audience().mailTo().toString())
+                .containsExactly("[]", "[]", "[ops]");
+        assertThat(imported.remarks())
+                .filteredOn(remark -> remark.contains("sendmail"))
+                .hasSize(2);
+    }
+
+    @Test
+    void a_remark_appears_only_where_it_applies() {
+        String plain =
+                "PATH=/bin\n@daily /opt/a\n@hourly /opt/b --all >/dev/null 2>&1\n@weekly cd /srv && ./c || ./d\n";
+
+        assertThat(convert(machine(true, Set.of("PATH")), plain).remarks())
+                .satisfiesExactly(
+                        remark -> assertThat(remark).contains("Asia/Tokyo"),
+                        remark -> assertThat(remark).contains("time-limit"),
+                        remark -> assertThat(remark).contains("--names-from").doesNotContainPattern("\\d"));
+        assertThat(convert(machine(true, Set.of("PATH", "PROXY")), "@daily dump -phunter | gzip")
+                        .remarks()
+                        .toString())
+                .contains("pipefail", "600", "environment-file", "PATH=/usr/bin:/bin");
+    }
+
+    @Test
+    void a_line_gets_the_path_the_locale_and_a_directory_unless_the_crontab_sets_them() throws IOException {
+        List<JobDefinition> jobs =
+                jobs(convert("@daily root a\n@daily homeless b\nPATH=/x\nLANG=C\nHOME=/y\n@daily homeless c"));
+
+        assertThat(jobs)
+                .map(job ->
+                        job.environment().get("PATH") + " " + job.environment().get("LANG") + " "
+                                + job.workingDirectory().map(Path::toString).orElse("home"))
+                .containsExactly("/usr/bin:/bin ja_JP.UTF-8 home", "/usr/bin:/bin ja_JP.UTF-8 /", "/x C /y");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = " => ", quoteCharacter = '^', textBlock = """
+            test -e a && load >>log 2>&1 => if test -e a; then load >>log 2>&1; fi
+            [ -e a ]&&[ -d b ] && cd b && x | y # why => if [ -e a ]&&[ -d b ]; then cd b && x | y; fi # why
+            [ $(date +\\%u) = 1 ] 2>&- && { a; b || c; } => if [ $(date +%u) = 1 ] 2>&-; then { a; b || c; }; fi
+            /bin/test "$(a "b c")" && (x; y) && z ';' => if /bin/test "$(a "b c")"; then (x; y) && z ';'; fi
+            test -e a && cat%in => printf '%s\\n' 'in' | ( if test -e a; then cat; fi )
+            """)
+    void a_test_before_the_work_becomes_an_if(String line, String script) throws IOException {
+        assertThat(scripts("@daily " + line).values()).containsExactly(script);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "test -e a && b || c",
+                "test -e a && b; c",
+                "test -e a && b &",
+                "test -e a && b &>log",
+                "test -e a && test -e b",
+                "test -e a || test -e b && c",
+                "test -e a | b && c",
+                "cd /srv && test -e a && b",
+                "[[ -e a ]] && b",
+                "test `a && b` && c",
+                "test \"$(a \"b && c\")\" && d",
+                "test ${a:-b && c} && d",
+                "test -e a && echo \"$(echo \"b #c\")\"; d",
+                "test -e a && echo { ; echo }",
+                "test -e a && b 'c",
+                "test -e a && b \\",
+                "SHELL=/bin/tcsh\n@daily test -e a && b",
+            })
+    void any_other_form_stays_and_gets_a_remark(String text) throws IOException {
+        CrontabImport imported = convert(text.contains("@daily") ? text : "@daily " + text);
+
+        assertThat(jobs(imported).get(0).words().get(2)).isEqualTo(text.replaceFirst("(?s).*@daily ", ""));
+        assertThat(imported.remarks()).anyMatch(remark -> remark.contains("test && work"));
+    }
+
+    /** The names with a hash are those that 0.6.0 gives. */
+    @Test
+    void what_the_import_adds_or_rewrites_renames_no_job() throws IOException {
+        String crontab = "@daily test -e a && load\n@daily test -e b && load\n";
+        assertThat(scripts(crontab)).containsOnlyKeys("load-aaa7", "load-bcf4");
+
+        String first = "DB=a\n@daily test -e a && cat%in\n";
+        String second = first.replace("DB=a", "DB=b");
+        String before = """
+                defaults: {user: app, zone: UTC}
+                jobs:
+                  of-a: {shell: &line "printf '%s\\\\n' 'in' | ( test -e a && cat )", schedule: "@daily", environment: {DB: a}}
+                  of-b: {shell: *line, schedule: "@daily", environment: {DB: b}}
+                """;
+        String since =
+                convert("crontab", "app", first + second, namesFrom(before)).yaml();
+        for (String earlier : List.of(before, since)) {
+            assertThat(jobs(convert("crontab", "app", second + first, namesFrom(earlier))))
+                    .map(job -> job.key().toString())
+                    .containsExactly("of-b", "of-a");
+        }
+    }
+
+    private Names namesFrom(String yaml) throws IOException {
+        Path file = Files.writeString(directory.resolve("earlier.yaml"), yaml);
+        return new Names(Optional.of(JobFile.read(file, false)), Optional.empty());
     }
 
     @Test
@@ -170,7 +295,7 @@ class CrontabImportTest {
         assertThat(users("copy", "@daily root x\n@daily app y\n", Optional.empty()))
                 .containsExactly("root", "app");
         assertThat(users("mine", "@daily x y\n", Optional.of("given"))).containsExactly("given");
-        assertThat(users("mine", "@daily x y\n", Optional.empty())).containsExactly(System.getProperty("user.name"));
+        assertThat(users("mine", "@daily x y\n", Optional.empty())).containsExactly("present");
         assertThat(users("spool/cron/crontabs/ann", "@daily x y\n", Optional.empty()))
                 .containsExactly("ann");
     }
@@ -225,7 +350,7 @@ class CrontabImportTest {
         List<JobDefinition> jobs = jobs(new CrontabImport(
                 first + convert("@daily root other").yaml() + "---\njobs: {plain: {shell: x, every: 1h}}", List.of()));
 
-        assertThat(jobs).map(job -> job.environment().size()).containsExactly(1, 1, 0, 0);
+        assertThat(jobs).map(job -> job.environment().size()).containsExactly(3, 3, 2, 0);
         assertThat(jobs).map(JobDefinition::keepsBackground).containsExactly(true, true, true, false);
         assertThat(jobs.get(0).sameMachine())
                 .isEqualTo(jobs.get(1).sameMachine())
@@ -236,7 +361,9 @@ class CrontabImportTest {
     private List<String> users(String name, String crontab, Optional<String> user) throws IOException {
         Path file = directory.resolve(name);
         Files.createDirectories(file.getParent());
-        return jobs(CrontabImport.of(Files.writeString(file, crontab), user, Optional.empty(), Names.NONE)).stream()
+        return jobs(CrontabImport.of(
+                        Files.writeString(file, crontab), user, Optional.empty(), Names.NONE, WITHOUT_MAIL))
+                .stream()
                 .map(job -> job.user().orElseThrow())
                 .toList();
     }
@@ -356,19 +483,7 @@ class CrontabImportTest {
     }
 
     private static CrontabImport convert(String file, String user, String crontab, Names names) {
-        return new CrontabReader(file, user, ZoneId.of("Asia/Tokyo"))
-                .read(crontab.getBytes(UTF_8), Optional.empty(), names);
-    }
-
-    @Test
-    void a_remark_lists_the_names_that_differ_from_those_of_0_4_0() {
-        String crontab = "@daily /opt/backup.sh\n@daily /opt/sync.sh --full\n";
-        Names asBefore = new Names(Optional.empty(), Optional.of(Key.of("crontab-8f31ef")));
-
-        assertThat(convert(crontab).remarks()).anyMatch(remark -> remark.matches(".*0.4.0.*: the shared key, line 2."));
-        assertThat(convert("crontab", "app", crontab.replace(" --full", ""), asBefore)
-                        .remarks())
-                .noneMatch(remark -> remark.contains("0.4.0"));
+        return new CrontabReader(file, user, WITHOUT_MAIL).read(crontab.getBytes(UTF_8), Optional.empty(), names);
     }
 
     @Test
@@ -407,7 +522,7 @@ class CrontabImportTest {
                 .containsExactly("sync-*", "poll", "late", "early", "sync", "piped", "edited", "of-b");
         assertThat(imported.remarks().toString())
                 .contains("job of-a", "job edited")
-                .doesNotContain("0.4.0");
+                .doesNotContain("already runs");
         assertThat(convert("crontab", "app", crontab, new Names(earlier, Optional.of(Key.of("mine"))))
                         .yaml())
                 .contains("same-machine: mine");
@@ -512,7 +627,8 @@ class CrontabImportTest {
     @Test
     void a_command_keeps_the_variables_that_cron_itself_reads() throws IOException {
         assertThat(jobs(convert("MAILTO=ops\nRANDOM_DELAY=5\n@daily /a")).get(0).environment())
-                .isEqualTo(Map.of("MAILTO", "ops", "RANDOM_DELAY", "5"));
+                .isEqualTo(
+                        Map.of("MAILTO", "ops", "RANDOM_DELAY", "5", "PATH", "/usr/bin:/bin", "LANG", "ja_JP.UTF-8"));
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.highlander.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.cli.jobfile.CronMachine;
 import dev.highlander.cli.jobfile.CrontabImport;
 import dev.highlander.cli.jobfile.JobFile;
 import java.io.IOException;
@@ -53,8 +54,12 @@ class ConfigurationsTest {
                     .filter(each -> !each.matches("|#.*|\\w+ *=.*"))
                     .toList()) {
                 Path file = Files.writeString(directory.resolve("crontab"), line + "\n");
-                CrontabImport imported =
-                        CrontabImport.of(file, Optional.of("app"), Optional.empty(), CrontabImport.Names.NONE);
+                CrontabImport imported = CrontabImport.of(
+                        file,
+                        Optional.of("app"),
+                        Optional.empty(),
+                        CrontabImport.Names.NONE,
+                        CronMachine.read(directory, Map.of(), "app", user -> false));
                 findings.addAll(
                         imported.yaml().isEmpty()
                                 ? List.of(crontab + ": " + imported.remarks())

@@ -9,7 +9,7 @@ import java.time.Instant;
  */
 public record Suspicion(Kind kind, Instant tick, Instant since) {
     public enum Kind {
-        /** See {@link Stall#HANGS}. */
+        /** See {@link Stall#HANGS}. The tick is the latest that the run has cost, or else its own. */
         HANGS,
         /** The tick is due, and this node can't use the lock service. */
         OUTAGE,

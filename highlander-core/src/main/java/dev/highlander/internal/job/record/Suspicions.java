@@ -19,34 +19,43 @@ public final class Suspicions {
     private static final Duration LONG_WAIT = Duration.ofMinutes(10);
 
     private @Nullable RunId hung;
+    private Instant hungUpTo = Instant.MIN;
     private boolean hasReportedCost;
 
     private long awaited = JobRecord.NEVER;
     private Instant waitsSince = Instant.MAX;
     private boolean hasReportedWait;
 
-    /** Judges a job whose run is on this node. */
+    /** Judges a job whose run is on this node. A hung run is reported again whenever it has cost another tick. */
     public Optional<Suspicion> ofRun(JobStatus job, Instant now) {
         RunRecord run = job.running().orElse(null);
-        if (run == null
-                || RunId.of(run).equals(hung)
-                || Stall.of(job, now, Map.of()).orElse(null) != Stall.HANGS) {
+        if (run == null || Stall.of(job, now, Map.of()).orElse(null) != Stall.HANGS) {
             return Optional.empty();
         }
-        hung = RunId.of(run);
-        hasReportedCost = false;
-        return Optional.of(new Suspicion(Kind.HANGS, run.tick(), run.began().orElseThrow()));
+        Instant tick = skipped(job).map(RunRecord::lastTick).orElse(run.tick());
+        if (!RunId.of(run).equals(hung)) {
+            hung = RunId.of(run);
+            hasReportedCost = false;
+        } else if (!tick.isAfter(hungUpTo)) {
+            return Optional.empty();
+        }
+        hungUpTo = tick;
+        return Optional.of(new Suspicion(Kind.HANGS, tick, run.began().orElseThrow()));
+    }
+
+    private static Optional<RunRecord> skipped(JobStatus job) {
+        return job.history().stream().findFirst().filter(entry -> entry.outcome() == Outcome.SKIPPED);
     }
 
     /** Reports the ticks that were skipped for a hung run as missed. The history keeps them as skipped. */
     public Optional<Notice> costOfRun(JobStatus job) {
         if (hasReportedCost
                 || job.running().filter(run -> RunId.of(run).equals(hung)).isEmpty()
-                || job.history().get(0).outcome() != Outcome.SKIPPED) {
+                || skipped(job).isEmpty()) {
             return Optional.empty();
         }
         hasReportedCost = true;
-        RunRecord skipped = job.history().get(0);
+        RunRecord skipped = skipped(job).orElseThrow();
         Ticks.Span ticks =
                 new Ticks.Span(skipped.tick().toEpochMilli(), skipped.lastTick().toEpochMilli(), skipped.ticks());
         RunRecord missed =

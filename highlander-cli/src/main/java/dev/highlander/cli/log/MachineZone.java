@@ -1,0 +1,58 @@
+package dev.highlander.cli.log;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.time.ZoneId;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Finds the time zone as cron and {@code date} do: in {@code TZ}, or else in {@code /etc/localtime}. Java may prefer
+ * {@code /etc/timezone}, which is often stale.
+ */
+public final class MachineZone {
+    private MachineZone() {}
+
+    /** Empty if the zone has no name that Java knows, as with the rule {@code TZ=CET-1CEST}. {@code root} is the file system's root. */
+    public static Optional<ZoneId> find(Map<String, String> environment, Path root) {
+        String name = environment.getOrDefault("TZ", "/etc/localtime").replaceFirst("^:", "");
+        if (!name.startsWith("/")) {
+            return name.matches("|UTC0") ? named("UTC") : named(name);
+        }
+        try {
+            Path file = root.resolve(name.substring(1));
+            if (!Files.exists(file)) {
+                return Files.isDirectory(root.resolve("etc")) ? named("UTC") : Optional.empty();
+            }
+            Optional<ZoneId> linked =
+                    named((Files.isSymbolicLink(file) ? Files.readSymbolicLink(file) : file).toString());
+            return linked.isPresent() ? linked : copied(Files.readAllBytes(file), root.resolve("usr/share/zoneinfo"));
+        } catch (IOException | InvalidPathException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Takes only listed names, because {@code UTC+3} is west of Greenwich for the system, and east of it for Java. */
+    private static Optional<ZoneId> named(String path) {
+        return Optional.of(path.replaceFirst("^(.*/zoneinfo/)?(posix/)?", ""))
+                .filter(ZoneId.getAvailableZoneIds()::contains)
+                .map(ZoneId::of);
+    }
+
+    /** Several names may have the same file. Those with a region come first, so that Europe/London wins over GB. */
+    private static Optional<ZoneId> copied(byte[] rules, Path zones) throws IOException {
+        Comparator<String> order = Comparator.comparing(name -> !name.contains("/"));
+        for (String name :
+                ZoneId.getAvailableZoneIds().stream().sorted().sorted(order).toList()) {
+            Path file = zones.resolve(name);
+            if (file.toFile().length() == rules.length && Arrays.equals(Files.readAllBytes(file), rules)) {
+                return named(name);
+            }
+        }
+        return Optional.empty();
+    }
+}
