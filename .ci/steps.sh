@@ -8,7 +8,7 @@ touch "$scratch/begun" "$scratch/times"
 exec </dev/null
 
 # ".ci/install $scratch" puts programs into these folders.
-PATH=$PATH:/usr/sbin:$scratch/mysql/bin:$scratch/kubernetes/bin:$scratch/valkey/bin:$scratch/mongodb/bin:$scratch/actionlint/bin:$scratch/dma/bin
+PATH=$PATH:/usr/sbin:$scratch/mysql/bin:$scratch/kubernetes/bin:$scratch/valkey/bin:$scratch/mongodb/bin:$scratch/actionlint/bin:$scratch/dma/bin:$scratch/cron/bin
 
 # Without job control, a step in the background would ignore INT, and so would the commands that its tests interrupt.
 set -m
