@@ -5,11 +5,14 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.JobRecords;
+import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
+import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.testkit.ManualTime;
 import java.lang.reflect.InvocationHandler;
@@ -18,11 +21,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.logging.Level;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A node whose store answers everything, but too slowly for its jobs. Each write turns the virtual clock. */
+/** A node whose store is too slow for its jobs, or refuses some records. Each write turns the virtual clock. */
 class JobsDueTogetherTest {
     private static final Schedule DAILY = Schedule.fixedRate(Duration.ofDays(1)).initialDelay(ofSeconds(5));
 
@@ -31,11 +37,12 @@ class JobsDueTogetherTest {
     private final List<String> begun = new ArrayList<>();
     private long slowUntil;
     private Runnable beforeWrite = () -> {};
+    private Consumer<String> write = id -> time.advance(ofMillis(800));
 
     private final JobRecords slow = proxy(JobRecords.class, (proxy, method, arguments) -> {
         if (method.getName().equals("replace") && time.nanos() < slowUntil) {
             beforeWrite.run();
-            time.advance(ofMillis(800));
+            write.accept((String) arguments[0]);
         }
         return method.invoke(locks.jobRecords(), arguments);
     });
@@ -112,5 +119,28 @@ class JobsDueTogetherTest {
         beSlowFor(ofMinutes(3));
 
         assertThat(begun).hasSize(100).doesNotHaveDuplicates();
+    }
+
+    /** A full quota refuses a write at once, and a locked row after a timeout. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 300})
+    void a_job_goes_on_beside_a_hundred_whose_records_are_refused(int millisOfARefusal) {
+        List<Long> runs = new ArrayList<>();
+        node.schedule("invoices", Schedule.fixedRate(ofSeconds(2)), run -> runs.add(time.nanos()));
+        start("report-", 100, Schedule.fixedRate(ofSeconds(10)));
+        write = id -> {
+            if (!id.equals(JobRecord.idOf(Key.of("invoices"), "invoices"))) {
+                time.advance(ofMillis(millisOfARefusal));
+                throw new LocksUnavailableException("This record is refused.", null);
+            }
+        };
+
+        List<String> warnings = JobLines.in(Level.WARNING, () -> beSlowFor(ofMinutes(2)));
+
+        assertThat(runs)
+                .filteredOn(
+                        at -> at < slowUntil && at >= slowUntil - ofMinutes(1).toNanos())
+                .hasSizeGreaterThan(25);
+        assertThat(warnings).filteredOn(line -> line.contains("can't be used")).hasSize(1);
     }
 }

@@ -58,7 +58,7 @@ final class JobRecordWriter {
             storage.agenda().execute(() -> then.accept(told().orElseThrow()));
             return;
         }
-        storage.insist(false, this::readNow, isOver, reading -> {
+        storage.insist(false, this::readNow, () -> {}, isOver, reading -> {
             first = reading;
             job.termStores(reading.text.isPresent());
             expect(reading.text.orElse(""));
@@ -132,16 +132,21 @@ final class JobRecordWriter {
         return first != null && first.text.isPresent();
     }
 
-    void write(JobAction.Write write, Consumer<Boolean> written, BiConsumer<Optional<JobRecord>, Boolean> conflict) {
+    /** Calls {@code failed} after each try that will be repeated, and at last either {@code written} or {@code conflict}. */
+    void write(
+            JobAction.Write write,
+            Runnable failed,
+            Consumer<Boolean> written,
+            BiConsumer<Optional<JobRecord>, Boolean> conflict) {
         Function<JobRecords, Boolean> mayBegin = store -> beginFormerTick(store, write.begins());
         if (isStored()) {
-            store(write, mayBegin, written, conflict);
+            store(write, mayBegin, failed, written, conflict);
             return;
         }
         job.notifier().recorded(() -> told().flatMap(Found::record), write.record());
         boolean isSent = term.isHeld() && storage.tell(job, write.record());
         if (write.begins().isPresent() && job.spec().formerId().isPresent()) {
-            storage.insist(true, mayBegin, isOver, written);
+            storage.insist(true, mayBegin, failed, isOver, written);
         } else if (isSent && write.record().ending() != Ending.OPEN) {
             whenEchoed = () ->
                     written.accept(true); // the locks may be closed next, which would lose a text that is still queued
@@ -166,6 +171,7 @@ final class JobRecordWriter {
     private void store(
             JobAction.Write write,
             Function<JobRecords, Boolean> mayBegin,
+            Runnable failed,
             Consumer<Boolean> written,
             BiConsumer<Optional<JobRecord>, Boolean> conflict) {
         String before = expected;
@@ -178,7 +184,7 @@ final class JobRecordWriter {
                     ? new Writing(Optional.empty(), mayBegin.apply(store))
                     : new Writing(Optional.of(stored), false);
         };
-        storage.insist(write.begins().isPresent(), attempt, isOver, writing -> {
+        storage.insist(write.begins().isPresent(), attempt, failed, isOver, writing -> {
             if (writing.other.isEmpty()) {
                 job.notifier().recorded(() -> handedOver().or(() -> JobRecord.parse(before)), write.record());
                 expect(text);
@@ -189,7 +195,7 @@ final class JobRecordWriter {
                 expect(writing.other.get());
                 conflict.accept(job.latestOf(expected), isOlder);
             } else if (!isOver.getAsBoolean()) {
-                storage.later(() -> store(write, mayBegin, written, conflict));
+                storage.later(() -> store(write, mayBegin, failed, written, conflict));
             }
         });
     }

@@ -129,7 +129,8 @@ final class JobRunner {
         timer.cancel();
         if (!child.isOver()) {
             long longest = isConfirmed ? LONGEST_WAIT_MILLIS : UNCERTAIN_WAIT_MILLIS;
-            timer = after(Math.min(machine.wakeAt() - now, longest), () -> {});
+            // The agenda serves due timers first, so a timer in the past would hold up all jobs of this node.
+            timer = after(Math.max(1, Math.min(machine.wakeAt() - now, longest)), () -> {});
         }
         return turn.and(machine.turn());
     }
@@ -178,6 +179,7 @@ final class JobRunner {
         if (!finished) {
             record.write(
                     write,
+                    () -> on(() -> machine.writeFailed(now())),
                     mayBegin -> on(() -> machine.written(mayBegin, now())),
                     (stored, isOlder) -> on(() -> machine.conflict(stored, isOlder, now())));
         }

@@ -49,11 +49,19 @@ public final class JobStorage {
     // Used on the agenda.
     private final JobQueue<JobRunner> queue = new JobQueue<>();
     private boolean wasBehind;
+    private boolean hasWarned;
+    /** The number of reads and writes that have failed, and are being repeated. */
+    private int failing;
+
     private long looks;
 
     // Guarded by this.
     private final Deque<Runnable> urgent = new ArrayDeque<>();
     private final Deque<Runnable> other = new ArrayDeque<>();
+    private final Deque<Runnable> repeats = new ArrayDeque<>();
+    /** The number of tasks that have passed the oldest repetition. It is limited, or an overload would keep a job failing. */
+    private int passedRepeats;
+
     private boolean working;
 
     /** The lead of urgent work over the other work that waits. It is limited, or outcomes would never be stored in an overload. */
@@ -194,18 +202,35 @@ public final class JobStorage {
 
     /**
      * Repeats {@code work} until it returns, or until {@code givesUp} after a failure. A run waits for {@code isUrgent} work, so that
-     * goes first.
+     * goes first. The repetitions go last, because a locked record costs the store's one thread a timeout each time.
      */
-    <T> void insist(boolean isUrgent, Function<JobRecords, T> work, BooleanSupplier givesUp, Consumer<T> then) {
-        attempt(
-                isUrgent,
-                work,
-                then,
-                () -> later(() -> {
-                    if (!givesUp.getAsBoolean()) {
-                        insist(isUrgent, work, givesUp, then);
-                    }
-                }));
+    <T> void insist(
+            boolean isUrgent,
+            Function<JobRecords, T> work,
+            Runnable failed,
+            BooleanSupplier givesUp,
+            Consumer<T> then) {
+        attempt(isUrgent, work, then, () -> {
+            failing++;
+            repeatLater(work, failed, givesUp, then);
+        });
+    }
+
+    private <T> void repeatLater(
+            Function<JobRecords, T> work, Runnable failed, BooleanSupplier givesUp, Consumer<T> then) {
+        failed.run();
+        Consumer<T> succeeded = result -> {
+            failing--;
+            become(null);
+            then.accept(result);
+        };
+        later(() -> {
+            if (givesUp.getAsBoolean()) {
+                failing--;
+            } else {
+                submit(repeats, task(work, succeeded, () -> repeatLater(work, failed, givesUp, then)));
+            }
+        });
     }
 
     void later(Runnable work) {
@@ -213,7 +238,11 @@ public final class JobStorage {
     }
 
     <T> void attempt(boolean isUrgent, Function<JobRecords, T> work, Consumer<T> then, Runnable failed) {
-        Runnable task = () -> {
+        submit(isUrgent, task(work, then, failed));
+    }
+
+    private <T> Runnable task(Function<JobRecords, T> work, Consumer<T> then, Runnable failed) {
+        return () -> {
             try {
                 T result = work.apply(locks.jobRecords());
                 agenda.execute(() -> {
@@ -227,18 +256,23 @@ public final class JobStorage {
                 });
             }
         };
-        submit(isUrgent, task);
     }
 
     void submit(boolean isUrgent, Runnable task) {
+        submit(isUrgent ? urgent : other, task);
+    }
+
+    private void submit(Deque<Runnable> lane, Runnable task) {
         synchronized (this) {
-            (isUrgent ? urgent : other).add(task);
+            lane.add(task);
         }
         startWork();
     }
 
+    /** Logs a recovery only when no record fails any more, or healthy and refused records would take turns in the log. */
     private void become(@Nullable String next) {
-        if ((failure == null) != (next == null)) {
+        if (next == null ? hasWarned && failing == 0 : !hasWarned) {
+            hasWarned = next != null;
             JobLog.store(next);
         }
         failure = next;
@@ -268,6 +302,10 @@ public final class JobStorage {
     }
 
     private synchronized @Nullable Runnable next() {
+        if (!repeats.isEmpty() && ((urgent.isEmpty() && other.isEmpty()) || ++passedRepeats > JobQueue.WIDTH)) {
+            passedRepeats = 0;
+            return repeats.poll();
+        }
         boolean takesOther = !other.isEmpty() && (urgent.isEmpty() || lead >= JobQueue.WIDTH);
         Runnable task = takesOther ? other.poll() : urgent.poll();
         lead = other.isEmpty() ? 0 : takesOther ? Math.max(0, lead - 1) : lead + 1;

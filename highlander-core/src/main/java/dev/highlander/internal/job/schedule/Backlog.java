@@ -55,13 +55,22 @@ class Backlog {
         accountAt = now;
     }
 
-    /** Calls {@link #settle} if the job {@code isReady} to begin, or if a batch is complete. A queued job adds no write to the overload. */
+    /**
+     * Calls {@link #settle} if the job {@code isReady} to begin, or if a batch is complete. A job that {@code isQueued} adds no write to
+     * the overload, so it must not use {@link #wakeAt}, which would be in the past.
+     */
     JobRecord review(
-            JobRecord record, @Nullable RunRecord run, Turn turn, boolean isReady, long now, List<JobAction> actions) {
+            JobRecord record,
+            @Nullable RunRecord run,
+            Turn turn,
+            boolean isReady,
+            boolean isQueued,
+            long now,
+            List<JobAction> actions) {
         boolean blocks = run != null || turn == Turn.TAKEN;
         readyAt = isReady ? now : readyAt;
         JobRecord next = record;
-        if (isReady || blocks != isBlocked || (now >= accountAt && turn != Turn.QUEUED)) {
+        if (isReady || blocks != isBlocked || (now >= accountAt && !isQueued)) {
             next = settle(record, run, now, actions);
             accountAt = next.due() == record.due() ? now : now + Math.min(LONGEST_BATCH, now - readyAt);
         }

@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>While the key is uncertain, no tick begins or is accounted for. Another node may be running it.
  *   <li>Nothing begins until the previous run was seen to end, even if it has timed out.
  *   <li>An operator's stop is recorded before it reaches the run. So no term retries that tick, even after a crash.
+ *   <li>No job stalls another: {@link #wakeAt} is never in the past, and a job whose write fails keeps no place in the {@link JobQueue}.
  *   <li>A stopping term leaves the tick that is due to its successor, unless it has ordered the write of its beginning.
  * </ul>
  *
@@ -70,6 +71,9 @@ public class JobMachine {
     private @Nullable JobRecord record;
     private boolean dirty;
     private boolean writing;
+    /** Whether the write that is under way has failed, and is being repeated. */
+    private boolean isRefused;
+
     private boolean hasWritten;
 
     private boolean isHeld;
@@ -182,6 +186,7 @@ public class JobMachine {
     /** Answers a write. {@code mayBegin} is false if the table of 0.2.0 has refused the tick that waits for it. */
     public void written(boolean mayBegin, long now) {
         writing = false;
+        isRefused = false;
         hasWritten = true;
         unstoredSuccess = dirty ? unstoredSuccess : null;
         actions.addAll(unconfirmed);
@@ -216,6 +221,17 @@ public class JobMachine {
         return now - answeredAt > Math.max(term.lease(), SLOW_WRITE_MILLIS);
     }
 
+    /**
+     * Reports that a try of the write has failed, and will be repeated. The cause may be this record alone, so the job leaves the queue.
+     * Once its run could no longer start anyway, it also leaves the turn to its group.
+     */
+    public void writeFailed(long now) {
+        isRefused = true;
+        if (isStale(now)) {
+            takeBackBeginning();
+        }
+    }
+
     /** Reports that the store has answered a write of another job. A wait behind such writes is no outage. */
     public void storeAnswers(long now) {
         answeredAt = isStale(now) ? answeredAt : now;
@@ -224,6 +240,7 @@ public class JobMachine {
     /** Answers a write that found another record than the one it expected. It {@code isOlder} if the store has lost writes. */
     public void conflict(Optional<JobRecord> stored, boolean isOlder, long now) {
         writing = false;
+        isRefused = false;
         takeBackBeginning();
         if (stored.filter(this::isOfLaterTerm).isPresent()) {
             actions.add(new JobAction.Superseded(stored.get().term()));
@@ -431,16 +448,22 @@ public class JobMachine {
         }
         boolean isReady = isReady(turn) && !awaitsHold();
         waitingSince = wantsSince() <= now ? wantsSince() : NEVER;
-        update(backlog.review(present(), running, turn, isReady, now, reports()));
+        boolean isQueued = turn == Turn.QUEUED && needsPlace(now);
+        update(backlog.review(present(), running, turn, isReady, isQueued, now, reports()));
         if (isReady) {
             if (asked != null && backlog.isTooLate(asked.at, true, now)) {
                 dropRequest("no node could begin it in time");
             }
             waitingSince = NEVER;
             beginNext(now);
-        } else if (wantsSince() <= now && running == null && !awaitsHold() && turn.compareTo(Turn.QUEUED) <= 0) {
+        } else if (turn.compareTo(Turn.QUEUED) <= 0 && needsPlace(now)) {
             dueWith = turn;
         }
+    }
+
+    /** Whether a run is due, and could begin as soon as the queue and the store let it. */
+    private boolean needsPlace(long now) {
+        return wantsSince() <= now && running == null && !awaitsHold() && !isRefused;
     }
 
     /** The answer to a write that is under way would be taken for the answer to the write of the beginning. */
@@ -497,7 +520,7 @@ public class JobMachine {
         return Objects.requireNonNull(record);
     }
 
-    /** The time of the next {@link #step}, if no event comes first. */
+    /** The time of the next {@link #step}, if no event comes first. A job that waits in the queue is woken when it is admitted. */
     public long wakeAt() {
         JobRecord known = record;
         boolean plans = stopping == null && beginning == null && isHeld && dueWith != Turn.QUEUED;
@@ -511,7 +534,7 @@ public class JobMachine {
 
     /** Whether this job needs a place in the {@link JobQueue}. It gives that up in an outage, which may concern only its own record. */
     public boolean wantsToBegin() {
-        return (beginning != null && !isStale(lastNow)) || dueWith != null;
+        return (beginning != null && !isRefused && !isStale(lastNow)) || dueWith != null;
     }
 
     /** The time since which this job wants to begin. Jobs of a group take their turns in this order, so none of them starves. */

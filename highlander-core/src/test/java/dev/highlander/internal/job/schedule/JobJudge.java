@@ -203,7 +203,7 @@ final class JobJudge {
                 check(isTrue, job, "has a wrong outcome", ended.tick);
             }
         }
-        if (sim.mode == Mode.STORE || sim.mode == Mode.DUMPS) {
+        if (sim.mode == Mode.STORE || sim.mode == Mode.DUMPS || sim.mode == Mode.CROWDED) {
             checkRetry(job, of(job).stored, record);
             of(job).stored = record;
         }

@@ -42,14 +42,17 @@ enum JobMutants implements JobSim.Parts {
     TRUSTS_A_WRONG_CLOCK(Mode.WRONG_CLOCKS, "does not run"),
     RUNS_ANY_LATE_TICK(Mode.STORE, "too late"),
     LIMITS_A_RATE(Mode.STORE, "drops an overdue rate"),
-    LIMITS_A_RETRY(Mode.STORE, "drops a retry"),
+    LIMITS_A_RETRY(Mode.CROWDED, "drops a retry"),
     FORGETS_THE_OLD_SCHEDULE(Mode.STORE, "no account"),
     KNOWS_ONLY_THE_PAUSE_OF_A_HOLDER(Mode.STORE, "of a pause"),
     TRUSTS_A_DUMP(Mode.DUMPS, ""),
     TAKES_AN_OLD_RECORD_FOR_A_NEW_ONE(Mode.DUMPS, ""),
     FORGETS_THE_WAIT_AT_A_STOP(Mode.ORDERLY, "loses a tick"),
     SKIPS_FOR_A_RUN_THAT_HAS_WAITED(Mode.BY_HAND, "loses a tick"),
-    DROPS_TICKS_IN_SILENCE(Mode.STORE, "no account");
+    DROPS_TICKS_IN_SILENCE(Mode.STORE, "no account"),
+    SETS_A_TIMER_IN_THE_PAST(Mode.CROWDED, "spins"),
+    KEEPS_ITS_PLACE_WHEN_REFUSED(Mode.CROWDED, "keeps a place"),
+    KEEPS_ITS_TURN_WHEN_REFUSED(Mode.CROWDED, "keeps its group waiting");
 
     /** The mode in which the simulation must find this mistake. */
     final Mode mode;
@@ -143,6 +146,13 @@ enum JobMutants implements JobSim.Parts {
                 written(true, now);
             } else {
                 super.conflict(stored, isOlder && mistake != TAKES_AN_OLD_RECORD_FOR_A_NEW_ONE, now);
+            }
+        }
+
+        @Override
+        public void writeFailed(long now) {
+            if (mistake != KEEPS_ITS_PLACE_WHEN_REFUSED) {
+                super.writeFailed(mistake == KEEPS_ITS_TURN_WHEN_REFUSED ? 0 : now);
             }
         }
 
@@ -261,6 +271,20 @@ enum JobMutants implements JobSim.Parts {
         WrongBacklog(JobMutants mistake, JobTerm term) {
             super(term);
             this.mistake = mistake;
+        }
+
+        /** Takes a full queue for a reason to wait, even if the job is not in it. */
+        @Override
+        JobRecord review(
+                JobRecord record,
+                RunRecord run,
+                Turn turn,
+                boolean isReady,
+                boolean isQueued,
+                long now,
+                List<JobAction> actions) {
+            boolean waits = mistake == SETS_A_TIMER_IN_THE_PAST ? turn == Turn.QUEUED : isQueued;
+            return super.review(record, run, turn, isReady, waits, now, actions);
         }
 
         @Override

@@ -21,7 +21,7 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 
 /**
- * Three nodes that pass one key with three jobs among them. This class is their surroundings: clocks, the lock service, its store, and
+ * Three nodes that pass one key with three or more jobs among them. This class is their surroundings: clocks, the lock service, its store, and
  * the faults. {@link SimulatedTerm} runs the real machines, and {@link JobJudge} checks the promises. One seed decides everything.
  */
 final class JobSim {
@@ -32,7 +32,7 @@ final class JobSim {
     static final long SKEW = 10 * SECOND;
 
     private static final long START = Instant.parse("2026-01-01T00:00:00.500Z").toEpochMilli();
-    private static final long CALM = START + 600 * SECOND;
+    static final long CALM = START + 600 * SECOND;
     private static final long END = CALM + 240 * SECOND;
     private static final long DAY = 86_400 * SECOND;
 
@@ -55,6 +55,11 @@ final class JobSim {
         DUMPS,
         /** As {@link #STORE}, and an operator stops runs. */
         STOPPED_RUNS,
+        /**
+         * As {@link #STORE}, with more jobs than the queue has places. The store refuses some records for minutes, and outages interrupt
+         * the hold.
+         */
+        CROWDED,
         /** Only orderly stops. */
         ORDERLY,
         ORDERLY_WITHOUT_STORE,
@@ -95,6 +100,7 @@ final class JobSim {
         boolean isRestored;
         long formerToken;
         long formerTick = START;
+        long refusedUntil;
 
         Job(JobSpec spec, long longestRun) {
             this.spec = spec;
@@ -213,6 +219,9 @@ final class JobSim {
             jobs.add(job("job-" + i, i == 0 ? between(0, 1) : between(0, 4)));
             nodes.add(new Node());
         }
+        while (mode == Mode.CROWDED && jobs.size() < 2 * JobQueue.WIDTH) {
+            jobs.add(job("job-" + jobs.size(), between(0, 4)));
+        }
     }
 
     @SuppressWarnings("deprecation") // simulates the table of ticks of 0.2.0
@@ -231,7 +240,7 @@ final class JobSim {
         if (mode == Mode.BY_HAND) {
             return new Job(spec, period * 9 / 10);
         }
-        spec = chance(50) ? spec.group("group") : spec;
+        spec = jobs.size() < 3 && chance(50) ? spec.group("group") : spec;
         spec = chance(50) ? spec.retries(2, Duration.ofMillis(between(100, 8 * SECOND))) : spec;
         spec = chance(30) ? spec.timeLimit(Duration.ofSeconds(between(2, 20))) : spec;
         spec = chance(20) ? spec.catchUp(Duration.ofSeconds(50)) : spec;
@@ -248,7 +257,7 @@ final class JobSim {
             Event next = events.remove();
             now = next.at;
             next.work.run();
-            check(numbers < 200_000, "the nodes spin");
+            check(numbers < 70_000L * jobs.size(), "the nodes spin");
         }
         judge.atTheEnd(CALM + 20 * SECOND);
         return judge;
@@ -316,7 +325,7 @@ final class JobSim {
 
     /** Marks a delicate moment. Faults at random times would hardly ever hit one. */
     void aim() {
-        if (now < CALM && mode != Mode.BY_HAND && chance(2)) {
+        if (now < CALM && mode != Mode.BY_HAND && chance(2) && (mode != Mode.CROWDED || chance(10))) {
             after(between(0, 10), this::fault);
         }
     }
@@ -340,6 +349,15 @@ final class JobSim {
     private void fault() {
         SimulatedTerm term = holder;
         if (term == null || now < term.node.frozenUntil || now >= CALM) {
+            return;
+        }
+        if (mode == Mode.CROWDED && chance(60)) {
+            if (chance(50)) {
+                term.interrupt(between(SECOND, 40 * SECOND));
+            } else {
+                long until = Math.min(CALM, now + between(10 * SECOND, 120 * SECOND));
+                jobs.stream().filter(job -> chance(70)).forEach(job -> job.refusedUntil = until);
+            }
             return;
         }
         if (mode == Mode.DUMPS && chance(60)) {

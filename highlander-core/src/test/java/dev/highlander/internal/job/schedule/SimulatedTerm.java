@@ -30,7 +30,9 @@ final class SimulatedTerm {
     private final JobSim sim;
     private final long token;
     private final List<Runner> runners = new ArrayList<>();
+    private final JobQueue<Runner> queue = new JobQueue<>();
     private long doubtedUntil;
+    private long interruptedUntil;
     private boolean isStopping;
     private boolean isPaused;
     private boolean isOver;
@@ -70,6 +72,12 @@ final class SimulatedTerm {
     void doubt(long millis) {
         doubtedUntil = sim.now + millis;
         node.after(millis, this::wake);
+    }
+
+    /** An outage leaves the hold valid but unconfirmed, as during a reserved run. */
+    void interrupt(long millis) {
+        interruptedUntil = Math.max(interruptedUntil, Math.min(sim.now + millis, JobSim.CALM));
+        node.after(interruptedUntil - sim.now, this::wake);
     }
 
     void doubtStore() {
@@ -136,7 +144,7 @@ final class SimulatedTerm {
     }
 
     void checkForStalls() {
-        if (isHeld() && sim.now > doubtedUntil && !isStopping && !isOver) {
+        if (isHeld() && sim.now > Math.max(doubtedUntil, interruptedUntil) && !isStopping && !isOver) {
             runners.forEach(Runner::checkForStall);
         }
     }
@@ -150,6 +158,7 @@ final class SimulatedTerm {
         private long version;
         private boolean hasAsked;
         private boolean isWriting;
+        private long failingSince = NEVER;
         private boolean isAsked;
         private long timer = NEVER;
         private RunRecord run;
@@ -175,7 +184,7 @@ final class SimulatedTerm {
             if (isFinished) {
                 return;
             }
-            machine.held(isHeld());
+            showHold();
             event.run();
             group().stream()
                     .sorted(Comparator.comparingLong(each -> each.machine.wantsSince()))
@@ -186,15 +195,27 @@ final class SimulatedTerm {
             }
         }
 
+        private void showHold() {
+            machine.held(isHeld());
+            machine.interrupted(sim.now < interruptedUntil);
+        }
+
         private void step() {
             long now = node.clock();
-            machine.held(isHeld());
+            showHold();
             if (isOver) {
                 machine.abandon(false);
             } else if (isStopping) {
                 machine.stop(isPaused, now);
             }
-            machine.step(turn(), now).forEach(this::perform);
+            List<JobAction> actions = machine.step(queue.admits(this) ? turn() : turn().and(Turn.QUEUED), now);
+            if (machine.wantsToBegin()) {
+                sim.check(failingSince == NEVER, job.spec + " keeps a place although its record is refused");
+                queue.enter(this, now);
+            } else {
+                queue.leave(this).ifPresent(next -> node.after(0, () -> next.on(() -> {})));
+            }
+            actions.forEach(this::perform);
             long wait = machine.wakeAt() - now;
             sim.check(wait > 0, job.spec + " spins");
             if (machine.wakeAt() != NEVER && !isOver && sim.now + wait != timer) {
@@ -213,7 +234,8 @@ final class SimulatedTerm {
             JobRecord record = machine.record().orElse(null);
             if (record != null && !isWriting && run == null && turn() == Turn.FREE) {
                 boolean isDue = isAsked || Math.min(record.due(), record.retryAt()) < node.clock();
-                sim.check(!isDue || sim.mode == Mode.WRONG_CLOCKS, job.spec + " stalls");
+                boolean isQueued = machine.wantsToBegin() && !queue.admits(this);
+                sim.check(!isDue || isQueued || sim.mode == Mode.WRONG_CLOCKS, job.spec + " stalls");
             }
         }
 
@@ -310,7 +332,15 @@ final class SimulatedTerm {
 
         private void store(JobAction.Write write, Stamp before, Text text) {
             Runnable again = () -> again(() -> store(write, before, text));
-            sim.useStore(node, () -> storeNow(write, before, text, again), again);
+            Runnable failed = () -> {
+                failingSince = Math.min(failingSince, node.clock());
+                on(() -> machine.writeFailed(node.clock()));
+                boolean hasFailedLong = node.clock() - failingSince > JobSim.LEASE && sim.mode != Mode.WRONG_CLOCKS;
+                sim.check(!hasFailedLong || machine.turn() != Turn.PROMISED, job.spec + " keeps its group waiting");
+                again.run();
+            };
+            sim.useStore(
+                    node, () -> sim.now < job.refusedUntil ? failed : storeNow(write, before, text, again), failed);
         }
 
         private Runnable storeNow(JobAction.Write write, Stamp before, Text text, Runnable again) {
@@ -328,11 +358,13 @@ final class SimulatedTerm {
             return () -> {
                 if (stored.stamp().equals(text.stamp())) {
                     expect(text);
+                    queue.first().forEach(each -> each.machine.storeAnswers(node.clock()));
                     written(mayBegin);
                 } else if (isHeld()) {
                     boolean isOlder = stored.stamp().version() <= version;
                     expect(stored);
                     isWriting = false;
+                    failingSince = NEVER;
                     on(() -> machine.conflict(latestOf(stored), isOlder, node.clock()));
                 } else {
                     again.run();
@@ -342,6 +374,7 @@ final class SimulatedTerm {
 
         private void written(boolean mayBegin) {
             isWriting = false;
+            failingSince = NEVER;
             on(() -> machine.written(mayBegin, node.clock()));
         }
 
