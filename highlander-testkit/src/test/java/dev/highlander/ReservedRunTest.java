@@ -569,6 +569,16 @@ class ReservedRunTest {
 
     @Test
     @ResourceLock("the log of singletons")
+    void a_node_whose_own_mark_has_changed_advises_no_upgrade() {
+        shelf.unmarked = List.of("another", locks.node().name());
+
+        String log = loggedIn(() -> start(node, HOURLY));
+
+        assertThat(log).contains("halt the JVM").doesNotContain("Upgrade");
+    }
+
+    @Test
+    @ResourceLock("the log of singletons")
     void the_wait_for_a_crashed_run_names_a_remedy_with_and_one_without_the_command() {
         shelf.records.put(ID, "reservation export 7 dead 180000 - true 0 1 w");
 

@@ -1,5 +1,7 @@
 package dev.highlander.internal.reservation;
 
+import java.util.List;
+
 /** The present effect of reservations on one hold. The kind says what {@code detail} contains. */
 public record ReservationStatus(Kind kind, String detail) {
     public static final ReservationStatus NONE = new ReservationStatus(Kind.NONE, "");
@@ -7,8 +9,17 @@ public record ReservationStatus(Kind kind, String detail) {
     /** The remedy for {@link Kind#PREVENTED}. A look does not show why a node lacks its mark. */
     public static final String FOR_PREVENTERS =
             "Upgrade these nodes if they are older than 0.6.0. Otherwise grant their roles select, insert, update and delete on the"
-                    + " table of job records; on Postgres, all nodes must be able to use the same tables named highlander_jobs."
-                    + " If these tables or their rights have just changed, this ends by itself.";
+                    + " table of job records; on Postgres, all nodes must be able to use the same tables named highlander_jobs.";
+
+    /** The remedy if a node has found itself without the mark, so that its tables are the cause and no version. */
+    public static final String FOR_OWN_TABLES =
+            "The tables of job records, or the rights on them, differ between the nodes or have just changed. After a change, this"
+                    + " ends by itself within three leases. Otherwise grant all nodes select, insert, update and delete on the same tables.";
+
+    /** The remedy for {@link Kind#PREVENTED}, if {@code node} has found the {@code preventers}. */
+    public static String remedy(String node, String preventers) {
+        return List.of(preventers.split(", ")).contains(node) ? FOR_OWN_TABLES : FOR_PREVENTERS;
+    }
 
     /** The names are part of a {@link ReservationReport}, and of a metric. */
     public enum Kind {

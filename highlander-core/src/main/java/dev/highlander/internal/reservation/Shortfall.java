@@ -15,7 +15,7 @@ public enum Shortfall {
     VOLATILE_STORE(
             "Runs do not reserve their keys, because this Redis may lose records. Give it an append-only file and no eviction, or set outlast."),
     OLDER_NODE(
-            "The run had no reservation, because these nodes would ignore it: %s. " + ReservationStatus.FOR_PREVENTERS),
+            "The run had no reservation, because these nodes would ignore it: %s. An earlier warning names the remedy."),
     SHUTDOWN(
             "The run gave up its reservation when this node began to shut down. Drain the node first, so that its runs end before that."),
     NOT_STORED("The run's reservation was not stored before the key was lost. An earlier warning names the cause."),

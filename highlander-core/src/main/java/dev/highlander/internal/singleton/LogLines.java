@@ -126,7 +126,7 @@ final class LogLines {
         return DurationText.of(Duration.ofNanos(nanos));
     }
 
-    static Optional<Line> reservation(Key key, ReservationStatus status, Duration wait) {
+    static Optional<Line> reservation(Key key, String node, ReservationStatus status, Duration wait) {
         String detail = status.detail();
         String unreserved =
                 "an outage of the lock service would stop this run and could halt the JVM, because its key can't be reserved. ";
@@ -148,7 +148,7 @@ final class LogLines {
                 "lost the lock, but the run goes on, because it has reserved the key. Other nodes wait for it, and this node gives the key up when no run is left.";
             case PREVENTED ->
                 unreserved + "These nodes would ignore a reservation: " + detail + ". "
-                        + ReservationStatus.FOR_PREVENTERS;
+                        + ReservationStatus.remedy(node, detail);
             case FAILED -> unreserved + detail;
         };
         return text == null ? Optional.empty() : Optional.of(new Line(Level.WARNING, text, null));

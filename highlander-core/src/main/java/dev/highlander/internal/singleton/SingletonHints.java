@@ -369,7 +369,10 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     public Optional<String> reservationText() {
         return reservationReport()
                 .flatMap(report -> LogLines.reservation(
-                        key(), new ReservationStatus(report.kind(), report.detail()), report.remaining()))
+                        key(),
+                        report.node(),
+                        new ReservationStatus(report.kind(), report.detail()),
+                        report.remaining()))
                 .map(LogLines.Line::text);
     }
 

@@ -197,7 +197,7 @@ final class SingletonReporter {
                 unreserved = status.detail();
             }
             if (!isRepeated) {
-                LogLines.reservation(key, status, wait)
+                LogLines.reservation(key, locks.node().name(), status, wait)
                         .ifPresent(line -> OUTAGES.log(line.level(), key + ": " + line.text()));
             }
         });

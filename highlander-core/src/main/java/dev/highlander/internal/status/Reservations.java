@@ -6,6 +6,7 @@ import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.reservation.Exposure;
 import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.reservation.ReservationReport;
+import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.internal.reservation.ReservationStatus.Kind;
 import dev.highlander.internal.reservation.Shortfall;
 import dev.highlander.internal.shared.KeyShelf;
@@ -48,6 +49,7 @@ public final class Reservations {
     private final Set<Key> keys = new HashSet<>();
     private final Map<Key, Holder> withoutLock = new HashMap<>();
     private final Set<String> preventers = new TreeSet<>();
+    private final Set<String> remedies = new TreeSet<>();
     private final List<Exposure> exposures = new ArrayList<>();
     private final boolean hasAnswers;
 
@@ -71,12 +73,12 @@ public final class Reservations {
             if (report.kind() == Kind.WITHOUT_LOCK) {
                 withoutLock.put(report.key(), holder(report.node(), report.token(), Optional.of(report.since())));
             } else if (report.kind() == Kind.PREVENTED) {
-                preventers.addAll(List.of(report.detail().split(", ")));
+                addPreventers(report.node(), report.detail());
             }
         }
         for (Exposure exposure : Exposure.in(answers)) {
             if (exposure.why() == Shortfall.OLDER_NODE) {
-                preventers.addAll(List.of(exposure.detail().split(", ")));
+                addPreventers(exposure.node(), exposure.detail());
             } else {
                 exposures.add(exposure);
             }
@@ -189,5 +191,15 @@ public final class Reservations {
         boolean isWait =
                 term.ended().isEmpty() && reportsOn(term.key()).stream().anyMatch(ReservationReport::isHeldUp);
         return term.token() > running || isWait ? Stream.empty() : Stream.of(term);
+    }
+
+    private void addPreventers(String finder, String names) {
+        preventers.addAll(List.of(names.split(", ")));
+        remedies.add(ReservationStatus.remedy(finder, names));
+    }
+
+    /** Says what to do about the {@link #preventers}. */
+    public String remedyForPreventers() {
+        return remedies.isEmpty() ? ReservationStatus.FOR_PREVENTERS : String.join(" ", remedies);
     }
 }

@@ -7,7 +7,6 @@ import dev.highlander.internal.request.Sentences;
 import dev.highlander.internal.reservation.Exposure;
 import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.reservation.ReservationReport;
-import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.internal.reservation.ReservationStatus.Kind;
 import dev.highlander.internal.status.Reservations;
 import dev.highlander.job.JobStatus;
@@ -56,7 +55,7 @@ final class ReservationRules {
         if (!preventers.isEmpty() && reading.jobs().stream().anyMatch(JobStatus::stored)) {
             all.add(NOTE.of(
                     "These nodes prevent reservations: " + Sentences.list(preventers) + ".",
-                    Exposure.RISK + " " + ReservationStatus.FOR_PREVENTERS));
+                    Exposure.RISK + " " + reading.reservations().remedyForPreventers()));
         }
         Map<String, Set<String>> nodesByRemedy = new TreeMap<>();
         for (Exposure each : reading.reservations().exposures()) {

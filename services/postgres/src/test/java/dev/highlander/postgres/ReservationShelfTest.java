@@ -418,4 +418,17 @@ final class ReservationShelfTest {
     private String hash() {
         return Channels.hash(database.nodes.namespace);
     }
+
+    @Test
+    void a_node_that_sees_the_changed_mark_of_another_finds_the_change_itself() throws Exception {
+        createTable("orders");
+        ReservationShelf holder = shelf(node("a"));
+        ReservationShelf standby = shelf(node("b"));
+        assertThat(holder.unmarkedNodes()).isEmpty();
+
+        createForeignTable();
+        assertThatThrownBy(() -> standby.read(IDS)).hasMessageContaining("[PRIVILEGE]");
+
+        assertThat(holder.unmarkedNodes()).containsExactly("a");
+    }
 }

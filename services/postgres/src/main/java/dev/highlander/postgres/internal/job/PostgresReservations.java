@@ -113,10 +113,13 @@ public final class PostgresReservations implements ReservationShelf {
                 PostgresJobRecords.certain(durable.tables.replace(on, id, expected, text, true, accepts), again));
     }
 
-    /** A session that ends loses its locks one by one. So a new sighting, which may stop a run, gets a second look. */
+    /**
+     * A session that ends loses its locks one by one. So a new sighting, which may stop a run, gets a second look. Before that look, this
+     * node reviews its own mark, because the other node may only have been the first to notice a new table.
+     */
     @Override
     public List<String> unmarkedNodes() {
-        Map<Integer, String> found = look();
+        Map<Integer, String> found = look(false);
         if (!unmarked.containsAll(found.keySet())) {
             try {
                 Thread.sleep(SECOND_LOOK_MILLIS);
@@ -124,14 +127,14 @@ public final class PostgresReservations implements ReservationShelf {
                 Thread.currentThread().interrupt();
                 throw new LocksUnavailableException("The look for nodes that ignore reservations was interrupted.", e);
             }
-            found = look();
+            found = look(true);
         }
         unmarked = found.keySet();
         return found.values().stream().distinct().sorted().toList();
     }
 
-    private Map<Integer, String> look() {
-        ReservationMark.Look look = session.await(ReservationMark::look);
+    private Map<Integer, String> look(boolean reviewsFirst) {
+        ReservationMark.Look look = session.await((mark, on) -> mark.look(on, reviewsFirst));
         if (look.unmarked().isEmpty()) {
             agreed = look.mark();
         }

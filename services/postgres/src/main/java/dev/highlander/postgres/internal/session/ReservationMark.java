@@ -235,7 +235,10 @@ public final class ReservationMark {
     public record Look(LockId mark, Map<Integer, String> unmarked) {}
 
     /** Compares all marks with this node's own. A node without one finds itself, and all others that may not use every table. */
-    public Look look(Connection on) throws SQLException {
+    public Look look(Connection on, boolean reviewsFirst) throws SQLException {
+        if (reviewsFirst) {
+            review(on);
+        }
         endSettleIfDue();
         LockId own = held != null ? held : Channels.reservationMark(settings.namespace());
         List<Object> locks = List.of(settings.leaseLock().classId(), settles, own.classId(), own.objId());
