@@ -1,6 +1,7 @@
 package dev.highlander.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.highlander.embedded.MySqlServer;
 import dev.highlander.embedded.MySqlServer.Make;
@@ -13,8 +14,11 @@ import dev.highlander.lock.Lease;
 import dev.highlander.lock.Node;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.UnaryOperator;
 import java.util.logging.Logger;
 import javax.sql.DataSource;
@@ -149,6 +153,56 @@ final class MistakenServerTest {
             Condition condition =
                     Nodes.awaitCondition(locks, now -> now.problem().isPresent());
             return condition.phase() + " " + condition.problem().orElseThrow().code();
+        }
+    }
+
+    /** Firebird 3 is such a database. */
+    @Test
+    @Tag("thorough")
+    void an_unknown_database_that_inserts_only_single_rows_gets_many_keys_and_messages() throws Exception {
+        DataSource database = StandIn.of(
+                "jdbc:h2:mem:single;DB_CLOSE_DELAY=-1", "Firebird", text -> text.replace("), (", ") unknown token ("));
+        try (JdbcLocks locks = JdbcLocks.builder()
+                .dataSource(database)
+                .portable()
+                .lease(Lease.of(Duration.ofSeconds(8)))
+                .connect()) {
+            List<String> names = List.of("a", "b", "c", "d", "e", "f", "g", "h");
+            List<Claimed> claims =
+                    names.stream().map(key -> new Claimed(locks, key)).toList();
+            for (Claimed claim : claims) {
+                claim.end();
+            }
+
+            List<String> heard = new CopyOnWriteArrayList<>();
+            var unused = locks.messages().orElseThrow().listen(heard::add);
+            names.forEach(locks.messages().orElseThrow()::send);
+            await().atMost(Duration.ofMinutes(1)).until(() -> heard.containsAll(names));
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void tables_that_the_application_is_creating_delay_no_start_on_mariadb() throws Exception {
+        Assumptions.assumeTrue(Make.MARIADB.isInstalled(), Make.MARIADB.missing());
+        ExecutorService reports = Executors.newCachedThreadPool();
+        try (MySqlServer server = MySqlServer.start(Make.MARIADB)) {
+            String url = Nodes.settled(server.url());
+            for (int i = 0; i < 12; i++) {
+                String report = "create table report" + i + " as select sleep(600) as total";
+                var unused = reports.submit(() -> {
+                    Administrator.execute(url, report);
+                    return report;
+                });
+            }
+            String building = "select count(*) from information_schema.processlist where state = 'User sleep'";
+            await().atMost(Duration.ofMinutes(1)).until(() -> Administrator.number(url, building) == 12);
+
+            try (JdbcLocks locks = JdbcLocks.connect(url)) {
+                new Claimed(locks, "relay").end();
+            }
+        } finally {
+            reports.shutdownNow();
         }
     }
 }

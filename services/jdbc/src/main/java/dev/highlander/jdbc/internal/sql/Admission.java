@@ -53,7 +53,7 @@ final class Admission {
             refuseEmptiedSchema(); // its incarnation needs an ordinary table
         }
         isolate();
-        this.sql = new TableSql(dialect, incarnation());
+        this.sql = new TableSql(incarnation());
         checkRole();
     }
 

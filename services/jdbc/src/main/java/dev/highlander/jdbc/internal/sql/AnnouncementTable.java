@@ -20,12 +20,10 @@ final class AnnouncementTable {
     private static final String NAME = SideTable.ANNOUNCEMENTS.table;
 
     private final Statements statements;
-    private final TableSql sql;
     private @Nullable Problem problem;
 
-    AnnouncementTable(Statements statements, TableSql sql) {
+    AnnouncementTable(Statements statements) {
         this.statements = statements;
-        this.sql = sql;
     }
 
     Optional<Problem> warning() {
@@ -65,7 +63,7 @@ final class AnnouncementTable {
             return missing.isEmpty()
                     ? updated
                     : updated
-                            + statements.update(sql.announceFirst(
+                            + statements.insert(TableSql.announceFirst(
                                     new Request.Announce(announce.life(), missing, announce.processes())));
         });
     }

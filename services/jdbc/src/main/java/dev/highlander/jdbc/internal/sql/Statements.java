@@ -1,5 +1,6 @@
 package dev.highlander.jdbc.internal.sql;
 
+import dev.highlander.jdbc.internal.sql.TableSql.Insert;
 import dev.highlander.jdbc.internal.sql.TableSql.Sql;
 import dev.highlander.lock.Lease;
 import java.sql.Connection;
@@ -229,6 +230,11 @@ public final class Statements {
                         + " where table_schema = coalesce(nullif(?, ''), database()) and table_type = 'BASE TABLE'";
             case SQL_SERVER, ORACLE, H2, HSQLDB, OTHER -> "";
         };
+        if (dialect
+                == Dialect
+                        .MARIADB) { // it opens each table, and would wait for every one that the application has locked
+            query = dialect.limited(query, 0);
+        }
         if (!query.isEmpty()) {
             return Set.copyOf(tryToQuery(Sql.of(query, schema == null ? "" : schema), row -> row.getString(1)));
         }
@@ -270,6 +276,35 @@ public final class Statements {
     /** Returns the number of changed rows. */
     long update(Sql sql) throws SQLException {
         return execute(sql, Statement::getUpdateCount);
+    }
+
+    /**
+     * Returns the number of new rows. Standard SQL does not require an insert of several rows, so an unknown database that refuses one
+     * gets them singly. A duplicate is then reported after the other rows, because an earlier try may have inserted only some.
+     */
+    long insert(Insert insert) throws SQLException {
+        try {
+            return update(insert.statement(dialect, insert.rows()));
+        } catch (SQLException e) {
+            if (dialect != Dialect.OTHER || insert.rows().size() == 1 || !Errors.isRefused(e)) {
+                throw e;
+            }
+        }
+        SQLException duplicate = null;
+        for (List<?> row : insert.rows()) {
+            try {
+                update(insert.statement(dialect, List.of(row)));
+            } catch (SQLException e) {
+                if (!Errors.isDuplicate(e)) {
+                    throw e;
+                }
+                duplicate = e;
+            }
+        }
+        if (duplicate != null) {
+            throw duplicate;
+        }
+        return insert.rows().size();
     }
 
     public <T> List<T> query(Sql sql, RowReader<T> reader) throws SQLException {

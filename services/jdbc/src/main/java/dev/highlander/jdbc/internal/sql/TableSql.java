@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.ToLongFunction;
 
 /**
@@ -64,7 +65,6 @@ public final class TableSql {
             "update highlander_key set holder = '-', token = 0 where key_id = '-'",
             "delete from highlander_node where run_id = '-'");
 
-    private final Dialect dialect;
     private final String incarnation;
 
     /** A statement, and the values of its question marks. */
@@ -84,9 +84,23 @@ public final class TableSql {
         }
     }
 
+    /** New rows for a table and its columns. {@code template} has the question marks that each of the {@code rows} fills. */
+    record Insert(String into, String template, List<List<?>> rows) {
+        private static <K, V> Insert of(String into, String template, Map<K, V> all, BiFunction<K, V, List<?>> row) {
+            List<List<?>> rows = new ArrayList<>();
+            all.forEach((key, value) -> rows.add(row.apply(key, value)));
+            return new Insert(into, template, rows);
+        }
+
+        Sql statement(Dialect dialect, List<List<?>> some) {
+            return new Sql(
+                    "insert into " + into + " " + dialect.rows(template, some.size()),
+                    some.stream().flatMap(List::stream).toList());
+        }
+    }
+
     /** Creates the SQL of one connection. Do not share it, because a portable node identifies the connection by it (rule 15). */
-    TableSql(Dialect dialect, String incarnation) {
-        this.dialect = dialect;
+    TableSql(String incarnation) {
         this.incarnation = incarnation;
     }
 
@@ -128,12 +142,8 @@ public final class TableSql {
     }
 
     /** Creates the rows of keys. {@code keys} maps ids to names. */
-    Sql create(Map<String, String> keys) {
-        List<Object> values = new ArrayList<>();
-        keys.forEach((key, name) -> Collections.addAll(values, key, name));
-        return new Sql(
-                "insert into highlander_key (key_id, holder, token, name) " + dialect.rows("?, '-', 0, ?", keys.size()),
-                values);
+    static Insert create(Map<String, String> keys) {
+        return Insert.of("highlander_key (key_id, holder, token, name)", "?, '-', 0, ?", keys, List::of);
     }
 
     /** Rules 4, 7 and 10. */
@@ -172,14 +182,12 @@ public final class TableSql {
     }
 
     /** Rule 11, for keys that have no row. */
-    Sql announceFirst(Request.Announce announce) {
-        List<Object> values = new ArrayList<>();
-        announce.keys()
-                .forEach((key, token) -> Collections.addAll(values, key, announce.life(), token, announce.processes()));
-        return new Sql(
-                "insert into highlander_announcement (key_id, holder, token, processes) "
-                        + dialect.rows("?, ?, ?, ?", announce.keys().size()),
-                values);
+    static Insert announceFirst(Request.Announce announce) {
+        return Insert.of(
+                "highlander_announcement (key_id, holder, token, processes)",
+                "?, ?, ?, ?",
+                announce.keys(),
+                (key, token) -> List.of(key, announce.life(), token, announce.processes()));
     }
 
     /** Leaves out the announcements of earlier terms. */
@@ -190,13 +198,12 @@ public final class TableSql {
                 .then(among(keys));
     }
 
-    Sql say(Request.Say say, String namespace) {
-        List<Object> values = new ArrayList<>();
-        say.texts().forEach((number, text) -> Collections.addAll(values, say.sender(), number, namespace, text));
-        return new Sql(
-                "insert into highlander_message (sender, number_sent, namespace_id, text_sent) "
-                        + dialect.rows("?, ?, ?, ?", say.texts().size()),
-                values);
+    static Insert say(Request.Say say, String namespace) {
+        return Insert.of(
+                "highlander_message (sender, number_sent, namespace_id, text_sent)",
+                "?, ?, ?, ?",
+                say.texts(),
+                (number, text) -> List.of(say.sender(), number, namespace, text));
     }
 
     private static <T> Sql withTokens(Map<String, T> keys, ToLongFunction<T> token) {

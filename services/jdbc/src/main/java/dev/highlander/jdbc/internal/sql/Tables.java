@@ -66,7 +66,7 @@ public final class Tables {
         this.others = new OtherAuthorities(statements, identity, time);
         this.namespace = KeyId.of(identity.namespace());
         this.notes = new NoteTable(statements, namespace);
-        this.announcements = new AnnouncementTable(statements, sql);
+        this.announcements = new AnnouncementTable(statements);
         this.reservations = new ReservationTable(statements, identity.namespace());
     }
 
@@ -168,7 +168,7 @@ public final class Tables {
         } else if (request instanceof Request.Settle settle) {
             return rows(Sql.of(sql.settle(), settle.incarnation(), settle.incarnation()));
         } else if (request instanceof Request.Say say) {
-            return hasTexts() ? rows(sql.say(say, namespace)) : new Reply.Rows(0);
+            return new Reply.Rows(hasTexts() ? statements.insert(TableSql.say(say, namespace)) : 0);
         } else if (request instanceof Request.Hear) {
             return new Reply.Texts(statements.query(
                     Sql.of(TableSql.HEAR, namespace),
@@ -331,7 +331,7 @@ public final class Tables {
         }
         if (!missing.isEmpty()) {
             missing.replaceAll((key, name) -> AsciiText.write(name, LONGEST_KEY));
-            statements.update(sql.create(missing));
+            statements.insert(TableSql.create(missing));
             missing.keySet().forEach(key -> free.put(key, 0L));
         }
         return new Reply.Keys(free, named, missing.keySet());
