@@ -23,8 +23,8 @@ import picocli.CommandLine.Parameters;
         customSynopsis = "highlander history [KEY] [--locks URL] [--limit N] [OPTIONS]%n",
         header = "Shows the runs of jobs, and which node ran which key.",
         description = {
-            "Shows each job, and then the latest runs. A run's OUTCOME is running (no end is recorded), succeeded, failed,"
-                    + " timed_out or lost (its node crashed or lost the key, or somebody stopped it). A tick that did not run is skipped (on"
+            "Shows each job, and then the latest runs. A run's OUTCOME is running, succeeded, failed, timed_out, lost (its"
+                    + " node crashed or lost the key, or somebody stopped it) or unknown (no end is recorded, and no node shows the run). A tick that did not run is skipped (on"
                     + " purpose), missed or unknown. Where no records are stored, only running nodes know their jobs.",
             "",
             "With a ledger, a table of the latest terms comes first. A term's OUTCOME is held (it has not ended, as"
@@ -115,7 +115,7 @@ final class HistoryCommand extends PlaceCommand {
                 tell("WARN", "The terms can't be read. " + e.getMessage());
             }
         }
-        print(terms, history.jobs(), history.gaps());
+        print(terms, place.withCheckedRuns(history.jobs(), gap -> tell("WARN", gap)), history.gaps());
         tellIfUnstored(history);
         if (!history.gaps().isEmpty()
                 && !history.stored()

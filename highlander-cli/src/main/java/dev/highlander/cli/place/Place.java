@@ -13,6 +13,8 @@ import dev.highlander.internal.request.KeyList;
 import dev.highlander.internal.status.StatusReader;
 import dev.highlander.internal.verdict.NamespaceReader;
 import dev.highlander.internal.verdict.Reading;
+import dev.highlander.internal.verdict.Verdict;
+import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory.Entry;
@@ -163,6 +165,20 @@ public final class Place {
     /** Reads the jobs from the store, and from the nodes that store nothing. */
     public History history() {
         return ask(access -> History.read(access, List.of()));
+    }
+
+    /** Checks the open runs of {@code jobs} as {@code status} does. If that fails, the records stay as they are. */
+    public List<JobStatus> withCheckedRuns(List<JobStatus> jobs, Consumer<String> gaps) {
+        if (jobs.stream().allMatch(job -> job.running().isEmpty())) {
+            return jobs;
+        }
+        try {
+            Verdict verdict = Verdict.of(ask(access -> reading(access, false)), Verdict.NONE);
+            return jobs.stream().map(verdict::shown).toList();
+        } catch (FailedException e) {
+            gaps.accept("It is unknown whether the open runs go on. " + e.getMessage());
+            return jobs;
+        }
     }
 
     /** Reads all that {@code status} shows. If it does so {@code quickly}, a slow holder may be shown as silent. */

@@ -64,6 +64,7 @@ public final class Looks implements StatusSource {
                         .toList(),
                 reading.jobs().stream()
                         .filter(job -> isWanted.test(job.key()) && !History.isRemoved(job))
+                        .map(verdict::shown)
                         .toList(),
                 new JobFiles(reading.files().agents(), files),
                 verdict.overall(),

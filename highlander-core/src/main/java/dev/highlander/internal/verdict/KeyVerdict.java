@@ -2,7 +2,11 @@ package dev.highlander.internal.verdict;
 
 import dev.highlander.Standstill;
 import dev.highlander.internal.access.LastTerm;
+import dev.highlander.internal.job.record.Entries;
+import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.job.JobStatus;
+import dev.highlander.job.RunRecord;
+import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory.Entry;
@@ -34,7 +38,28 @@ public record KeyVerdict(
         Instant lastSeen,
         LastTerm.End end) {
 
-    public record Job(JobStatus status, KeyState state, List<Concern> concerns) {}
+    public record Job(JobStatus status, KeyState state, List<Concern> concerns) {
+        /** The status for people. A record says "running" until the next holder corrects it, although the run may have died long ago. */
+        JobStatus shown() {
+            List<RunRecord> history = status.history().stream()
+                    .map(run -> run.outcome() == Outcome.RUNNING && state != KeyState.RUNNING
+                            ? Entries.ended(run, Outcome.UNKNOWN, JobRecord.NEVER, "its node no longer shows this run")
+                            : run)
+                    .toList();
+            return new JobStatus(
+                    status.key(),
+                    status.name(),
+                    status.schedule(),
+                    status.next(),
+                    status.lastSuccess(),
+                    status.unsuccessfulSince(),
+                    status.overdue(),
+                    status.stored(),
+                    status.problem(),
+                    history,
+                    status.counts());
+        }
+    }
 
     public boolean hasDied() {
         return end == LastTerm.End.OPEN;

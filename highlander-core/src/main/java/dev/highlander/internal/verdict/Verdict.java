@@ -2,6 +2,7 @@ package dev.highlander.internal.verdict;
 
 import dev.highlander.internal.job.request.Departures;
 import dev.highlander.internal.verdict.Concern.Level;
+import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
 import java.time.Duration;
@@ -80,6 +81,18 @@ public record Verdict(
                 own.map(NodeRules::ofOwn).orElse(List.of()),
                 knowsDeaths,
                 Optional.of(why));
+    }
+
+    /** Returns {@code job} with the outcome "unknown" for an open run, if this verdict has found that run on no node. */
+    public JobStatus shown(JobStatus job) {
+        return keys.stream()
+                .flatMap(key -> key.jobs().stream())
+                .filter(judged -> job.running().isPresent()
+                        && judged.status().label().equals(job.label())
+                        && judged.status().running().equals(job.running()))
+                .findFirst()
+                .map(KeyVerdict.Job::shown)
+                .orElse(job);
     }
 
     /** Leaves out all other keys. */
