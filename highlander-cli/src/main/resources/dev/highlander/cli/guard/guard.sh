@@ -338,11 +338,13 @@ disarm() {
   fi
 }
 
-# Kills at the time $1. The naps are short, since they stand still while the machine is suspended.
+# Kills at the time $1, or as soon as both the guard and highlander are dead, because a reservation puts that time minutes
+# ahead. The naps are short, since they stand still while the machine is suspended.
+# shellcheck disable=SC2153 # the wrapper sets MARK, which ends with its process id
 time_out() {
   while
     now
-    [ "$now" -lt "$1" ]
+    [ "$now" -lt "$1" ] && { lives $$ || lives "${MARK##*-}"; }
   do
     rest=$(($1 - now))
     if ! nap $((rest < 200 ? rest : 200)); then

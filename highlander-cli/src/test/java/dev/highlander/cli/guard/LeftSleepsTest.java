@@ -3,6 +3,8 @@ package dev.highlander.cli.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -96,6 +98,37 @@ class LeftSleepsTest {
             assertThat(orphans).as("one may slip through on a busy machine").hasSizeLessThan(DEADLINES / 2);
         } finally {
             guard.done();
+        }
+    }
+
+    @Test
+    void a_timer_ends_once_both_its_guard_and_highlander_are_dead() throws Exception {
+        Process highlander = new ProcessBuilder("sleep", "1000").start();
+        ProcessBuilder builder = new ProcessBuilder("setsid", "/bin/sh", "-c", "eval \"$GUARD\"");
+        try (InputStream script = ShellGuard.class.getResourceAsStream("guard.sh")) {
+            builder.environment().put("GUARD", new String(script.readAllBytes(), StandardCharsets.UTF_8));
+        }
+        builder.environment().put("MARK", GuardProcess.NAME + "-" + highlander.pid());
+        Process guard = builder.start();
+        String leader = Long.toString(guard.pid());
+        try (Writer orders = guard.outputWriter(StandardCharsets.UTF_8)) {
+            orders.write("test-" + UUID.randomUUID() + "\nuntil " + (Deadline.nowCentis() + 18_000) + "\n");
+            orders.flush();
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .during(Duration.ofMillis(300))
+                    .until(() -> !Session.of(leader).naps().isEmpty());
+
+            guard.toHandle().destroyForcibly();
+            guard.waitFor();
+            highlander.destroyForcibly().waitFor();
+
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> Session.of(leader).parents().isEmpty());
+        } finally {
+            guard.destroyForcibly();
+            highlander.destroyForcibly();
         }
     }
 }
