@@ -10,6 +10,7 @@ import com.cronutils.parser.CronParser;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Random;
 import java.util.StringJoiner;
@@ -39,7 +40,8 @@ class CronAgainstCronUtilsTest {
     }
 
     private void compare(String expression) {
-        ExecutionTime theirs = ExecutionTime.forCron(parser.parse(expression));
+        // cron-utils changes the case by the default locale, in which "fri" may not become "FRI".
+        ExecutionTime theirs = ExecutionTime.forCron(parser.parse(expression.toUpperCase(Locale.ROOT)));
         Instant time = Instant.parse("2024-01-01T00:00:00Z").plusSeconds(random.nextInt(4 * 365 * 86_400));
         Cron ours;
         try {
