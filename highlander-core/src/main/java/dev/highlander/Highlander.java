@@ -590,10 +590,7 @@ public final class Highlander implements AutoCloseable {
      * {@linkplain #wrap wrapped} child is open once its supervisor has started it.
      */
     public List<Singleton> singletons() {
-        return runtime.open().stream()
-                .filter(runner -> runner.state() != State.CLOSED) // a closed runner is listed a moment longer
-                .<Singleton>map(OpenSingleton::new)
-                .toList();
+        return runtime.open().stream().<Singleton>map(OpenSingleton::new).toList();
     }
 
     /**

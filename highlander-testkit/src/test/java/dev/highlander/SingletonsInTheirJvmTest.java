@@ -4,7 +4,10 @@ import static dev.highlander.supervisor.Supervisor.oneForOne;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
+import dev.highlander.internal.singleton.OpenSingleton;
+import dev.highlander.job.Schedule;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildCounts;
 import dev.highlander.supervisor.ChildInfo;
@@ -12,7 +15,9 @@ import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.ChildType;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.StopReason;
+import dev.highlander.testkit.FakeLocks;
 import dev.highlander.testkit.FakeLocks.FakeHold;
+import dev.highlander.testkit.ManualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -198,5 +203,27 @@ class SingletonsInTheirJvmTest {
         var unused = stage.closing(singleton);
         stage.time.runUntil(() -> singleton.state() == State.CLOSED || singleton.state() == State.STOPPING);
         stage.time.runUntilIdle();
+    }
+
+    @Test
+    void no_list_has_a_singleton_or_its_jobs_once_it_is_closed() {
+        ManualTime clock = ManualTime.create();
+        Highlander node = Highlander.with(
+                        FakeLocks.withLease(clock, Lease.DEFAULT).automatic())
+                .withoutShutdownHook();
+        OpenSingleton report = (OpenSingleton) node.schedule("listed", Schedule.cron("@daily"), run -> {});
+        clock.runUntil(report::isRunning);
+        List<Object> listed = new ArrayList<>();
+        // The end is the first moment at which other code can run, and later actions on it run earlier.
+        var unused = report.runner().ended().thenRun(() -> {
+            listed.addAll(node.jobs());
+            listed.addAll(node.singletons());
+            Highlander.find("listed").ifPresent(listed::add);
+        });
+
+        report.beginToClose();
+        clock.runUntil(report.runner().ended()::isDone);
+
+        assertThat(listed).isEmpty();
     }
 }

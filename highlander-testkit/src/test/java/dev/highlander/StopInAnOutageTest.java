@@ -9,6 +9,7 @@ import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Lease;
+import dev.highlander.lock.Loss;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Shutdown;
 import dev.highlander.supervisor.StopReason;
@@ -172,5 +173,29 @@ class StopInAnOutageTest {
         done.countDown();
         time.runUntil(() -> export.jobs().get(0).running().isEmpty());
         return (OpenSingleton) export;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_closing_job_keeps_its_grace_when_a_loop_beside_it_loses_its_key(boolean closesBoth) {
+        OpenSingleton export = (OpenSingleton) node.start(job.shutdown(Shutdown.forEver()));
+        time.runUntil(() -> begun.getCount() == 0);
+        CountDownLatch loopEnds = new CountDownLatch(1);
+        OpenSingleton loop = (OpenSingleton)
+                node.start(node.task("loop", term -> Stage.deaf(loopEnds)).shutdown(Shutdown.forEver()));
+        time.runUntil(loop::isRunning);
+        if (closesBoth) {
+            loop.beginToClose();
+            time.runUntilIdle();
+        }
+        export.beginToClose();
+        time.runUntilIdle();
+
+        locks.lose(loop.key(), Loss.REVOKED);
+        time.advance(ofMillis(500));
+        loopEnds.countDown();
+        time.runUntil(() -> !loop.state().hasChild());
+
+        assertThat(export.term().filter(Term::isHeld)).isPresent();
     }
 }

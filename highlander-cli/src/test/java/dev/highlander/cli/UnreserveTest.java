@@ -21,15 +21,19 @@ import dev.highlander.internal.reservation.WaitTally;
 import dev.highlander.internal.shared.KeyShelf;
 import dev.highlander.internal.status.Reservations;
 import dev.highlander.job.Schedule;
+import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LockSettings;
+import dev.highlander.lock.Locks;
 import dev.highlander.lock.Node;
 import dev.highlander.micrometer.HighlanderMetrics;
 import dev.highlander.spi.Access;
 import dev.highlander.spi.LockServiceProvider.Context;
 import dev.highlander.spi.LockServices;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -44,6 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How an operator sees and ends a reservation, on a real server. */
@@ -118,6 +123,8 @@ class UnreserveTest {
             cutOff(role);
             await().atMost(PATIENCE).until(() -> NodeHealth.awaitedBy(next).isPresent());
             awaitOutput(url, "(?s)backup +held +b .*unreserve", "status");
+            awaitOutput(url, "backup +\\S+ +unknown ", "status");
+            awaitOutput(url, "backup +\\S+ +unknown +a ", "history");
             assertThat(meters.get("highlander.held").gauge().value()).isZero();
             assertThat(meters.get("highlander.reservation")
                             .tag("state", "waits")
@@ -130,6 +137,7 @@ class UnreserveTest {
             execute("alter role " + role + " login");
             awaitOutput(url, "backup +running +a .* b\\s", "status");
             awaitOutput(url, "backup +running +a ", "where", "backup");
+            awaitOutput(url, "backup +\\S+ +running +a ", "history");
             await().atMost(PATIENCE)
                     .untilAsserted(() -> assertThat(List.of(Status.of(url), b.status()))
                             .allSatisfy(status -> assertThat(status.keys()
@@ -230,5 +238,52 @@ class UnreserveTest {
         assertThat(InProcess.ask(any -> true, variables, "unreserve", "backup", "--force")
                         .status())
                 .isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', true", "'', false", "tables:, true", "tables:, false"})
+    void a_node_with_wrapped_locks_waits_for_a_reserved_run(String scheme, boolean omitsRecords) throws Exception {
+        String role = "node_" + database;
+        execute("create role " + role + " superuser login password 'x'");
+        String url = scheme + server.url(database);
+        String asRole = "jdbc:postgresql://127.0.0.1:" + server.port() + "/" + database + "?password=x&user=" + role;
+        try (Access access = visit(url);
+                Highlander a = node("a", scheme + asRole);
+                Highlander plain = node("b", url);
+                Highlander b = Highlander.with(decorated(plain.locks(), omitsRecords))
+                        .whenStuck(WhenStuck.REPORT)
+                        .withoutShutdownHook()) {
+            Singleton first = schedule(a);
+            await().atMost(PATIENCE)
+                    .until(() -> first.jobs().get(0).running().isPresent()
+                            && !record(access, KEY).isFree());
+            Singleton next = b.run("backup", term -> new CountDownLatch(1).await());
+
+            cutOff(role);
+            await().atMost(PATIENCE)
+                    .until(() -> next.isRunning() || NodeHealth.awaitedBy(next).isPresent());
+            boolean ranBeside = next.isRunning();
+            execute("alter role " + role + " login");
+            finish.countDown();
+
+            assertThat(ranBeside).isFalse();
+            assertThat(next.awaitRunning(PATIENCE)).isTrue();
+        }
+    }
+
+    /** Leaves out {@code jobRecords()}, or else wraps its result. */
+    private static Locks decorated(Locks real, boolean omitsRecords) {
+        JobRecords wrapped =
+                proxy(JobRecords.class, (self, method, values) -> method.invoke(real.jobRecords(), values));
+        return proxy(Locks.class, (self, method, values) -> {
+            if (!method.getName().equals("jobRecords")) {
+                return method.invoke(real, values);
+            }
+            return omitsRecords ? InvocationHandler.invokeDefault(self, method) : wrapped;
+        });
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 }

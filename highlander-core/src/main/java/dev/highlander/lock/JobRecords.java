@@ -6,7 +6,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The place where a lock service stores the records of jobs: short texts under ids, for one namespace. No lock depends on them.
+ * The place where a lock service stores the records of jobs: short texts under ids, for one namespace. A tick begins only after
+ * its record is written, so a wrong answer can make a tick begin twice.
+ *
+ * <p>Highlander's own lock services also keep the reservations of runs beside these records. A wrapper around {@link Locks} should
+ * return the original object from {@link Locks#jobRecords()}. Otherwise its node still waits for reserved runs, but its status lacks
+ * reservations and acknowledgements, and its drains and pauses do not wait for a run that has lost its lock.
  *
  * <p>All methods block, for a bounded time, and may be called from any thread. They never delay a check of the lease, and cost
  * nothing until the first call. They throw {@link LocksUnavailableException}, with a remedy, if the answer is unknown. A record that

@@ -75,8 +75,8 @@ public final class NodeJobs {
     }
 
     /** Forgets the jobs of a singleton that has ended. */
-    public synchronized void close(JobsStart recipe) {
-        for (OpenJob job : recipe.open()) {
+    public synchronized void close(List<OpenJob> ended) {
+        for (OpenJob job : ended) {
             byId.computeIfPresent(job.id(), (id, jobs) -> jobs.remove(job) && jobs.isEmpty() ? null : jobs);
         }
         listOpen();

@@ -16,7 +16,10 @@ import java.util.Optional;
  * work on a node without the records of jobs, create no table, and never cost a running child its key. All other methods return at once.
  */
 public interface ReservationShelf {
-    /** The {@link Locks} of a service with reservations, or their job records if the class of the locks is public. */
+    /**
+     * The {@link Locks} of a service with reservations, or their job records if the class of the locks is public. {@link ShelfOffer} makes
+     * each of their holds a source too.
+     */
     interface Source {
         ReservationShelf reservations();
     }

@@ -1,14 +1,17 @@
 package dev.highlander.internal.singleton;
 
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Keeps the close of one singleton from causing the halt of another. A child that has lost its key has 3 s to end, and may have to close
  * an inner singleton first, whose reserved run would take its grace and then wait for the lock service.
  *
- * <p>Any code can nest singletons, on any thread, so the nesting is unknown. A closing singleton therefore hurries whenever another one
- * stops for a loss that it shares.
+ * <p>Any code can nest singletons, on any thread, so only the calls of {@code close} show the nesting. A closing singleton hurries if
+ * another one stops for a loss that it shares, and that one's child may have closed it. Otherwise it keeps its grace.
  */
 final class NestedStops {
     private static final Set<SingletonRunner> LOSING = new HashSet<>();
@@ -18,6 +21,33 @@ final class NestedStops {
     private static final Set<SingletonRunner> WOKEN = new HashSet<>();
 
     private NestedStops() {}
+
+    /** Records which threads have closed a singleton, and in which order with the stops of all children. */
+    static final class Clues {
+        private static final AtomicLong ORDER = new AtomicLong();
+
+        private final Map<Thread, Long> closers = new ConcurrentHashMap<>();
+        private volatile long stoppedAt;
+
+        void closedBy(Thread thread) {
+            closers.put(thread, ORDER.incrementAndGet());
+        }
+
+        void childStops() {
+            stoppedAt = ORDER.incrementAndGet();
+        }
+    }
+
+    /**
+     * A child may close an inner singleton on its own thread at any time, or on any thread once it has to stop. A thread that has closed
+     * both singletons, such as a shutdown hook, stands outside of both.
+     */
+    private static boolean mayHaveClosed(SingletonRunner outer, SingletonRunner inner) {
+        return inner.nesting.closers.entrySet().stream()
+                .anyMatch(close -> outer.childOwns(close.getKey())
+                        || (close.getValue() > outer.nesting.stoppedAt
+                                && !outer.nesting.closers.containsKey(close.getKey())));
+    }
 
     static synchronized void closes(SingletonRunner inner) {
         CLOSING.add(inner);
@@ -52,7 +82,7 @@ final class NestedStops {
             boolean sharesLoss = inner.locks() == outer.locks()
                     || (inner.hasLostLock()
                             && inner.locks().time() == outer.locks().time());
-            if (outer != inner && sharesLoss) {
+            if (outer != inner && sharesLoss && mayHaveClosed(outer, inner)) {
                 return true;
             }
         }

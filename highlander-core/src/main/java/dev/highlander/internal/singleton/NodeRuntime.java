@@ -3,7 +3,6 @@ package dev.highlander.internal.singleton;
 import dev.highlander.Highlander;
 import dev.highlander.NotHeldException;
 import dev.highlander.Standstill;
-import dev.highlander.State;
 import dev.highlander.internal.access.OptionalRecords;
 import dev.highlander.internal.job.JobsStart;
 import dev.highlander.internal.job.NodeJobs;
@@ -13,6 +12,7 @@ import dev.highlander.internal.placement.PlacementRunner;
 import dev.highlander.internal.request.LocalSingleton;
 import dev.highlander.internal.request.MoveHandler;
 import dev.highlander.internal.request.StandstillRunner;
+import dev.highlander.internal.reservation.HiddenShelf;
 import dev.highlander.internal.reservation.NodeReservations;
 import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.internal.thread.Daemons;
@@ -65,14 +65,19 @@ public final class NodeRuntime {
      * @param executor starts and stops children
      * @param events logs and calls listeners
      * @param placements decides who gets the keys of this node
-     * @param reservations null if the lock service has none
+     * @param reservations null if the locks show none
      */
     public record Threads(
             Agenda decisions,
             ChildExecutor executor,
             Agenda events,
             PlacementRunner placements,
-            @Nullable NodeReservations reservations) {}
+            @Nullable NodeReservations reservations,
+            HiddenShelf hiddenShelf) {
+        Optional<NodeReservations> reservationsInUse() {
+            return reservations != null ? Optional.of(reservations) : hiddenShelf.found();
+        }
+    }
 
     /**
      * @param log gets the log lines of the singletons
@@ -159,18 +164,19 @@ public final class NodeRuntime {
             Agenda decisions = time.agenda("highlander " + node);
             ChildExecutor executor = new ChildExecutor(time, "highlander-children " + node, decisions);
             Agenda events = time.agenda("highlander-events " + node);
+            Function<ReservationShelf, NodeReservations> opener = shelf -> {
+                NodeReservations opened = new NodeReservations(locks, shelf, decisions, events);
+                opened.keepLooking(() -> hints().stream().anyMatch(SingletonHints::runsJobs));
+                return opened;
+            };
             shared = new Threads(
                     decisions,
                     executor,
                     events,
                     new PlacementRunner(locks, () -> List.copyOf(hints()), decisions),
-                    ReservationShelf.of(locks)
-                            .map(shelf -> new NodeReservations(locks, shelf, decisions, events))
-                            .orElse(null));
+                    ReservationShelf.of(locks).map(opener).orElse(null),
+                    new HiddenShelf(opener));
             threads = shared;
-            if (shared.reservations != null) {
-                shared.reservations.keepLooking(() -> hints().stream().anyMatch(SingletonHints::runsJobs));
-            }
             leap = time.leap();
             steps = time.steps();
             locks.guarantee().lease().ifPresent(lease -> {
@@ -189,15 +195,13 @@ public final class NodeRuntime {
     }
 
     public synchronized List<SingletonRunner> open() {
-        return List.copyOf(open);
+        return open.stream().filter(SingletonRunner::isListed).toList();
     }
 
     /** Throws {@link IllegalArgumentException} if the singleton of another key sets a pod label called {@code name}. */
     void refuseSharedLabel(String name, Key key) {
         for (SingletonRunner other : open()) {
-            if (other.hints().hasLabel(name)
-                    && other.state() != State.CLOSED
-                    && !other.key().normal().equals(key.normal())) {
+            if (other.hints().hasLabel(name) && !other.key().normal().equals(key.normal())) {
                 throw new IllegalArgumentException("The keys " + other.key() + " and " + key
                         + " both have a pod label called " + name
                         + ". Give each key a label with a name of its own, because they may run in different pods.");
@@ -215,15 +219,12 @@ public final class NodeRuntime {
 
     synchronized void leave(SingletonRunner runner) {
         Threads shared = threads;
-        if (shared != null && shared.reservations != null) {
-            shared.reservations.forget(runner.key());
-        }
+        Optional<NodeReservations> reservations = shared == null ? Optional.empty() : shared.reservationsInUse();
+        reservations.ifPresent(node -> node.forget(runner.key()));
         if (open.remove(runner) && open.isEmpty() && shared != null) {
             threads = null;
             shared.placements.end();
-            if (shared.reservations != null) {
-                shared.reservations.close();
-            }
+            reservations.ifPresent(NodeReservations::close);
             // Close after the queued work, because a hold that was granted meanwhile has to be released.
             shared.decisions.execute(() -> {
                 shared.executor.close();

@@ -1,7 +1,6 @@
 package dev.highlander.internal.singleton;
 
 import dev.highlander.Singleton;
-import dev.highlander.State;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
@@ -69,17 +68,13 @@ public final class OpenSingletons {
     }
 
     public static Optional<Singleton> find(Key key) {
-        List<Singleton> all;
+        List<Singleton> open;
         synchronized (OPEN) {
-            all = OPEN.keySet().stream()
+            open = OPEN.keySet().stream()
                     .filter(singleton -> singleton.key().normal().equals(key.normal()))
                     .map(Singleton.class::cast)
                     .toList();
         }
-        // A singleton that has just closed is forgotten a moment later.
-        List<Singleton> open = all.stream()
-                .filter(singleton -> singleton.state() != State.CLOSED)
-                .toList();
         return open.stream()
                 .filter(singleton -> singleton.state().hasChild())
                 .findFirst()

@@ -58,9 +58,6 @@ public record SingletonOpener(
         }
         OpenSingletons.add(singleton, closer);
         runner.open(singleton, listeners);
-        if (jobs.isPresent()) {
-            var unused = runner.ended().thenRun(() -> runtime.jobs().close(jobs.get()));
-        }
         return singleton;
     }
 

@@ -7,6 +7,7 @@ import dev.highlander.State;
 import dev.highlander.Term;
 import dev.highlander.internal.job.JobsStart;
 import dev.highlander.internal.job.OpenJob;
+import dev.highlander.internal.reservation.HiddenShelf;
 import dev.highlander.internal.reservation.NodeReservations;
 import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.internal.reservation.ReservedHold;
@@ -69,7 +70,9 @@ public final class SingletonRunner implements Child {
     private final Agenda decisions;
     private final ChildExecutor executor;
     private final @Nullable NodeReservations reservations;
+    private final HiddenShelf hiddenShelf;
     private final Optional<SameMachineGroup> group;
+    final NestedStops.Clues nesting = new NestedStops.Clues();
     private final CompletableFuture<Exit> closed = new CompletableFuture<>();
     private final CompletableFuture<Void> stuckAtClose = new CompletableFuture<>();
 
@@ -89,6 +92,7 @@ public final class SingletonRunner implements Child {
 
     private long toldProgressOf = Long.MIN_VALUE;
     private volatile State state = State.STANDBY;
+    private volatile boolean isListed = true;
     private volatile long asideUntil = Long.MIN_VALUE;
     private volatile @Nullable ChildUnderTerm child;
 
@@ -110,6 +114,7 @@ public final class SingletonRunner implements Child {
         this.decisions = threads.decisions();
         this.executor = threads.executor();
         this.reservations = threads.reservations();
+        this.hiddenShelf = threads.hiddenShelf();
         this.group = settings.machine();
         this.wake = () -> handle(new Event.Tick());
         this.reporter = new SingletonReporter(key, spec.id(), locks, runtime, threads.events());
@@ -129,6 +134,7 @@ public final class SingletonRunner implements Child {
 
     @Override
     public void stop(StopReason why, long killBy) {
+        nesting.closedBy(Thread.currentThread());
         tell(new Event.Close(why, killBy));
     }
 
@@ -275,11 +281,12 @@ public final class SingletonRunner implements Child {
 
     @Override
     public boolean owns(Thread thread) {
+        return decisions.isCurrent() || executor.isCurrent() || reporter.isCurrent() || childOwns(thread);
+    }
+
+    boolean childOwns(Thread thread) {
         ChildUnderTerm present = child;
-        return decisions.isCurrent()
-                || executor.isCurrent()
-                || reporter.isCurrent()
-                || (present != null && present.owns(thread));
+        return present != null && present.owns(thread);
     }
 
     @Override
@@ -486,7 +493,6 @@ public final class SingletonRunner implements Child {
         } else if (action instanceof Action.Over over) {
             hints.close();
             NestedStops.closed(this);
-            OpenSingletons.forget(new OpenSingleton(this)); // before any waiter sees the end
             closed.complete(over.exit());
             runtime.leave(this);
         }
@@ -559,7 +565,8 @@ public final class SingletonRunner implements Child {
         Tenure next = new Tenure();
         tenure = next;
         try {
-            claim = locks.claim(key, reservations == null ? next : reservations.around(key, next));
+            claim = locks.claim(
+                    key, reservations == null ? hiddenShelf.around(key, next) : reservations.around(key, next));
         } catch (IllegalStateException e) {
             reporter.locksClosed(e);
             stop(StopReason.SHUTDOWN, Long.MAX_VALUE);
@@ -634,6 +641,11 @@ public final class SingletonRunner implements Child {
             child = null;
             WITH_CHILD.remove(this);
         }
+        if (changed.to() == State.STOPPING) {
+            nesting.childStops();
+        } else if (changed.to() == State.CLOSED) {
+            unlist();
+        }
         synchronized (closed) {
             state = changed.to();
             closed.notifyAll();
@@ -645,6 +657,19 @@ public final class SingletonRunner implements Child {
         }
         hints.afterChange(changed);
         reporter.changed(changed, token, changed.to() == State.SETTLING ? settling() : standingAside());
+    }
+
+    /** Comes before the state changes, so that no list has this singleton or its jobs once {@code close()} has returned. */
+    private void unlist() {
+        isListed = false;
+        OpenSingletons.forget(new OpenSingleton(this));
+        if (!jobs().isEmpty()) {
+            runtime.jobs().close(jobs());
+        }
+    }
+
+    boolean isListed() {
+        return isListed;
     }
 
     private OptionalLong token(State next) {

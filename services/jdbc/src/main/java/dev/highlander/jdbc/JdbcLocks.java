@@ -3,6 +3,7 @@ package dev.highlander.jdbc;
 import dev.highlander.internal.shared.ApplicationName;
 import dev.highlander.internal.shared.EmptiedSchemas;
 import dev.highlander.internal.shared.KeyCollisionWatch;
+import dev.highlander.internal.shared.ShelfOffer;
 import dev.highlander.jdbc.internal.connection.Connector;
 import dev.highlander.jdbc.internal.connection.DataSourceConnector;
 import dev.highlander.jdbc.internal.connection.UrlConnector;
@@ -120,7 +121,7 @@ public final class JdbcLocks implements Locks {
         if (closed) {
             throw new IllegalStateException("These locks are closed. Open new ones to claim " + key + ".");
         }
-        return collisions.add(key, session.claim(key, KeyId.of(key, namespace), claimant));
+        return collisions.add(key, session.claim(key, KeyId.of(key, namespace), ShelfOffer.to(claimant, this)));
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.highlander.postgres;
 import dev.highlander.internal.lifeline.ProcessLifelines;
 import dev.highlander.internal.shared.ApplicationName;
 import dev.highlander.internal.shared.KeyCollisionWatch;
+import dev.highlander.internal.shared.ShelfOffer;
 import dev.highlander.lock.Check;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
@@ -119,7 +120,7 @@ public final class PostgresLocks implements Locks {
 
     @Override
     public Claim claim(Key key, Claimant claimant) {
-        return collisions.add(key, lookAlikes.claim(key, claimant, this::claimAsWritten));
+        return collisions.add(key, lookAlikes.claim(key, ShelfOffer.to(claimant, this), this::claimAsWritten));
     }
 
     private Claim claimAsWritten(Key key, Claimant claimant) {

@@ -6,13 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.Highlander;
+import dev.highlander.Singleton;
 import dev.highlander.embedded.RedisServer;
 import dev.highlander.embedded.RedisWire;
+import dev.highlander.internal.health.NodeHealth;
 import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Hold;
+import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
@@ -22,6 +25,8 @@ import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
 import dev.highlander.store.spi.Content;
 import dev.highlander.store.spi.Store;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -30,6 +35,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -61,12 +67,26 @@ final class ReservationsTest {
 
     @Test
     void a_run_outlasts_an_outage_while_its_successor_waits() throws Exception {
+        checkThatTheSuccessorWaits(locks -> locks);
+    }
+
+    @Test
+    void a_successor_waits_although_a_wrapper_omits_its_records() throws Exception {
+        checkThatTheSuccessorWaits(locks -> decorated(locks, true));
+    }
+
+    @Test
+    void a_successor_waits_although_its_records_are_wrapped() throws Exception {
+        checkThatTheSuccessorWaits(locks -> decorated(locks, false));
+    }
+
+    private void checkThatTheSuccessorWaits(UnaryOperator<Locks> wrapper) throws Exception {
         RedisServer server = fixture.server("appendonly yes");
         RedisWire wire = fixture.closing(new RedisWire(server.port()));
         Highlander holder = fixture.closing(
                 Highlander.with(reached(server.url(wire.port()))).withoutShutdownHook());
-        Highlander standby = fixture.closing(
-                Highlander.with(reached(server.url(), "standby")).withoutShutdownHook());
+        Locks used = wrapper.apply(reached(server.url(), "standby"));
+        Highlander standby = fixture.closing(Highlander.with(used).withoutShutdownHook());
         CountDownLatch began = new CountDownLatch(1);
         CountDownLatch mayEnd = new CountDownLatch(1);
         List<String> events = new CopyOnWriteArrayList<>();
@@ -76,18 +96,13 @@ final class ReservationsTest {
             events.add("finished");
         });
         await(() -> began.getCount() == 0);
-        standby.run("backup", term -> {
+        Singleton next = standby.run("backup", term -> {
             events.add("successor");
             new CountDownLatch(1).await();
         });
 
         wire.silence();
-        await(() -> standby.locks()
-                .holder(Key.of("backup"))
-                .toCompletableFuture()
-                .get()
-                .filter(taken -> taken.node().equals("standby"))
-                .isPresent());
+        await(() -> !events.isEmpty() || NodeHealth.awaitedBy(next).isPresent());
         wire.heal();
         await(() -> holder.locks().condition().isReached());
         mayEnd.countDown();
@@ -192,5 +207,21 @@ final class ReservationsTest {
 
         @Override
         public void lost(Hold hold, Loss why) {}
+    }
+
+    /** Leaves out {@code jobRecords()}, or else wraps its result. */
+    private static Locks decorated(Locks real, boolean omitsRecords) {
+        JobRecords wrapped =
+                proxy(JobRecords.class, (self, method, values) -> method.invoke(real.jobRecords(), values));
+        return proxy(Locks.class, (self, method, values) -> {
+            if (!method.getName().equals("jobRecords")) {
+                return method.invoke(real, values);
+            }
+            return omitsRecords ? InvocationHandler.invokeDefault(self, method) : wrapped;
+        });
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 }

@@ -2,6 +2,7 @@ package dev.highlander.store.internal.session;
 
 import dev.highlander.internal.shared.KeyCollisionWatch;
 import dev.highlander.internal.shared.ReservingStore;
+import dev.highlander.internal.shared.ShelfOffer;
 import dev.highlander.lock.Check;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
@@ -86,9 +87,8 @@ public final class StoreLocks implements Locks {
         if (closed) {
             throw new IllegalStateException("These locks are closed. Open new ones to claim " + key + ".");
         }
-        return collisions.add(
-                key,
-                session.claim(key, nameOf(key), sharedNames.apply(key.normal()).isPresent(), claimant));
+        boolean isShared = sharedNames.apply(key.normal()).isPresent();
+        return collisions.add(key, session.claim(key, nameOf(key), isShared, ShelfOffer.to(claimant, this)));
     }
 
     private String nameOf(Key key) {
