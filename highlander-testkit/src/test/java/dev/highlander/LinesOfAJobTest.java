@@ -2,9 +2,12 @@ package dev.highlander;
 
 import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.internal.singleton.OpenSingleton;
+import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Key;
 import dev.highlander.testkit.FakeLocks;
@@ -15,7 +18,7 @@ import java.util.logging.Level;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The log of an hourly job whose only node is restarted. */
+/** The log of a job on a single node. */
 class LinesOfAJobTest {
     private static final Key KEY = Key.of("report");
 
@@ -54,6 +57,32 @@ class LinesOfAJobTest {
         locks.grant(KEY);
 
         assertThat(linesOfAMinute(Level.INFO)).singleElement().asString().contains(next);
+    }
+
+    @Test
+    void a_quick_job_warns_of_missed_ticks_at_once_and_then_sums_them_up_once_a_minute() {
+        node.schedule("report", Schedule.fixedRate(ofSeconds(1)), run -> {});
+        time.runUntilIdle();
+        locks.grant(KEY);
+        time.advance(ofSeconds(1));
+        Runnable miss = () -> {
+            time.setForward(ofSeconds(20));
+            time.advance(ofSeconds(1));
+        };
+        assertThat(JobLines.in(Level.WARNING, miss)).singleElement().asString().contains("has missed");
+        long first = missed();
+
+        assertThat(JobLines.in(Level.WARNING, () -> nCopies(50, miss).forEach(Runnable::run)))
+                .isEmpty();
+
+        assertThat(missed()).isGreaterThan(50 * first);
+        assertThat(linesOfAMinute(Level.WARNING)).singleElement().asString().contains(missed() - first + " missed");
+        assertThat(linesOfAMinute(Level.WARNING)).isEmpty();
+        assertThat(JobLines.in(Level.WARNING, miss)).singleElement().asString().contains("has missed");
+    }
+
+    private long missed() {
+        return node.jobs().get(0).counts().getOrDefault(Outcome.MISSED, 0L);
     }
 
     @Test

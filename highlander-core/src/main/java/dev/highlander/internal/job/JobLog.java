@@ -105,6 +105,13 @@ public final class JobLog {
         }
     }
 
+    static void leftOut(String job, long skipped, long missed, RunRecord latest) {
+        warn(
+                job,
+                "has left out more ticks in the last minute: " + skipped + " skipped and " + missed
+                        + " missed. It last left out " + ticks(latest) + ", because " + latest.detail() + ".");
+    }
+
     private static String ticks(RunRecord entry) {
         if (entry.byHand()) {
             return "the run by hand of " + entry.tick();

@@ -161,8 +161,7 @@ final class JobRunner {
         } else if (action instanceof JobAction.Stop stop) {
             cutShort(stop.run());
         } else if (action instanceof JobAction.Account account) {
-            job.count(account.entry());
-            JobLog.account(job.label(), account.entry(), job.spec());
+            job.account(account.entry());
         } else if (action instanceof JobAction.Warn warn) {
             JobLog.warn(job.label(), warn.text());
         } else if (action instanceof JobAction.Superseded later) {

@@ -59,6 +59,7 @@ public final class OpenJob {
     private final String id;
     private final Settings settings;
     private final JobNotifier notifier;
+    private final LeftOutTicks leftOut;
     private final Map<Outcome, Long> counts = new ConcurrentHashMap<>();
 
     /** The latest record from any source, or a guess until there is one. */
@@ -110,6 +111,7 @@ public final class OpenJob {
         this.key = key;
         this.spec = spec;
         this.notifier = new JobNotifier(spec, storage);
+        this.leftOut = new LeftOutTicks(label(), storage.locks().time(), storage.agenda());
         this.id = JobRecord.idOf(key, spec.name());
         this.settings = settings;
         Schedule schedule = spec.schedule();
@@ -493,10 +495,14 @@ public final class OpenJob {
         return notifier.isLastHolder(shown) && !isPaused();
     }
 
-    void count(RunRecord entry) {
+    /** Counts and logs an outcome. */
+    void account(RunRecord entry) {
         counts.merge(entry.outcome(), entry.ticks(), Long::sum);
         if (FailedRuns.hasFailed(entry)) {
             onFailure.run();
+        }
+        if (!leftOut.summarizes(entry)) {
+            JobLog.account(label(), entry, spec);
         }
     }
 
