@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** Reflection on the application's beans, for loops and schedules alike. */
@@ -29,6 +30,13 @@ public final class Beans {
             }
         }
         return AnnotatedElementUtils.findMergedAnnotation(type, ClusterSingleton.class);
+    }
+
+    /** Whether there is a bean of the type with this name, whose library may be absent. */
+    public static boolean hasOne(ConfigurableListableBeanFactory beans, String type) {
+        ClassLoader loader = beans.getBeanClassLoader();
+        return ClassUtils.isPresent(type, loader)
+                && beans.getBeanNamesForType(ClassUtils.resolveClassName(type, loader), true, false).length > 0;
     }
 
     public static void call(Method method, Object bean, Object... arguments) throws Exception {

@@ -27,9 +27,10 @@ final class DefaultUse {
     /** For a visitor, and for a node whose settings ask for the tables. */
     static final DefaultUse ALWAYS = new DefaultUse(null, "");
 
+    static final String NOT_ALLOWED = "42501";
+
     private static final long PATIENCE_SECONDS = 10;
     private static final long LOCK_MILLIS = 50;
-    private static final String NOT_ALLOWED = "42501";
     /** A limit of 100 or more was not sized for one connection per node. Present use does not count, because all nodes must agree. */
     private static final String LIMITED = "select 'The role ' || rolname from pg_roles"
             + " where rolname = session_user and rolconnlimit between 0 and 99 union all select 'The database ' || datname"

@@ -53,6 +53,8 @@ final class FoundTable {
     /** Set once this node has met a table that it may not use. If it created the next one, that table's owner could not. */
     private volatile boolean isNeighbour;
 
+    private volatile ApplicationSchemas ofApplication = ApplicationSchemas.NONE;
+
     interface Use<T> {
         T of(String table) throws SQLException;
     }
@@ -81,6 +83,11 @@ final class FoundTable {
         this.lockMillis = lockMillis;
     }
 
+    /** Call this before the first use. It has no effect with a ledger. */
+    void fallBackOn(ApplicationSchemas schemas) {
+        ofApplication = schemas;
+    }
+
     Optional<Problem> absence(Connection connection) throws SQLException, RefusedException {
         TableAccess known = found;
         if (known != null && isUsable(pool.reach(connection, kind, () -> TableAccess.of(connection, known.table())))) {
@@ -95,8 +102,12 @@ final class FoundTable {
                     "See the log for the reason why this node has not connected."));
         }
         TableAccess access = find(connection, ledger);
-        if (mayCreate(access)) {
+        // An emptied schema of the application is no place for the table, until the migrations have filled it again.
+        if (mayCreate(access)
+                || (ledger == null && !access.exists() && !ofApplication.names().isEmpty())) {
             migrations.refuseIfAwaited(connection);
+        }
+        if (mayCreate(access)) {
             try {
                 create(connection, access.table(), ledger);
             } catch (SQLException e) {
@@ -114,7 +125,10 @@ final class FoundTable {
             warnOfStranger(connection, access);
         }
         if (!visitor) {
-            migrations.watch(connection, access.table());
+            migrations.watch(
+                    connection,
+                    access.table(),
+                    () -> ledger == null ? place(connection).table().schema() : pool.firstSchema(connection));
         }
         found = access;
         return Optional.empty();
@@ -244,8 +258,22 @@ final class FoundTable {
         if (!all.isEmpty()) {
             return all.stream().filter(this::isUsable).findFirst().orElse(all.get(0));
         }
+        return place(connection);
+    }
+
+    /** The place for a new table without a ledger. If the role may create none, it is where a migration most likely may. */
+    private TableAccess place(Connection connection) throws SQLException {
         String first = pool.firstSchema(connection);
-        return kind.access(connection, first == null ? "public" : first, pool);
+        TableAccess usual = kind.access(connection, first == null ? "public" : first, pool);
+        if (usual.creates()) {
+            return usual;
+        }
+        List<TableAccess> places = ofApplication.places(connection, pool);
+        if (!places.isEmpty()) {
+            return places.stream().filter(TableAccess::creates).findFirst().orElse(places.get(0));
+        }
+        String current = Query.one(connection, "select current_schema()");
+        return current == null || current.startsWith("pg_") ? usual : kind.access(connection, current, pool);
     }
 
     private void create(Connection connection, LedgerTable table, LedgerAdmission.@Nullable Found ledger)
@@ -266,7 +294,10 @@ final class FoundTable {
         }
         String sql = String.join("; ", kind.statements(access.table().schema(), List.of(access.role())));
         return new Problem(
-                kind + "_MISSING", what, "Let an administrator execute: " + sql.replaceAll("( -- .*)?\n *", " ") + ".");
+                kind + "_MISSING",
+                what,
+                "Put this into a migration, or let an administrator execute: " + sql.replaceAll("( -- .*)?\n *", " ")
+                        + ".");
     }
 
     /** Looks for the table again if it is gone. */

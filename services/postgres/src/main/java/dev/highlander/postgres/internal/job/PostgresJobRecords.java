@@ -143,6 +143,11 @@ public final class PostgresJobRecords
         this.reservations = whole.reservations;
     }
 
+    /** See {@link ApplicationSchemas}. Call this before the first use. */
+    public void fallBackOn(List<String> schemas) {
+        jobs.fallBackOn(new ApplicationSchemas(List.copyOf(schemas)));
+    }
+
     @Override
     public JobRecords ifPresent() {
         if (byDefault.allows(jobs)) {

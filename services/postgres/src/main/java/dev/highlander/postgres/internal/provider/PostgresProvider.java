@@ -2,10 +2,12 @@ package dev.highlander.postgres.internal.provider;
 
 import dev.highlander.lock.LockSettings;
 import dev.highlander.postgres.PostgresLocks;
+import dev.highlander.postgres.internal.job.PostgresJobRecords;
 import dev.highlander.spi.Listen;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.LockServiceProvider;
 import dev.highlander.spi.ServiceUrl;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -76,6 +78,15 @@ public final class PostgresProvider implements LockServiceProvider {
         settings.get("password").ifPresent(builder::password);
         settings.get("application").ifPresent(builder::application);
         return builder;
+    }
+
+    /** Connects, and lets the table of jobs go into one of the application's {@code schemas} if the search path permits none. */
+    public static PostgresLocks connect(PostgresLocks.Builder builder, List<String> schemas) {
+        PostgresLocks locks = builder.connect();
+        if (locks.jobRecords() instanceof PostgresJobRecords records) {
+            records.fallBackOn(schemas);
+        }
+        return locks;
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.highlander.time.Time;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Lets the application's migrations go first in an emptied database. Reads the catalog for {@link EmptiedSchemas}, which decides. */
 public final class Migrations {
@@ -23,10 +24,21 @@ public final class Migrations {
         this.time = time;
     }
 
+    /** Names the schema in which the node would create a table anew, if there is one. */
+    public interface Place {
+        @Nullable
+        String schema() throws SQLException;
+    }
+
+    /** Watches the schema of the ledger, and the first of the search path. */
+    void watch(Connection on, LedgerTable ledger) throws SQLException {
+        watch(on, ledger, () -> pool.firstSchema(on));
+    }
+
     /** Watches the schema of a table that the node uses, and the one in which it would create that table anew. */
-    public void watch(Connection on, LedgerTable table) throws SQLException {
+    public void watch(Connection on, LedgerTable table, Place anew) throws SQLException {
         if (schemas.isOutdated()) {
-            String first = pool.firstSchema(on);
+            String first = anew.schema();
             if (first != null && !first.equals(table.schema())) {
                 schemas.remember(first, tablesOf(on, first));
             }

@@ -47,6 +47,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -260,9 +261,12 @@ public final class PostgresSession implements Runnable {
         T on(Connection connection) throws SQLException, RefusedException;
     }
 
-    /** Runs {@code query} on this session's connection, when the protocol has no request. */
-    public <T> CompletableFuture<T> read(QuickQuery<T> query) {
-        return ask(present -> query.on(present.plain()));
+    /**
+     * Runs {@code query} on this session's connection, when the protocol has no request. The answer needs no thread of the common pool,
+     * which the application may have blocked.
+     */
+    public <T> Future<T> read(QuickQuery<T> query) {
+        return ask(awaited((unused, on) -> query.on(on)));
     }
 
     /** Empty if the backend has ended meanwhile. */

@@ -10,6 +10,7 @@ import dev.highlander.spi.WrappingDrivers;
 import dev.highlander.spring.ApplicationDatabase;
 import dev.highlander.spring.HighlanderProperties;
 import dev.highlander.spring.HighlanderProperties.LockService;
+import dev.highlander.spring.internal.Beans;
 import dev.highlander.spring.internal.SetupException;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -165,13 +166,7 @@ public final class LocksFactory {
         List<String> names = Stream.of(beans.getBeanNamesForType(DataSource.class, true, false))
                 .filter(name -> !ScopedProxyUtils.isScopedTarget(name))
                 .toList();
-        return new LockChoice.Facts(names, usual(names), databases, hasR2dbc());
-    }
-
-    private boolean hasR2dbc() {
-        ClassLoader loader = beans.getBeanClassLoader();
-        return ClassUtils.isPresent(R2DBC, loader)
-                && beans.getBeanNamesForType(ClassUtils.resolveClassName(R2DBC, loader), true, false).length > 0;
+        return new LockChoice.Facts(names, usual(names), databases, Beans.hasOne(beans, R2DBC));
     }
 
     /** Returns the data source that Spring injects if none is named. */
@@ -310,6 +305,9 @@ public final class LocksFactory {
             InitializedDatabase.await(beans);
         }
         return new PostgresService(
-                lockProperties.ofDatabase("postgres"), properties.postgres().properties(), listen);
+                lockProperties.ofDatabase("postgres"),
+                properties.postgres().properties(),
+                listen,
+                DefaultSchemas.of(binder, beans));
     }
 }

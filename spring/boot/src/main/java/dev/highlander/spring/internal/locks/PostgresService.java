@@ -10,6 +10,7 @@ import dev.highlander.spi.Listen;
 import dev.highlander.spi.LockServiceProvider.Context;
 import dev.highlander.spi.ServiceUrl;
 import dev.highlander.spring.ApplicationDatabase;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import javax.sql.DataSource;
@@ -23,11 +24,13 @@ public final class PostgresService {
     private final LockSettings settings;
     private final Map<String, String> driverProperties;
     private final Listen listen;
+    private final List<String> schemas;
 
-    PostgresService(LockSettings settings, Map<String, String> driverProperties, Listen listen) {
+    PostgresService(LockSettings settings, Map<String, String> driverProperties, Listen listen, List<String> schemas) {
         this.settings = settings;
         this.driverProperties = driverProperties;
         this.listen = listen;
+        this.schemas = schemas;
     }
 
     /**
@@ -40,12 +43,12 @@ public final class PostgresService {
     }
 
     Locks open(DataSource source) {
-        return builder(new Properties()).dataSource(source).connect();
+        return PostgresProvider.connect(builder(new Properties()).dataSource(source), schemas);
     }
 
     Locks open(ApplicationDatabase database) {
         DatabaseUrl url = DatabaseUrl.parse(database.url());
-        return builder(logIn(database, url)).url(url).connect();
+        return PostgresProvider.connect(builder(logIn(database, url)).url(url), schemas);
     }
 
     private static Properties logIn(ApplicationDatabase database, DatabaseUrl url) {
