@@ -11,8 +11,8 @@
 
   <artifactId>highlander-spring-boot-3</artifactId>
 
-  <name>Highlander Spring Boot 3.5</name>
-  <description>What is another class in Spring Boot 3.5 than in other lines of it; without effect in those.</description>
+  <name>Highlander Spring Boot 3</name>
+  <description>What is another class in Spring Boot 3 than in other lines of it; without effect in those.</description>
 
   <properties>
     <!-- Each build runs the tests on Boot 4. On Boot 3.5, only the profiles below compile and run them. -->

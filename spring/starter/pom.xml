@@ -12,7 +12,7 @@
   <artifactId>highlander-spring-boot-starter</artifactId>
 
   <name>Highlander Spring Boot starter</name>
-  <description>The one dependency of a Spring Boot application, 3.5 or 4; it has no classes and brings no version of Spring.</description>
+  <description>The one dependency of a Spring Boot application, 3.2 or newer; it has no classes and brings no version of Spring.</description>
 
   <dependencies>
     <dependency>

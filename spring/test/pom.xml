@@ -12,7 +12,7 @@
   <artifactId>highlander-spring-boot-test</artifactId>
 
   <name>Highlander Spring Boot test</name>
-  <description>Fake locks for tests of Spring Boot applications, 3.5 or 4; its own test is the sample's.</description>
+  <description>Fake locks for tests of Spring Boot applications, 3.2 or newer; its own test is the sample's.</description>
 
   <dependencyManagement>
     <dependencies>

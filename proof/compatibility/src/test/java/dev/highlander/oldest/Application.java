@@ -7,6 +7,10 @@ import dev.highlander.spring.ClusterSingleton;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -47,9 +51,12 @@ class Application {
         try (ConfigurableApplicationContext context = SpringApplication.run(Application.class, arguments)) {
             context.getBean(Application.class).ran.await();
             Environment settings = context.getEnvironment();
-            for (String path : new String[] {"highlander", "health", "metrics"}) {
-                print(path, "http://127.0.0.1:" + settings.getProperty("local.server.port") + "/actuator/" + path);
+            String actuator = "http://127.0.0.1:" + settings.getProperty("local.server.port") + "/actuator/";
+            for (String path : new String[] {"highlander", "highlander/reports", "health", "metrics"}) {
+                print(path, actuator + path);
             }
+            post("pause", actuator + "highlander", "{\"action\": \"pause\", \"name\": \"reports\"}");
+            post("step-down", actuator + "highlander/reports", "{\"standAside\": \"1h\"}");
             String url = settings.getRequiredProperty("libpq.url");
             PostgresDirectory.read(DatabaseUrl.parse(url), Namespace.DEFAULT, Duration.ofMinutes(1))
                     .forEach(status -> System.out.println("directory: " + status));
@@ -60,6 +67,17 @@ class Application {
                 System.out.println("require_auth: " + e.getMessage());
             }
         }
+    }
+
+    private static void post(String name, String address, String json) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(address))
+                .header("Content-Type", "application/json")
+                .POST(BodyPublishers.ofString(json))
+                .build();
+        int status = HttpClient.newHttpClient()
+                .send(request, BodyHandlers.discarding())
+                .statusCode();
+        System.out.println(name + ": " + status);
     }
 
     private static void print(String name, String address) throws IOException {

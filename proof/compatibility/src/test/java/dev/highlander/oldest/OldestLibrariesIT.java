@@ -21,7 +21,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * The application's framework chooses the driver and the other libraries, while Highlander is compiled with the newest ones. These
- * tests use the first release of each line of Spring Boot, with all that it brings.
+ * tests use the first release of each line of Spring Boot, and the first with read-only endpoints, with all that they bring.
  */
 @Tag("thorough")
 @DisabledOnOs(OS.WINDOWS)
@@ -44,34 +44,61 @@ class OldestLibrariesIT {
     private Path directory;
 
     @Test
-    void boot_3_5_0_and_the_oldest_driver_work() throws Exception {
-        check("3.5.0", "spring/boot-3", "postgresql-42.7.5.jar");
+    void boot_3_1_is_refused_with_the_versions_that_work() throws Exception {
+        assertThat(run(application(classPath("3.1.12")), 1)).contains("Spring Boot 3.2", "3.1.12");
+    }
+
+    /** Boot has no read-only access before 3.4, so an exposed endpoint would take a pause from everybody. */
+    @Test
+    void boot_3_2_0_and_the_oldest_driver_work_and_the_endpoint_takes_no_pause() throws Exception {
+        // Each of these is used only after a check that it exists.
+        List<String> newer = List.of(
+                "/EndpointPage uses", "$WithAccess uses", ".isClosed ", ".getAttributes ", ".setPreferQueryMode ");
+
+        assertThat(check("3.2.0", "spring/boot-3", "postgresql-42.6.0.jar", newer))
+                .contains("no write operations");
+    }
+
+    @Test
+    void boot_3_4_0_works() throws Exception {
+        check("3.4.0", "spring/boot-3", "postgresql-42.7.4.jar", List.of());
     }
 
     @Test
     void boot_4_0_0_works() throws Exception {
-        check("4.0.0", "spring/boot-4", "postgresql-42.7.8.jar");
+        check("4.0.0", "spring/boot-4", "postgresql-42.7.8.jar", List.of());
     }
 
-    private void check(String boot, String line, String driver) throws Exception {
+    private List<String> classPath(String boot) throws Exception {
         List<String> path = new ArrayList<>(libraries(boot));
-        assertThat(path).anyMatch(jar -> jar.endsWith(driver));
         MODULES.forEach(module -> path.add(classes(module).toString()));
+        return path;
+    }
+
+    /** Returns the output of the application. {@code mayLack} has parts of the references that need a newer library. */
+    private String check(String boot, String line, String driver, List<String> mayLack) throws Exception {
+        List<String> path = classPath(boot);
+        assertThat(path).anyMatch(jar -> jar.endsWith(driver));
 
         List<String> withLibraries = List.of(
                 "services/postgres", "services/mongodb", "highlander-micrometer", "spring/boot", "spring/test", line);
         List<String> withOptional = new ArrayList<>(path);
-        path.removeIf(jar -> jar.contains("/org/mongodb/")); // Boot would connect to the default port
         withOptional.add(classes("services/store").toString());
         withOptional.add(classes("services/redis").toString());
         withOptional.add(classes("services/mongodb").toString());
-        assertThat(missing(withOptional, withLibraries)).isEmpty();
-        assertThat(runApplication(path))
+        assertThat(missing(withOptional, withLibraries))
+                .allMatch(use -> mayLack.stream().anyMatch(use::contains));
+        String output = run(application(path), 0);
+        assertThat(output)
+                .containsPattern("(?m)^highlander/reports: .*\"key\":\"reports\"")
+                .containsPattern("(?m)^pause: 405")
+                .containsPattern("(?m)^step-down: 405")
                 .containsPattern("(?m)^highlander: .*\"key\":\"reports\"")
                 .containsPattern("(?m)^health: .*\"highlander\":")
                 .containsPattern("(?m)^metrics: .*\"highlander.held\"")
                 .containsPattern("(?m)^directory: .*reports")
                 .containsPattern("(?m)^require_auth: PGREQUIREAUTH .* pgjdbc 42.7.11 or newer");
+        return output;
     }
 
     private static Path classes(String module) {
@@ -82,14 +109,16 @@ class OldestLibrariesIT {
 
     private List<String> libraries(String boot) throws Exception {
         Path list = directory.resolve("class-path");
-        run(List.of(
-                "../../mvnw",
-                "--quiet",
-                "--file=src/test/resources/boot-libraries.xml",
-                "-Dboot=" + boot,
-                "-Dmaven.repo.local=" + System.getProperty("highlander.repository"),
-                "-Dmdep.outputFile=" + list,
-                "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath"));
+        run(
+                List.of(
+                        "../../mvnw",
+                        "--quiet",
+                        "--file=src/test/resources/boot-libraries.xml",
+                        "-Dboot=" + boot,
+                        "-Dmaven.repo.local=" + System.getProperty("highlander.repository"),
+                        "-Dmdep.outputFile=" + list,
+                        "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath"),
+                0);
         return List.of(Files.readString(list).strip().split(File.pathSeparator, -1));
     }
 
@@ -109,10 +138,12 @@ class OldestLibrariesIT {
         }
     }
 
-    private String runApplication(List<String> path) throws Exception {
+    private static List<String> application(List<String> libraries) throws Exception {
+        List<String> path = new ArrayList<>(libraries);
+        path.removeIf(jar -> jar.contains("/org/mongodb/")); // Boot would connect to the default port
         PostgresServer server = PostgresServer.shared(18);
         String database = server.newDatabase();
-        return run(List.of(
+        return List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
@@ -126,10 +157,10 @@ class OldestLibrariesIT {
                 "--highlander.postgres.ledger=true",
                 "--highlander.lease=16s",
                 "--management.endpoints.web.exposure.include=*",
-                "--management.endpoint.health.show-components=always"));
+                "--management.endpoint.health.show-components=always");
     }
 
-    private String run(List<String> words) throws Exception {
+    private String run(List<String> words, int status) throws Exception {
         Path log = directory.resolve("output");
         ProcessBuilder builder = new ProcessBuilder(words)
                 .redirectInput(new File("/dev/null"))
@@ -139,9 +170,9 @@ class OldestLibrariesIT {
         builder.environment().keySet().removeIf(variable -> variable.startsWith("HIGHLANDER_"));
         Process process = builder.start();
         try {
-            boolean succeeded = process.waitFor(4, TimeUnit.MINUTES) && process.exitValue() == 0;
+            boolean isExpected = process.waitFor(4, TimeUnit.MINUTES) && process.exitValue() == status;
             String output = Files.readString(log);
-            assertThat(succeeded).as("%s", output).isTrue();
+            assertThat(isExpected).as("%s", output).isTrue();
             return output;
         } finally {
             process.destroyForcibly();

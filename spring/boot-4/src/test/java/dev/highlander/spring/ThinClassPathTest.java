@@ -71,6 +71,8 @@ class ThinClassPathTest {
                 .isSubsetOf(
                         "dev.highlander.micrometer.HighlanderMetrics",
                         "dev.highlander.SingletonListener", // which that one is
+                        "dev.highlander.spring.internal.BootVersionCheck",
+                        "dev.highlander.spring.internal.SetupException", // which that one throws
                         "dev.highlander.spring.HighlanderAutoConfiguration",
                         "dev.highlander.spring.ConditionalOnSwitch",
                         "dev.highlander.spring.OnSwitchCondition",

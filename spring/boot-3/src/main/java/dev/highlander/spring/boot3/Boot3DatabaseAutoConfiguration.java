@@ -10,7 +10,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.jdbc.JdbcConnectionDetails;
 import org.springframework.context.annotation.Bean;
 
-/** Tells Highlander which databases Spring Boot 3.5 connects the application to. */
+/** Tells Highlander which databases Spring Boot 3 connects the application to. */
 @AutoConfiguration(before = HighlanderAutoConfiguration.class)
 @ConditionalOnClass(JdbcConnectionDetails.class)
 @ConditionalOnSwitch("highlander.enabled")

@@ -10,7 +10,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 
-/** Defines Highlander's health indicator for Spring Boot 3.5. */
+/** Defines Highlander's health indicator for Spring Boot 3. */
 @AutoConfiguration(after = HighlanderAutoConfiguration.class)
 @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
 @ConditionalOnBean(LocksHealth.class)

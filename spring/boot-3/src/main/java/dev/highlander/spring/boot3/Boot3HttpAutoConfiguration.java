@@ -9,7 +9,7 @@ import org.springframework.boot.web.client.RestTemplateCustomizer;
 import org.springframework.context.annotation.Bean;
 import org.springframework.web.client.RestTemplate;
 
-/** Lets the templates from the {@code RestTemplateBuilder} of Spring Boot 3.5 call singletons by name. */
+/** Lets the templates from the {@code RestTemplateBuilder} of Spring Boot 3 call singletons by name. */
 @AutoConfiguration(after = HighlanderHttpAutoConfiguration.class)
 @ConditionalOnClass({RestTemplateCustomizer.class, RestTemplate.class})
 @ConditionalOnBean(SingletonRequestsInstaller.class)

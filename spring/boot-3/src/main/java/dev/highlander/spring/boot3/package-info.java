@@ -1,4 +1,4 @@
-/** Auto-configurations for Spring Boot 3.5. They use types whose packages differ between Boot 3 and Boot 4. */
+/** Auto-configurations for Spring Boot 3. They use types whose packages differ between Boot 3 and Boot 4. */
 @NullMarked
 package dev.highlander.spring.boot3;
 

@@ -6,6 +6,7 @@ import dev.highlander.Term;
 import dev.highlander.TermTask;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.Fakes;
+import dev.highlander.spring.Refusals;
 import dev.highlander.spring.internal.SetupException;
 import dev.highlander.spring.internal.SetupFailureAnalyzer;
 import dev.highlander.supervisor.Task;
@@ -40,6 +41,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.transaction.event.TransactionalEventListener;
@@ -114,6 +116,35 @@ class UnguardedCallsTest {
                                             .contains("is a @ClusterSingleton")
                                             .contains(each.causes);
                                 })));
+    }
+
+    @Test
+    void a_scheduled_method_may_be_called_by_a_start_up_method_of_its_own() {
+        Refusals.assertRefused(
+                Fakes.granted().withUserConfiguration(ScheduledAtStart.class),
+                "@PostConstruct",
+                "start-up method of its own that calls one(). That call runs unguarded on every instance.");
+
+        Fakes.granted()
+                .withUserConfiguration(CalledAtStart.class)
+                .run(context ->
+                        assertThat(context.getBean(CalledAtStart.class).hasRun).isTrue());
+    }
+
+    @EnableScheduling
+    static class CalledAtStart {
+        private volatile boolean hasRun;
+
+        @PostConstruct
+        void atStart() {
+            one();
+        }
+
+        @Scheduled(cron = "0 0 0 29 2 *")
+        @ClusterSingleton("relay")
+        void one() {
+            hasRun = true;
+        }
     }
 
     @TestFactory

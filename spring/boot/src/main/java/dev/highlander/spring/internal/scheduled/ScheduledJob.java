@@ -11,6 +11,7 @@ import dev.highlander.job.Run;
 import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.lock.Key;
 import java.lang.System.Logger.Level;
+import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
 import java.time.Instant;
@@ -84,8 +85,8 @@ final class ScheduledJob {
     }
 
     /** @throws IllegalStateException if Spring refuses the annotation */
-    static boolean isOn(ScheduledProcessor processor, ScheduledMethod method, Scheduled annotation) {
-        return ListedTask.of(annotation, method.invocable(), processor::resolve, () -> {}, null)
+    static boolean isOn(ScheduledProcessor processor, Method method, Scheduled annotation) {
+        return ListedTask.of(annotation, method, processor::resolve, () -> {}, null)
                 .isPresent();
     }
 

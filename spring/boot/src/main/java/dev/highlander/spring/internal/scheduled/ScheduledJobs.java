@@ -52,7 +52,7 @@ public final class ScheduledJobs {
             int place = 0;
             for (Scheduled annotation : ScheduledMethod.annotations(method.annotated())) {
                 place++; // counts a schedule that is off, because it may be on elsewhere
-                if (ScheduledJob.isOn(processor, method, annotation)) {
+                if (ScheduledJob.isOn(processor, method.invocable(), annotation)) {
                     jobs.add(new ScheduledJob(
                             processor, highlander, key, place == 1 ? name : name + "-" + place, method, annotation));
                 }
@@ -65,9 +65,9 @@ public final class ScheduledJobs {
      *
      * @throws IllegalStateException if Spring refuses an annotation
      */
-    public static boolean areOn(ScheduledProcessor processor, List<ScheduledMethod> methods) {
+    public static boolean areOn(ScheduledProcessor processor, List<Method> methods) {
         return methods.stream()
-                .anyMatch(method -> ScheduledMethod.annotations(method.annotated()).stream()
+                .anyMatch(method -> ScheduledMethod.annotations(method).stream()
                         .anyMatch(annotation -> ScheduledJob.isOn(processor, method, annotation)));
     }
 

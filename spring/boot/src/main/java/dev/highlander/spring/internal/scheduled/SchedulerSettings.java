@@ -20,7 +20,9 @@ import org.springframework.scheduling.concurrent.ConcurrentTaskScheduler;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.scheduling.support.TaskUtils;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ErrorHandler;
+import org.springframework.util.StringUtils;
 
 /**
  * The settings of one of the application's schedulers. A run has a thread of its own with these settings, so that it never waits
@@ -102,12 +104,19 @@ final class SchedulerSettings {
                             .orElse(false);
         }
         if (known) {
-            decorator =
-                    Fields.read(scheduler, "taskDecorator", TaskDecorator.class).orElse(decorator);
+            decorator = setting(scheduler, "taskDecorator", TaskDecorator.class).orElse(decorator);
             errorHandler =
-                    Fields.read(scheduler, "errorHandler", ErrorHandler.class).orElse(errorHandler);
+                    setting(scheduler, "errorHandler", ErrorHandler.class).orElse(errorHandler);
         }
         return known;
+    }
+
+    /** Empty if the scheduler has no such setter, as before Boot 3.4. */
+    private static <T> Optional<T> setting(TaskScheduler scheduler, String name, Class<T> type)
+            throws NoSuchFieldException {
+        return ClassUtils.hasMethod(scheduler.getClass(), "set" + StringUtils.capitalize(name), type)
+                ? Fields.read(scheduler, name, type)
+                : Optional.empty();
     }
 
     private boolean readThreads(ScheduledThreadPoolExecutor pool) {

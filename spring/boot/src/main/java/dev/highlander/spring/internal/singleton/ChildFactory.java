@@ -1,6 +1,8 @@
 package dev.highlander.spring.internal.singleton;
 
 import dev.highlander.Highlander;
+import dev.highlander.Reason;
+import dev.highlander.SingletonListener;
 import dev.highlander.Term;
 import dev.highlander.TermTask;
 import dev.highlander.job.JobSpec;
@@ -25,12 +27,17 @@ import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.core.env.Environment;
+import org.springframework.core.task.VirtualThreadTaskExecutor;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.util.ReflectionUtils;
 
@@ -80,15 +87,13 @@ final class ChildFactory {
                 }
                 return singleton(annotation, key, spec, origin, name);
             }
-            Method run = bean instanceof TermTask
-                    ? ReflectionUtils.findMethod(AopUtils.getTargetClass(bean), "run", Term.class)
-                    : ReflectionUtils.findMethod(AopUtils.getTargetClass(bean), "run");
+            Method run = SingletonAnnotations.runOf(AopUtils.getTargetClass(bean));
             if (run != null) {
                 warnOfTransactions(origin, bean, run);
             }
             ChildSpec child = with(annotation, childOf(name, bean, key.toString(), origin))
                     .restart(annotation.restart());
-            return singleton(annotation, key, child, origin, name);
+            return singleton(annotation, key, run == null ? child : onThreadOfLoop(child), origin, name);
         } catch (IllegalArgumentException e) {
             throw SingletonProblems.badSingleton(origin, e);
         }
@@ -171,10 +176,49 @@ final class ChildFactory {
             ChildSpec child = isHandedTerm(method)
                     ? highlander.task(key.toString(), term -> Beans.call(invocable, bean, term))
                     : ChildSpec.task(key.toString(), () -> Beans.call(invocable, bean));
-            return singleton(annotation, key, with(annotation, child).restart(annotation.restart()), origin, name);
+            ChildSpec loop = onThreadOfLoop(with(annotation, child)).restart(annotation.restart());
+            Highlander here = highlanderFor(annotation);
+            return new SingletonBean(
+                    key,
+                    loop,
+                    origin,
+                    name,
+                    loop.restart() == Restart.ALWAYS ? here.listener(firstReturn(origin)) : here,
+                    null);
         } catch (IllegalArgumentException e) {
             throw SingletonProblems.badSingleton(origin, e);
         }
+    }
+
+    /** Covers the calls that {@link LoopCalls} can't see. It uses the logger that reports the restart. */
+    private static SingletonListener firstReturn(String origin) {
+        AtomicBoolean hasReturned = new AtomicBoolean();
+        return transition -> {
+            if (transition.reason() == Reason.COMPLETED && !hasReturned.getAndSet(true)) {
+                System.getLogger("dev.highlander")
+                        .log(
+                                Level.WARNING,
+                                "{0} has returned. It has no @Scheduled, so it is a loop, and Highlander repeats it for ever. If"
+                                        + " that is not intended, move @ClusterSingleton to the @Scheduled method that calls it.",
+                                origin);
+            }
+        };
+    }
+
+    /** Follows {@code spring.threads.virtual.enabled}, which Boot also ignores before Java 21. */
+    private ChildSpec onThreadOfLoop(ChildSpec loop) {
+        if (Runtime.version().feature() < 21
+                || !beans.getBean(ConfigurableApplicationContext.ENVIRONMENT_BEAN_NAME, Environment.class)
+                        .getProperty("spring.threads.virtual.enabled", Boolean.class, false)) {
+            return loop;
+        }
+        ThreadFactory virtual = new VirtualThreadTaskExecutor(loop.id() + "-").getVirtualThreadFactory();
+        ClassLoader loader = Thread.currentThread().getContextClassLoader();
+        return loop.threads(work -> {
+            Thread thread = virtual.newThread(work);
+            thread.setContextClassLoader(loader);
+            return thread;
+        });
     }
 
     /**
@@ -218,7 +262,7 @@ final class ChildFactory {
                     || !annotation.expectProgress().isBlank()) {
                 throw new IllegalArgumentException("restart and expectProgress are not for @Scheduled methods.");
             }
-            if (!ScheduledJobs.areOn(processor.get(), scheduled)) {
+            if (!ScheduledJobs.areOn(processor.get(), methods)) {
                 LOG.log(Level.INFO, "{0} does not run on this instance, because its schedule is off.", origin);
                 return Optional.empty();
             }

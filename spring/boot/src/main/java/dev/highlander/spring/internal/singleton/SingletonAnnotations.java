@@ -1,10 +1,12 @@
 package dev.highlander.spring.internal.singleton;
 
+import dev.highlander.Term;
 import dev.highlander.TermTask;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.internal.Beans;
 import dev.highlander.spring.internal.SetupException;
 import dev.highlander.spring.internal.scheduled.ScheduledMethod;
+import dev.highlander.spring.internal.singleton.LoopCalls.Loop;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Task;
 import java.lang.reflect.Method;
@@ -27,6 +29,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.util.ReflectionUtils;
 import org.springframework.util.ReflectionUtils.MethodFilter;
 
 /**
@@ -55,9 +58,7 @@ record SingletonAnnotations(
     private static final ClassValue<Map<Method, ClusterSingleton>> ON_METHODS = new ClassValue<>() {
         @Override
         protected Map<Method, ClusterSingleton> computeValue(Class<?> type) {
-            return isOfSpring(type) || !AnnotationUtils.isCandidateClass(type, ClusterSingleton.class)
-                    ? Map.of()
-                    : Collections.unmodifiableMap(methods(type));
+            return isOfApplication(type) ? Collections.unmodifiableMap(methods(type)) : Map.of();
         }
     };
 
@@ -105,9 +106,10 @@ record SingletonAnnotations(
      * Spring's own classes are skipped, because they are many and some can't be introspected. Spring's sample applications are
      * not skipped.
      */
-    private static boolean isOfSpring(Class<?> type) {
-        return type.getName().startsWith("org.springframework.")
-                && !type.getName().startsWith("org.springframework.samples.");
+    static boolean isOfApplication(Class<?> type) {
+        return (!type.getName().startsWith("org.springframework.")
+                        || type.getName().startsWith("org.springframework.samples."))
+                && AnnotationUtils.isCandidateClass(type, ClusterSingleton.class);
     }
 
     private static List<Method> scheduled(Class<?> type, Set<Method> withKeys) {
@@ -145,6 +147,28 @@ record SingletonAnnotations(
         return onMethods.containsKey(own)
                 || scheduled.contains(own)
                 || (onBean != null && scheduled.isEmpty() && UnguardedCalls.ENTRIES.contains(own.getName()));
+    }
+
+    /** Returns the annotated methods without a schedule, and the {@code run} method if the whole bean is a task. */
+    Stream<Loop> loops() {
+        Stream<Loop> methods = onMethods.entrySet().stream()
+                .filter(each -> ScheduledMethod.annotations(each.getKey()).isEmpty())
+                .map(each -> new Loop(this, each.getKey(), each.getValue().restart()));
+        Method run = onBean != null && scheduled.isEmpty() ? runOf(type) : null;
+        return onBean == null || run == null
+                ? methods
+                : Stream.concat(methods, Stream.of(new Loop(this, run, onBean.restart())));
+    }
+
+    /** Returns the method that runs a bean of {@code type} as a loop, or null if the bean is started and stopped instead. */
+    static @Nullable Method runOf(Class<?> type) {
+        if (TermTask.class.isAssignableFrom(type)) {
+            return ReflectionUtils.findMethod(type, "run", Term.class);
+        }
+        return Task.class.isAssignableFrom(type)
+                        || (Runnable.class.isAssignableFrom(type) && !Lifecycle.class.isAssignableFrom(type))
+                ? ReflectionUtils.findMethod(type, "run")
+                : null;
     }
 
     /** Names the bean in messages. */

@@ -64,7 +64,12 @@ final class SingletonBeans {
             Duration patienceOfSpring,
             boolean anewEachTerm) {
         SingletonBeans search = new SingletonBeans(beans, highlander, patienceOfSpring, anewEachTerm);
-        SingletonAnnotations.all(beans).forEach(search::look);
+        List<SingletonAnnotations> all = new ArrayList<>();
+        SingletonAnnotations.all(beans).forEach(bean -> {
+            all.add(bean);
+            search.look(bean);
+        });
+        LoopCalls.check(beans, all);
         refuseDuplicates(search.found);
         search.found.forEach(singleton -> refuseWhatCannotRun(highlander, singleton));
         return new Found(List.copyOf(search.found), List.copyOf(search.refreshed), Set.copyOf(search.names));

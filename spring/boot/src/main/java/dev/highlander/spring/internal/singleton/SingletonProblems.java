@@ -1,6 +1,7 @@
 package dev.highlander.spring.internal.singleton;
 
 import dev.highlander.spring.internal.SetupException;
+import dev.highlander.supervisor.Restart;
 import org.jspecify.annotations.Nullable;
 
 /** Mistakes in the definition of a singleton, each with its remedy. */
@@ -98,13 +99,37 @@ final class SingletonProblems {
                 "Repeat @Scheduled on the override. For a loop, use a method of another name.");
     }
 
-    static SetupException calledBySpring(String origin, String method, String why, String remedy) {
+    static SetupException calledBySpring(String origin, String method, String why, String remedy, boolean isScheduled) {
         return problem(
                 origin + " is a @ClusterSingleton, but Spring also calls " + method + "() on every instance, because "
                         + why + ".",
-                remedy
-                        + " Highlander calls the method on one instance, and calls it again after it has returned. To repeat"
-                        + " work at intervals, use @Scheduled.");
+                isScheduled
+                        ? remedy
+                                + " The first run may then come only after the application is ready. If that is too late, add a"
+                                + " start-up method of its own that calls " + method
+                                + "(). That call runs unguarded on every instance."
+                        : remedy
+                                + " Highlander calls the method on one instance, and calls it again after it has returned. To repeat"
+                                + " work at intervals, use @Scheduled.");
+    }
+
+    static SetupException loopInSchedule(String origin, String caller, Restart restart) {
+        return problem(
+                calledLoop(origin, "the @Scheduled method " + caller, restart),
+                "Put @ClusterSingleton only on the method that has @Scheduled. If the loop is intended, remove the call.");
+    }
+
+    static SetupException loopAtStart(String origin, String caller, Restart restart) {
+        return problem(
+                calledLoop(origin, "the start-up method " + caller, restart),
+                "@ClusterSingleton belongs on a @Scheduled method or an endless loop. For work at the start, remove it and keep a lock"
+                        + " such as ShedLock's, as \"Locks outside of schedules\" in docs/coming-from.md shows.");
+    }
+
+    private static String calledLoop(String origin, String caller, Restart restart) {
+        return origin + " is a @ClusterSingleton without @Scheduled, so Highlander runs it by itself"
+                + (restart == Restart.ALWAYS ? ", again and again" : "") + ". It is also called by " + caller
+                + ", and the key does not guard that call.";
     }
 
     static SetupException notOneBean(String origin) {

@@ -36,6 +36,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.SmartApplicationListener;
+import org.springframework.util.ClassUtils;
 
 /**
  * Starts the application's singletons last and stops them first, so that the beans they use are available. Each start of the
@@ -53,6 +54,9 @@ public final class SingletonsLifecycle
     public static final String BEAN = "highlanderSingletons";
 
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
+
+    /** A context tells that it is closing since Boot 3.4. Before that there is only its event, which may be delivered late. */
+    private static final boolean TELLS_CLOSED = ClassUtils.hasMethod(ConfigurableApplicationContext.class, "isClosed");
 
     private final Highlander highlander;
     private final ConfigurableListableBeanFactory beans;
@@ -80,6 +84,7 @@ public final class SingletonsLifecycle
     private volatile @Nullable Set<String> known;
 
     private volatile List<RefreshedSchedule> refreshed = List.of();
+    private volatile boolean hasHeardClose;
 
     // Guarded by this.
     private List<SingletonBean> defined = List.of();
@@ -158,6 +163,7 @@ public final class SingletonsLifecycle
                     .flatMap(each -> each.follow(this).stream())
                     .toList());
         } else if (closed.getApplicationContext().equals(context)) {
+            hasHeardClose = true;
             stopBeforeWhatJobsUse();
         }
     }
@@ -363,7 +369,9 @@ public final class SingletonsLifecycle
     }
 
     private boolean isClosing() {
-        return context instanceof ConfigurableApplicationContext application && application.isClosed();
+        return TELLS_CLOSED
+                ? context instanceof ConfigurableApplicationContext application && application.isClosed()
+                : hasHeardClose;
     }
 
     private Set<Key> keysOfJobs() {

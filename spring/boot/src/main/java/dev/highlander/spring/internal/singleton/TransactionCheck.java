@@ -43,7 +43,7 @@ final class TransactionCheck {
                     origin);
             return;
         }
-        String missed = SelfCalls.of(type, entry).stream()
+        String missed = MethodCalls.in(type).onThis(entry).stream()
                 .filter(TransactionCheck::isTransactional)
                 .map(method -> method.getName() + "()")
                 .distinct()

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
@@ -21,6 +22,7 @@ import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.CommandLineRunner;
 import org.springframework.context.Lifecycle;
+import org.springframework.context.event.EventListener;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.annotation.MergedAnnotation;
@@ -53,16 +55,19 @@ final class UnguardedCalls {
             "DeleteOperation",
             "ManagedOperation");
 
+    /** Interfaces whose methods Spring calls while the application starts. */
+    private static final List<Class<?>> AT_START = List.of(
+            InitializingBean.class, SmartInitializingSingleton.class, ApplicationRunner.class, CommandLineRunner.class);
+
     /** Interfaces whose methods Spring calls on every bean that implements them. */
-    private static final List<Class<?>> INTERFACES = List.of(
-            InitializingBean.class,
-            SmartInitializingSingleton.class,
-            DisposableBean.class,
-            AutoCloseable.class,
-            FactoryBean.class,
-            ApplicationRunner.class,
-            CommandLineRunner.class,
-            Lifecycle.class);
+    private static final List<Class<?>> INTERFACES = Stream.concat(
+                    AT_START.stream(),
+                    Stream.of(DisposableBean.class, AutoCloseable.class, FactoryBean.class, Lifecycle.class))
+            .toList();
+
+    /** The events of an application's start, by their simple names. */
+    private static final Pattern START_EVENT =
+            Pattern.compile("(Application(Started|Ready)|Context(Refreshed|Started)|\\w*WebServerInitialized)Event");
 
     /** Destroy methods that Spring infers for a bean made by a {@code @Bean} method. */
     private static final Set<String> INFERRED = Set.of("close", "shutdown");
@@ -153,8 +158,34 @@ final class UnguardedCalls {
     private static void refuseCall(String origin, Method method, Optional<Call> call) {
         if (call.isPresent()) {
             throw SingletonProblems.calledBySpring(
-                    origin, method.getName(), call.get().why(), call.get().remedy());
+                    origin,
+                    method.getName(),
+                    call.get().why(),
+                    call.get().remedy(),
+                    !ScheduledMethod.annotations(method).isEmpty());
         }
+    }
+
+    /** Whether Spring calls {@code method} of {@code bean} while the application starts. */
+    static boolean isCalledAtStart(Method method, SingletonAnnotations bean) {
+        MergedAnnotations annotations = annotations(method);
+        MergedAnnotation<EventListener> listener = annotations.get(EventListener.class);
+        Stream<Class<?>> events = Stream.concat(
+                listener.isPresent() ? Stream.of(listener.getClassArray("classes")) : Stream.empty(),
+                listener.isPresent() || method.getName().equals("onApplicationEvent")
+                        ? Stream.of(method.getParameterTypes())
+                        : Stream.empty());
+        return events.anyMatch(
+                        event -> START_EVENT.matcher(event.getSimpleName()).matches())
+                || annotations.stream().anyMatch(each -> simpleName(each).equals("PostConstruct"))
+                || AT_START.stream().anyMatch(each -> declares(each, method, bean.type()))
+                || (bean.definition() instanceof AbstractBeanDefinition known
+                        && names(known.getInitMethodNames(), method));
+    }
+
+    private static boolean declares(Class<?> callbacks, Method method, Class<?> type) {
+        return callbacks.isAssignableFrom(type)
+                && ClassUtils.hasMethod(callbacks, method.getName(), method.getParameterTypes());
     }
 
     private static Optional<Call> call(
@@ -162,8 +193,7 @@ final class UnguardedCalls {
         return byAnnotation(method)
                 .or(
                         () -> interfaces
-                                .filter(each -> each.isAssignableFrom(type)
-                                        && ClassUtils.hasMethod(each, method.getName(), method.getParameterTypes()))
+                                .filter(each -> declares(each, method, type))
                                 .findFirst()
                                 .map(
                                         each -> new Call(
