@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.highlander.Highlander;
 import dev.highlander.embedded.PostgresServer;
+import dev.highlander.job.RunRecord;
+import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
@@ -97,6 +100,37 @@ class BatchStaysStartedTest {
                     assertThat(statuses.call()).startsWith("FAILED", "COMPLETED");
                     assertThat(imported.call()).containsExactly(1, 2, 3, 4, 5, 6);
                 });
+    }
+
+    @Test
+    void a_job_that_fails_is_recorded_as_failed() {
+        Fakes.granted()
+                .withUserConfiguration(Failing.class, DailyImport.class)
+                .run(context -> assertThat(await().atMost(Duration.ofMinutes(2))
+                                .until(
+                                        () -> context.getBean(Highlander.class).jobs().stream()
+                                                .flatMap(job -> job.history().stream())
+                                                .map(RunRecord::outcome)
+                                                .filter(outcome -> outcome != Outcome.RUNNING)
+                                                .toList(),
+                                        outcomes -> !outcomes.isEmpty()))
+                        .containsOnly(Outcome.FAILED));
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableScheduling
+    @EnableBatchProcessing
+    static class Failing {
+        @Bean
+        Job failing(JobRepository repository) {
+            return new JobBuilder("failing", repository)
+                    .start(new StepBuilder("fail", repository)
+                            .tasklet((contribution, chunk) -> {
+                                throw new IllegalStateException("The file is missing.");
+                            })
+                            .build())
+                    .build();
+        }
     }
 
     private static void awaitClaim(FakeLocks locks) {

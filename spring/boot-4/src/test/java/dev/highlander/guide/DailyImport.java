@@ -38,7 +38,10 @@ public class DailyImport {
         }
         JobExecution last = repository.getLastJobExecution(job.getName(), parameters);
         if (last == null || last.getStatus() != BatchStatus.COMPLETED) {
-            operator.start(job, parameters); // a restart begins after the last committed chunk
+            JobExecution ended = operator.start(job, parameters); // a restart begins after the last committed chunk
+            if (ended.getStatus() != BatchStatus.COMPLETED) { // Batch returns a failure instead of throwing it
+                throw new IllegalStateException("The import has ended as " + ended.getStatus() + ".");
+            }
         }
     }
 }
