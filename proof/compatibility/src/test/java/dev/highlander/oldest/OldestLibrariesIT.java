@@ -53,7 +53,12 @@ class OldestLibrariesIT {
     void boot_3_2_0_and_the_oldest_driver_work_and_the_endpoint_takes_no_pause() throws Exception {
         // Each of these is used only after a check that it exists.
         List<String> newer = List.of(
-                "/EndpointPage uses", "$WithAccess uses", ".isClosed ", ".getAttributes ", ".setPreferQueryMode ");
+                "/EndpointPage uses",
+                "$WithAccess uses",
+                "/MongoUrl uses",
+                ".isClosed ",
+                ".getAttributes ",
+                ".setPreferQueryMode ");
 
         assertThat(check("3.2.0", "spring/boot-3", "postgresql-42.6.0.jar", newer))
                 .contains("no write operations");

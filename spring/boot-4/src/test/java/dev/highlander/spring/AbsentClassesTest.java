@@ -52,6 +52,16 @@ class AbsentClassesTest {
                 .run(context -> assertThat(context).hasNotFailed().hasSingleBean(Highlander.class));
     }
 
+    @Test
+    void with_a_mongodb_driver_that_has_no_timeouts() {
+        Refusals.assertRefused(
+                Fakes.plain()
+                        .withClassLoader(new FilteredClassLoader("com.mongodb.MongoOperationTimeoutException"))
+                        .withPropertyValues("highlander.url=mongodb://127.0.0.1:1/app"),
+                "5.4",
+                "Spring Boot 3.5");
+    }
+
     private static ApplicationContextRunner boot(String... absent) {
         return Fakes.complete()
                 .withClassLoader(new FilteredClassLoader(absent))

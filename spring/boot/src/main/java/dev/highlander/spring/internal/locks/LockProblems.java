@@ -57,6 +57,13 @@ public final class LockProblems {
                 why);
     }
 
+    static SetupException oldMongoDriver() {
+        return problem(
+                "Locks in MongoDB need version 5.4 or newer of its driver, and this application has an older one.",
+                "Upgrade to Spring Boot 3.5 or newer, or choose another lock service.",
+                null);
+    }
+
     static SetupException noDatabase() {
         return noLocks(
                 "Highlander has no lock service: the application has no SQL database.",

@@ -35,6 +35,9 @@ public final class LocksFactory {
     private static final String LISTEN = "highlander.listen";
     private static final String R2DBC = "io.r2dbc.spi.ConnectionFactory";
 
+    /** MongoDB's driver has this class since it can limit a whole operation. Boot 3.2 and 3.3 bring older ones. */
+    private static final String MONGO_TIMEOUT = "com.mongodb.MongoOperationTimeoutException";
+
     /** This bean exists only while devtools can restart the application. */
     static final String DEVTOOLS = "org.springframework.boot.devtools.autoconfigure.LocalDevToolsAutoConfiguration";
 
@@ -116,6 +119,9 @@ public final class LocksFactory {
         if (provider.name().equals("postgres")) {
             // Bypass the provider, which takes no driver properties: the locks must connect as the tick table does.
             return postgres(lockProperties.origin(), true, new ApplicationDatabase(url, null, null));
+        }
+        if (provider.name().equals("mongodb") && !ClassUtils.isPresent(MONGO_TIMEOUT, beans.getBeanClassLoader())) {
+            throw LockProblems.oldMongoDriver();
         }
         if (provider.name().equals("jdbc")) {
             warnIfSynchronous();
