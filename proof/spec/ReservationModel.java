@@ -29,6 +29,8 @@ public final class ReservationModel {
     static final String FREES_AGAIN = "finds a reservation that it has given up, and sends free";
     static final String RESUMES = "reads a reservation, and goes on with an earlier wait";
     static final String REVERTS = "the server goes back to an earlier text of the reservation";
+    static final String RESTART_FREES = "a restarted process frees the text that it has read";
+    static final String NOTICES = "finds that a clone has freed its reservation, and gives it up";
 
     /** The words switch on faults, assumptions and mistakes. A check that holds must also have taken the steps in {@code reaches}. */
     record Check(String name, int nodes, String words, String expected, String... reaches) {}
@@ -43,6 +45,8 @@ public final class ReservationModel {
             new Check("every-run", 3, "everyRun", HOLDS, AT_ONCE, WAITED, PROVEN),
             new Check("revived", 3, "revives", HOLDS, FREES_AGAIN),
             new Check("resumed", 3, "resumes", HOLDS, RESUMES, WAITED),
+            new Check("restart", 3, "restarts", HOLDS, RESTART_FREES, WAITED),
+            new Check("restart-revived", 2, "restarts revives resumes", HOLDS, RESTART_FREES, FREES_AGAIN),
             // These hold under an assumption.
             new Check("reverted-prompt", 2, "resumes reverts prompt", HOLDS, RESUMES, REVERTS),
             new Check("reverted-restored", 2, "resumes reverts restores", HOLDS, RESUMES, REVERTS),
@@ -50,12 +54,15 @@ public final class ReservationModel {
             new Check("old-in-outage", 2, "old comes seenInSettle", HOLDS, OLD, YIELDS),
             new Check("lost-restored", 2, "lost restores", HOLDS, WAITED, PUTS_BACK),
             new Check("unreserve", 2, "operator onlyIfDead", HOLDS, FORCED),
+            new Check("restart-put-back", 2, "restarts lost restores", HOLDS, RESTART_FREES, PUTS_BACK),
+            new Check("clone-renews", 3, "restarts clones renews", HOLDS, RESTART_FREES, NOTICES),
             // The limits: all rules are followed, and two runs overlap all the same.
             new Check("limit-old-away", 2, "old comes", TWO),
             new Check("limit-old-handover", 3, "old comes seenInSettle", TWO),
             new Check("limit-lost", 2, "lost", TWO),
             new Check("limit-reverted", 2, "resumes reverts", TWO),
             new Check("limit-unreserve", 2, "operator", TWO),
+            new Check("limit-clone", 2, "restarts clones", TWO),
             // The mistakes.
             new Check("noRenewal", 2, "noRenewal", STOPPED),
             new Check("noLook", 2, "old noLook", TWO),
@@ -69,6 +76,11 @@ public final class ReservationModel {
             new Check("resumesAnyText", 2, "resumes anyText", TWO),
             new Check("countsWithoutHold", 2, "resumes withoutHold", TWO),
             new Check("countsWhileAway", 2, "resumes reverts prompt whileAway", TWO),
+            new Check("noBind", 2, "restarts noBind", TWO),
+            new Check("cachesBind", 2, "restarts cachesBind", TWO),
+            new Check("freesBlindly", 2, "restarts freesBlindly", TWO),
+            new Check("fingerprintOfWaiter", 2, "restarts lost restores fingerprintOfWaiter", TWO),
+            new Check("freesAtOnce", 2, "restarts clones renews freesAtOnce", TWO),
             mutant("unconfirmed"),
             mutant("lateAnswer"),
             mutant("fromAnswer"),
@@ -88,6 +100,7 @@ public final class ReservationModel {
 
     static final int STANDBY = 0, SETTLING = 1, WAITING = 2, TERM = 3;
     static final int RESERVE = 1, FREE = 2, CONFIRMED = 3;
+    static final int HAS_READ = 1, HAS_BOUND = 2, HAS_WAITED = 3;
 
     final Check check;
     final Set<String> words;
@@ -103,6 +116,8 @@ public final class ReservationModel {
         final int counts = field(1), waitAge = field(3), proof = field(2);
         /** The node + 1 whose reservation it has read. */
         final int saw = field(2);
+        /** Whether a clone has freed its reservation, and it has not noticed that. */
+        final int isMisled = field(1);
         /** Only for mistakes. */
         final int memory = field(1);
     }
@@ -118,6 +133,10 @@ public final class ReservationModel {
     final int isTallied = field(1), tally = field(3);
     /** The same for an earlier text of the present reservation, which a replica still has. */
     final int lags = field(1), oldTally = field(3);
+    /** How far a restarted process has got with the stored text. */
+    final int restart = field(2);
+    /** Only for mistakes: the node + 1 whose port was free at some time, and the one whose port the text names wrongly. */
+    final int cachedPort = field(2), wrongPort = field(2);
 
     ReservationModel(Check check) {
         this.check = check;
@@ -169,6 +188,9 @@ public final class ReservationModel {
     void steps(byte[] s) {
         time(s);
         server(s);
+        if (has("restarts")) {
+            restartSteps(s);
+        }
         for (int n = 0; n < nodes.length; n++) {
             if (isOld(n) && s[isOldAway] == 1) {
                 if (has("comes")) {
@@ -199,6 +221,9 @@ public final class ReservationModel {
         byte[] t = s.clone();
         for (int n = 0; n < nodes.length; n++) {
             Node me = nodes[n];
+            if (has("renews") && owesRenewal(s, n)) {
+                return;
+            }
             age(t, me.settleAge, s[me.phase] == SETTLING, Q);
             age(t, me.checkAge, s[me.phase] >= WAITING, L + P + 1);
             age(t, me.trustAge, s[me.relies] == 1, L + P + 1);
@@ -215,7 +240,45 @@ public final class ReservationModel {
         }
         age(t, tally, s[isTallied] == 1, W);
         age(t, oldTally, s[lags] == 1 && has("whileAway"), W);
-        step(-1, "time passes", t);
+        step(-1, "time passes", with(t, restart, s[restart] == HAS_BOUND ? HAS_WAITED : s[restart]));
+    }
+
+    /** A holder without its lock renews five times a lease. So if it is connected, it does so before a unit of time has passed. */
+    boolean owesRenewal(byte[] s, int n) {
+        Node me = nodes[n];
+        boolean isAtRisk = s[me.isMisled] == 1 || (s[restart] >= HAS_BOUND && s[reservedBy] == n + 1);
+        return isAtRisk && s[lock] != n + 1 && (s[me.relies] == 1 || s[me.write] == CONFIRMED);
+    }
+
+    /**
+     * Rules 12 to 14. A process may start at any time, so this includes each further look. A node has its port during each of its
+     * terms, even if it is frozen, and each term may get the same port again. On a clone, every port is free.
+     */
+    void restartSteps(byte[] s) {
+        int named = s[wrongPort] != 0 ? s[wrongPort] : s[reservedBy];
+        if (s[restart] != 0) {
+            step(-1, "the restarted process gives up", with(s, restart, 0));
+        }
+        if (s[restart] == 0 && named != 0) {
+            step(-1, "a restarted process reads the reservation", with(s, restart, HAS_READ));
+        } else if (s[restart] == HAS_READ) {
+            if (s[nodes[named - 1].phase] != TERM || s[cachedPort] == named || has("clones") || has("noBind")) {
+                step(-1, "it binds the port", with(s, restart, HAS_BOUND, cachedPort, has("cachesBind") ? named : 0));
+            }
+        } else if (s[restart] == HAS_WAITED || (s[restart] == HAS_BOUND && has("freesAtOnce"))) {
+            byte[] t = with(stored(s, 0), restart, 0);
+            boolean misleads = has("renews") && named != 0 && s[nodes[named - 1].phase] == TERM;
+            step(-1, RESTART_FREES, misleads ? with(t, nodes[named - 1].isMisled, 1) : t);
+        }
+        for (int n = 0; n < nodes.length; n++) {
+            Node me = nodes[n];
+            if (s[me.isMisled] == 1) { // rule 3; a stop takes until the next unit of time
+                byte[] t = with(abandoned(s, n), me.isMisled, 0);
+                boolean stops = s[me.checkAge] > L && s[me.relies] == 1;
+                t = stops ? with(t, me.trustAge, L + P) : with(t, me.relies, 0, me.trustAge, 0);
+                step(n, NOTICES, isHeld(t, me) ? t : ended(t, n));
+            }
+        }
     }
 
     void server(byte[] s) {
@@ -315,7 +378,7 @@ public final class ReservationModel {
         if (isOld(n)) {
             step(n, OLD, t);
         } else if (s[isLost] == 1 && s[me.saw] != 0 && !has("missingIsFree")) {
-            step(n, PUTS_BACK, stored(s, s[me.saw]));
+            step(n, PUTS_BACK, with(stored(s, s[me.saw]), wrongPort, has("fingerprintOfWaiter") ? n + 1 : 0));
         } else if (s[reservedBy] == 0 || (has("readsAtGrant") && s[me.memory] == 1)) {
             step(n, AT_ONCE, t);
         } else if (has("onlyThatJobWaits") && s[reservedBy] != n + 1) {
@@ -378,7 +441,11 @@ public final class ReservationModel {
         if (has("sameText") && by != 0 && by == s[reservedBy] && s[stray] == 0) {
             return s.clone();
         }
-        byte[] t = with(s, reservedBy, by, isLost, 0);
+        byte[] t = with(s, reservedBy, by, isLost, 0, wrongPort, 0);
+        t[restart] = has("freesBlindly") && s[restart] >= HAS_BOUND ? s[restart] : 0;
+        if (by != 0) {
+            t[nodes[by - 1].isMisled] = 0;
+        }
         if (by != s[reservedBy]) {
             t = with(t, lags, 0, oldTally, 0);
         } else if (has("reverts") && s[lags] == 0 && s[isTallied] == 1 && !(has("prompt") && s[tally] > 0)) {
