@@ -12,6 +12,7 @@ import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.placement.Mobility;
 import dev.highlander.internal.placement.PlacementMachine.Stage;
 import dev.highlander.internal.request.ClaimsMessage;
+import dev.highlander.internal.request.Sentences;
 import dev.highlander.internal.reservation.Exposure;
 import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.reservation.ReservationStatus;
@@ -51,6 +52,8 @@ import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -709,12 +712,16 @@ class ReservedRunTest {
         assertThat(record().isFree()).isTrue();
     }
 
-    /** Leaves the reservation of a run of the first term, as if its process had died. The next term begins to wait. */
+    /** Leaves the reservation of a run of the first term, as if its machine had died. The next term begins to wait. */
     private OpenSingleton waitForDeadRun(Schedule schedule) {
         OpenSingleton dead = start(node, schedule);
-        String reserved = record().text();
+        String reserved = withoutFingerprint(record());
         finish();
         return restart(dead, schedule, () -> shelf.records.put(ID, reserved));
+    }
+
+    private static String withoutFingerprint(Reservation record) {
+        return record.text().replace(record.fingerprint(), "").strip();
     }
 
     /** A node forgets all about a key when its singleton closes, as a new process would. */
@@ -723,6 +730,143 @@ class ReservedRunTest {
         time.runUntilIdle();
         meanwhile.run();
         return start(node, schedule);
+    }
+
+    /** A process that stands by, and shares only its machine and the reservations with {@link #node}. */
+    private OpenSingleton startNeighbour() {
+        Highlander neighbour = Highlander.with(shelf.around(FakeLocks.withLease(time, Lease.DEFAULT)))
+                .withoutShutdownHook();
+        return start(neighbour, HOURLY);
+    }
+
+    private boolean isFreedByNeighbour() {
+        OpenSingleton neighbour = startNeighbour();
+        time.advance(ofSeconds(10));
+        neighbour.beginToClose();
+        return record().isFree();
+    }
+
+    /** Leaves the reservation of a run whose port is free, as after a crash. */
+    private String crashDuringRun() {
+        OpenSingleton dead = start(node, HOURLY);
+        String reserved = record().text();
+        finish();
+        dead.beginToClose();
+        time.runUntilIdle();
+        shelf.records.put(ID, reserved);
+        return reserved;
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    @ResourceLock("the log of singletons")
+    void a_restart_frees_the_key_after_one_lease_and_both_lines_say_so() {
+        crashDuringRun();
+
+        String log = loggedIn(() -> {
+            OpenSingleton job = start(node, HOURLY);
+            time.advance(ofSeconds(7));
+            assertThat(job.runner().reservation().endsByRestart()).isTrue();
+            time.advance(ofSeconds(3));
+            assertThat(job.isRunning()).isTrue();
+        });
+
+        assertThat(log).contains(Sentences.RESTART_ENDS_WAIT, "export: freed the reservation");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void a_restart_frees_the_key_even_as_a_standby_that_can_not_read_at_first() {
+        crashDuringRun();
+        shelf.isAway = true;
+        OpenSingleton standby = startNeighbour();
+
+        shelf.isAway = false;
+        time.advance(ofSeconds(12));
+
+        assertThat(standby.state()).isEqualTo(State.STANDBY);
+        assertThat(record().isFree()).isTrue();
+        standby.beginToClose();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void a_restarted_node_frees_a_revived_reservation_again() {
+        String reserved = crashDuringRun();
+        start(node, HOURLY);
+        time.advance(ofSeconds(12));
+
+        shelf.records.put(ID, reserved);
+        outage(ofSeconds(1));
+        time.advance(ofSeconds(10));
+
+        assertThat(record().isFree()).isTrue();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void a_living_run_in_the_same_jvm_keeps_its_reservation_even_if_another_job_has_closed() {
+        OpenSingleton other = (OpenSingleton) node.schedule("other", HOURLY, run -> {});
+        start(node, HOURLY);
+        other.beginToClose();
+        away(ofSeconds(20));
+        shelf.isAway = false;
+        shelf.hasOtherTables = true; // so the run can't renew
+
+        assertThat(record().endsByRestart()).isTrue();
+        assertThat(isFreedByNeighbour()).isFalse();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    @ResourceLock("the log of singletons")
+    void a_closed_singleton_keeps_its_port_until_its_stuck_run_has_ended() {
+        work.ignoresKill = true;
+        OpenSingleton job = start(node, HOURLY);
+        String reserved = record().text();
+        job.beginToClose();
+        time.advance(ofMinutes(1));
+        assertThat(job.state()).isEqualTo(State.STUCK);
+        shelf.records.put(ID, reserved); // as if the node had been cut off before it could free the key
+
+        assertThat(isFreedByNeighbour()).isFalse();
+        finish();
+        shelf.records.put(ID, reserved);
+        assertThat(isFreedByNeighbour()).isTrue();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void a_waiter_that_puts_a_record_back_keeps_the_fingerprint_of_the_run() {
+        shelf.records.put(ID, "reservation export 7 away 180000 - true 0 1 w 40000.elsewhere");
+        start(node, HOURLY);
+
+        shelf.records.clear();
+        time.advance(ofSeconds(2));
+
+        assertThat(record().fingerprint()).isEqualTo("40000.elsewhere");
+    }
+
+    @Test
+    void the_job_of_an_agent_stores_no_fingerprint_because_its_commands_can_outlive_it() {
+        node.schedule("java", HOURLY, run -> {});
+        ChildSpec jobs = node.jobs("export", JobSpec.of("export", HOURLY, this::run));
+        node.start(OfAgent.wrap(jobs, "file", Mobility.NONE, Optional.empty()));
+        time.advance(ofSeconds(2));
+
+        assertThat(record().isFree()).isFalse();
+        assertThat(record().fingerprint()).isEmpty();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void a_job_that_stands_by_reads_its_reservation_only_once() {
+        OpenSingleton standby = startNeighbour();
+
+        time.advance(ofMinutes(5));
+
+        assertThat(shelf.reads).hasValue(1);
+        standby.beginToClose();
     }
 
     @Test

@@ -101,7 +101,8 @@ class TimelinesOfARunTest {
                     .jobRecords()
                     .readAll()
                     .forEach((id, text) -> records.replace(id, records.readAll().get(id), text));
-            shelf.records.putAll(dead.shelf.records);
+            // The dead node was on another machine, so its fingerprint proves nothing here.
+            dead.shelf.records.forEach((id, text) -> shelf.records.put(id, text + "-elsewhere"));
             time.advance(Duration.between(time.instant(), dead.time.instant()));
         }
 

@@ -129,10 +129,12 @@ public record ExplainReport(
                 "The price: after a crash, a freeze or a cut during a run, all jobs of the key wait up to "
                         + DurationText.of(Reservation.waitingTime(length))
                         + " longer than above, unless fast takeover proves the death. --takeover-within does not count that wait.",
+                "On Linux, a Java application that is restarted on the same machine or in the same pod ends that wait one lease after its start. The restart of an agent does not.",
                 "This needs stored records on Postgres, SQL tables, Kubernetes, MongoDB or "
                         + (outlast.isPresent() ? "Redis" : "a durable Redis")
                         + ", and 0.5.0 or newer on all nodes of the namespace.",
-                "While a run goes on without its lock, two copies can run if an older node starts, if the lock service loses the reservation, or if somebody ends it with 'highlander unreserve'.");
+                "While a run goes on without its lock, two copies can run if an older node starts, if the lock service loses the reservation, or if somebody ends it with 'highlander unreserve'.",
+                "For Java jobs, clones of a running machine need different host names, and a job's subprocesses must die with its JVM.");
     }
 
     /** {@code outlast} is the setting of that name. */

@@ -23,6 +23,9 @@ public final class Sentences {
     static final String HOW_TO_STOP =
             " If the run of a job hangs, \"highlander status\" names that job, and \"highlander stop\" with its key ends the run.";
 
+    public static final String RESTART_ENDS_WAIT =
+            " If that process has died, the wait ends shortly after its restart on the same machine or in the same pod.";
+
     private Sentences() {}
 
     static String reserved(Reservation run) {

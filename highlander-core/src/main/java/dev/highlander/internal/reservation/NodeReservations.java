@@ -23,6 +23,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -41,6 +42,10 @@ public final class NodeReservations implements AutoCloseable {
     final Time time;
     final Lease lease;
     final String name;
+    final ProcessPort port = new ProcessPort();
+
+    /** The restart rule of each open singleton with Java jobs. */
+    final Set<RestartRunner> restarts = ConcurrentHashMap.newKeySet();
 
     /** The result of the latest look. Only the status uses it. */
     volatile List<String> unmarked = List.of();
@@ -51,6 +56,7 @@ public final class NodeReservations implements AutoCloseable {
     private final Lane<Runnable, Boolean> writes;
     private final Subscription conditions;
     private final Agenda events;
+    private final AtomicLong writers = new AtomicLong();
     private final Set<String> warnings = ConcurrentHashMap.newKeySet();
 
     // Used on the decisions thread.
@@ -63,7 +69,6 @@ public final class NodeReservations implements AutoCloseable {
 
     private long connectedAt;
     private long idleLookAt;
-    private long writers;
     private boolean isReached = true;
 
     public NodeReservations(Locks locks, ReservationShelf shelf, Agenda decisions, Agenda events) {
@@ -87,10 +92,17 @@ public final class NodeReservations implements AutoCloseable {
         return shelf.covers(key) ? new Wrapper(Reservation.idOf(key), claimant) : claimant;
     }
 
+    /** Binds this node's port for the Java jobs of {@code key}, and looks for a dead predecessor. Null if no restart can prove a death here. */
+    public @Nullable RestartRunner openJavaJobs(Key key) {
+        String fingerprint = shelf.covers(key) ? port.acquire() : "";
+        return fingerprint.isEmpty() ? null : RestartRunner.start(key.normal(), fingerprint, this);
+    }
+
     private void become(Condition condition) {
         if (condition.isReached() && !isReached) {
             connectedAt = time.nanos();
             Stream.concat(relying.stream(), latest.values().stream()).distinct().forEach(ReservedHold::reconnected);
+            restarts.forEach(RestartRunner::reconnected);
         }
         isReached = condition.isReached();
     }
@@ -111,9 +123,12 @@ public final class NodeReservations implements AutoCloseable {
     /** Logs {@code what} once for all keys. The command's log shows no levels, so the text says that it is only a warning. */
     void warnOnce(String what, String why) {
         if (warnings.add(what)) {
-            events.execute(() -> LastingLog.named("dev.highlander.lock.outage")
-                    .log(System.Logger.Level.WARNING, "Warning: " + what + " " + why));
+            log(System.Logger.Level.WARNING, "Warning: " + what + " " + why);
         }
+    }
+
+    void log(System.Logger.Level level, String text) {
+        events.execute(() -> LastingLog.named("dev.highlander.lock.outage").log(level, text));
     }
 
     /** The singleton of {@code key} has closed. */
@@ -137,7 +152,7 @@ public final class NodeReservations implements AutoCloseable {
     }
 
     String newWriter() {
-        return process + "-" + ++writers;
+        return process + "-" + writers.incrementAndGet();
     }
 
     void read(String id, Consumer<String> then, Consumer<String> failed) {

@@ -21,6 +21,8 @@ import java.util.Optional;
  * @param writtenAt the wall clock of that node, in milliseconds. Only the status reads it
  * @param version orders the writes with one token
  * @param write names this write. No text is written twice, so a successor sees each renewal, and a delayed write can't succeed
+ * @param fingerprint the {@link ProcessPort} of the process that has the run, even if another one has written this text; empty if a
+ *     restart can't prove its death
  */
 public record Reservation(
         Key key,
@@ -31,7 +33,8 @@ public record Reservation(
         boolean hasLock,
         long writtenAt,
         long version,
-        String write) {
+        String write,
+        String fingerprint) {
     /** The length of a reservation by default. */
     public static final Duration USUAL = Duration.ofMinutes(3);
 
@@ -43,6 +46,20 @@ public record Reservation(
         if (length.isNegative() || length.compareTo(LONGEST) > 0) {
             throw new IllegalArgumentException("A reservation of " + length + " is out of range.");
         }
+    }
+
+    /** A record without a fingerprint, as the agent and versions before 0.7.0 write it. */
+    public Reservation(
+            Key key,
+            long token,
+            String node,
+            Duration length,
+            String within,
+            boolean hasLock,
+            long writtenAt,
+            long version,
+            String write) {
+        this(key, token, node, length, within, hasLock, writtenAt, version, write, "");
     }
 
     /** Throws {@link IllegalArgumentException} for a wrong value of {@code outlast}. Less than a lease would leave no time for a renewal. */
@@ -88,7 +105,8 @@ public record Reservation(
                 Boolean.parseBoolean(words[6]),
                 Long.parseLong(words[7]),
                 Long.parseLong(words[8]),
-                words[9]);
+                words[9],
+                words.length > 10 ? words[10] : "");
     }
 
     /**
@@ -103,7 +121,7 @@ public record Reservation(
     }
 
     public String text() {
-        return MessageCodec.message(
+        String text = MessageCodec.message(
                 WORD,
                 key.toString(),
                 Long.toString(token),
@@ -114,6 +132,12 @@ public record Reservation(
                 Long.toString(writtenAt),
                 Long.toString(version),
                 write);
+        return fingerprint.isEmpty() ? text : MessageCodec.message(text, fingerprint);
+    }
+
+    /** Whether a restart of the run's process would free this reservation. */
+    public boolean endsByRestart() {
+        return !isFree() && !fingerprint.isEmpty();
     }
 
     public boolean isDamaged() {
@@ -135,11 +159,12 @@ public record Reservation(
 
     /** The record with which a successor or an operator ends this reservation. */
     public Reservation freed(String byWrite) {
-        return new Reservation(key, token, node, Duration.ZERO, within, hasLock, writtenAt, version + 1, byWrite);
+        return new Reservation(
+                key, token, node, Duration.ZERO, within, hasLock, writtenAt, version + 1, byWrite, fingerprint);
     }
 
     Reservation repeated(String byWrite) {
-        return new Reservation(key, token, node, length, within, hasLock, writtenAt, version, byWrite);
+        return new Reservation(key, token, node, length, within, hasLock, writtenAt, version, byWrite, fingerprint);
     }
 
     /** Whether {@link #within} names the same key as {@code term}, but not that term. False if either is empty. */

@@ -2,7 +2,7 @@ package dev.highlander.internal.reservation;
 
 import dev.highlander.lock.Loss;
 
-/** An order of a {@link ReservationWait} or a {@link ReservationMachine} to its runner. */
+/** An order of a {@link ReservationWait}, a {@link ReservationMachine} or a {@link RestartMachine} to its runner. */
 sealed interface ReservationAction {
     /** Read the record, and answer with {@code found} or {@code failed}. */
     record Read() implements ReservationAction {}
@@ -33,6 +33,12 @@ sealed interface ReservationAction {
 
     /** The node has connected {@code ago} nanoseconds before now, after an outage that only the reservation could outlast. */
     record Outlasted(long ago) implements ReservationAction {}
+
+    /** Try to bind the port of this fingerprint, and answer with {@code probed}. */
+    record Probe(String fingerprint) implements ReservationAction {}
+
+    /** Log that this process has freed the reservation of a dead one, which had the name {@code node}. */
+    record ReportFreed(String node) implements ReservationAction {}
 
     default boolean isOfTally() {
         return this instanceof ReadTally || this instanceof WriteTally;

@@ -34,7 +34,7 @@ class ReservationMachine implements ReservationAction.Answers {
     private static final long LONGEST_RENEWAL_NANOS = 2_000_000_000L;
 
     /** The term that waits or reserves. {@code writer} is unique to one machine. */
-    record Reserving(Key key, long token, String node, String within, String writer, Lease lease) {}
+    record Reserving(Key key, long token, String node, String within, String writer, String fingerprint, Lease lease) {}
 
     /**
      * Rule 2. The deadline of the lock rises without an event, so other threads compute the hold's deadline from this value.
@@ -335,7 +335,8 @@ class ReservationMachine implements ReservationAction.Answers {
                 hasLock(),
                 wallMillis,
                 version,
-                term.writer + "." + version);
+                term.writer + "." + version,
+                term.fingerprint);
         actions.add(new ReservationAction.Write(stored, writing));
     }
 

@@ -2,8 +2,12 @@ package dev.highlander.internal.reservation;
 
 import java.util.List;
 
-/** The present effect of reservations on one hold. The kind says what {@code detail} contains. */
-public record ReservationStatus(Kind kind, String detail) {
+/**
+ * The present effect of reservations on one hold. The kind says what {@code detail} contains.
+ *
+ * @param endsByRestart whether the hold waits, and a restart of the run's process would end that wait
+ */
+public record ReservationStatus(Kind kind, String detail, boolean endsByRestart) {
     public static final ReservationStatus NONE = new ReservationStatus(Kind.NONE, "");
 
     /** The remedy for {@link Kind#PREVENTED}. A look does not show why a node lacks its mark. */
@@ -36,6 +40,10 @@ public record ReservationStatus(Kind kind, String detail) {
         PREVENTED,
         /** A run has no reservation, because storing it has failed for the reason {@code detail}. */
         FAILED
+    }
+
+    public ReservationStatus(Kind kind, String detail) {
+        this(kind, detail, false);
     }
 
     /** Whether a run wants a reservation, and has none. */

@@ -223,7 +223,8 @@ public final class ReservedHold implements Hold, Reserver {
 
     private Reserving newWriter() {
         String within = shared == null ? "" : Reservation.termOf(shared.id, shared.token());
-        return new Reserving(key().normal(), token(), node.name, within, node.newWriter(), node.lease);
+        return new Reserving(
+                key().normal(), token(), node.name, within, node.newWriter(), claimant.fingerprint(), node.lease);
     }
 
     void lockIsLost(Loss why) {

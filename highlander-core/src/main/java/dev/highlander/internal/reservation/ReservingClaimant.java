@@ -18,4 +18,7 @@ public interface ReservingClaimant extends Claimant {
 
     /** The reservation of another key that the runs need too, which is the key of their {@code same-machine}. */
     Reserver sharedKey();
+
+    /** The {@linkplain Reservation#fingerprint fingerprint} for its reservations. The port must stay bound until the child has ended. */
+    String fingerprint();
 }

@@ -71,7 +71,15 @@ final class Rehearsal implements Locks, ReservationShelf.Source, SingletonListen
         TermTask body = term -> new CountDownLatch(1).await();
         ChildSpec child = ChildSpec.of(NAME, new StartWithTerm(NAME, SpecFromTerm.task(NAME, body)));
         this.runner = control.enter(threads -> new SingletonRunner(
-                Key.of(NAME), child, this, policy, control, threads, JvmHalt.real(), SingletonHints.Settings.NONE));
+                Key.of(NAME),
+                child,
+                this,
+                policy,
+                control,
+                threads,
+                JvmHalt.real(),
+                SingletonHints.Settings.NONE,
+                false));
     }
 
     /** Starts the rehearsal on the first call in this JVM. Does nothing on a test's clock. */

@@ -50,8 +50,10 @@ public record SingletonOpener(
 
         Policy policy = policy(child, restarts, jobs.isPresent() ? RunTerm.CLEAN_UP_NANOS : 0);
         SingletonHints.Settings allHints = ofAgent.isPresent() ? hints.with(ofAgent.get()) : hints;
-        SingletonRunner runner = runtime.enter(
-                threads -> new SingletonRunner(key, child, locks, policy, runtime, threads, halt, allHints));
+        // The commands of an agent can outlive it, so its death proves nothing.
+        boolean hasJavaJobs = jobs.isPresent() && ofAgent.isEmpty();
+        SingletonRunner runner = runtime.enter(threads ->
+                new SingletonRunner(key, child, locks, policy, runtime, threads, halt, allHints, hasJavaJobs));
         OpenSingleton singleton = new OpenSingleton(runner);
         for (OpenJob job : runner.jobs()) {
             job.renewTermBy(() -> singleton.stepDown(Duration.ZERO));

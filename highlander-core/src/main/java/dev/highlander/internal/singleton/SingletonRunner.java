@@ -13,6 +13,7 @@ import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.internal.reservation.ReservedHold;
 import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.reservation.ReservingClaimant;
+import dev.highlander.internal.reservation.RestartRunner;
 import dev.highlander.internal.reservation.Shortfall;
 import dev.highlander.internal.singleton.SingletonMachine.Action;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
@@ -71,6 +72,7 @@ public final class SingletonRunner implements Child {
     private final ChildExecutor executor;
     private final @Nullable NodeReservations reservations;
     private final HiddenShelf hiddenShelf;
+    private final @Nullable RestartRunner restart;
     private final Optional<SameMachineGroup> group;
     final NestedStops.Clues nesting = new NestedStops.Clues();
     private final CompletableFuture<Exit> closed = new CompletableFuture<>();
@@ -104,7 +106,8 @@ public final class SingletonRunner implements Child {
             NodeRuntime runtime,
             NodeRuntime.Threads threads,
             JvmHalt halt,
-            SingletonHints.Settings settings) {
+            SingletonHints.Settings settings,
+            boolean hasJavaJobs) {
         this.key = key;
         this.spec = spec;
         this.locks = locks;
@@ -119,6 +122,7 @@ public final class SingletonRunner implements Child {
         this.wake = () -> handle(new Event.Tick());
         this.reporter = new SingletonReporter(key, spec.id(), locks, runtime, threads.events());
         this.hints = new SingletonHints(this, settings, runtime, threads);
+        this.restart = hasJavaJobs && reservations != null ? reservations.openJavaJobs(key) : null;
     }
 
     public void open(Singleton asUsersSeeIt, List<SingletonListener> listeners) {
@@ -645,6 +649,9 @@ public final class SingletonRunner implements Child {
             nesting.childStops();
         } else if (changed.to() == State.CLOSED) {
             unlist();
+            if (restart != null) {
+                restart.close(); // before close() returns, because a checkpoint by CRaC fails on an open socket
+            }
         }
         synchronized (closed) {
             state = changed.to();
@@ -772,6 +779,11 @@ public final class SingletonRunner implements Child {
         @Override
         public Reserver sharedKey() {
             return group.map(jobs -> jobs.reserverFor(SingletonRunner.this)).orElse(Reserver.NONE);
+        }
+
+        @Override
+        public String fingerprint() {
+            return restart == null ? "" : restart.fingerprint();
         }
 
         private void tell(Hold about, Event event) {

@@ -85,7 +85,8 @@ final class ReservationRules {
     }
 
     private String ifDead() {
-        return " If you know that the run is dead, use " + unreserve + ".";
+        return (record.endsByRestart() ? Sentences.RESTART_ENDS_WAIT : "") + " If you know that the run is dead, use "
+                + unreserve + ".";
     }
 
     List<Concern> concerns() {

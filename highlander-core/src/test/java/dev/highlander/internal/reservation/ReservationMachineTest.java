@@ -30,7 +30,7 @@ class ReservationMachineTest {
     private static final long TOKEN = 7;
 
     private final ReservationMachine machine =
-            new ReservationMachine(new Reserving(KEY, TOKEN, "a", "", "a", Lease.DEFAULT), "");
+            new ReservationMachine(new Reserving(KEY, TOKEN, "a", "", "a", "", Lease.DEFAULT), "");
     private long lockEnd = 110;
 
     @Test

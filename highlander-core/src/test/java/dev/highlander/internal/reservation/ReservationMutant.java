@@ -2,6 +2,7 @@ package dev.highlander.internal.reservation;
 
 import dev.highlander.internal.reservation.ReservationMachine.Reserving;
 import dev.highlander.internal.reservation.ReservationSimulation.Hazard;
+import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
 import java.util.List;
@@ -38,12 +39,20 @@ enum ReservationMutant {
     FREES_AGAIN_BY_NAME,
     FREES_AGAIN_TOO_EARLY,
     RESUMES_ANY_TEXT,
-    SKIPS_ANY_TERM;
+    SKIPS_ANY_TERM,
+    NO_BIND,
+    ANY_PLACE,
+    FREES_BLINDLY,
+    FINGERPRINT_OF_WAITER,
+    FREES_AT_ONCE,
+    FREES_RENEWED,
+    PROVES_AFTER_RECONNECT;
 
     Hazard hazard() {
         return switch (this) {
             case NO_LOOK, KEEPS_BESIDE_OLD, YIELDS_ONLY_WITH_LOCK, SKIPS_ANY_TERM -> Hazard.OLDER_NODE;
-            case MISSING_IS_FREE -> Hazard.LOST_RECORD;
+            case MISSING_IS_FREE, FINGERPRINT_OF_WAITER -> Hazard.LOST_RECORD;
+            case FREES_AT_ONCE, FREES_RENEWED, PROVES_AFTER_RECONNECT -> Hazard.CLONE;
             default -> Hazard.NONE;
         };
     }
@@ -75,6 +84,31 @@ enum ReservationMutant {
                 return is(SKIPS_ANY_TERM) ? reserving : super.previousToken();
             }
         };
+    }
+
+    RestartMachine restart(Key key, String writer) {
+        return is(NONE) ? new RestartMachine(key, writer, Lease.DEFAULT) : new Restart(key, writer);
+    }
+
+    private final class Restart extends RestartMachine {
+        Restart(Key key, String writer) {
+            super(key, writer, Lease.DEFAULT);
+        }
+
+        @Override
+        void probed(boolean isReleased) {
+            super.probed(isReleased || is(NO_BIND));
+        }
+
+        @Override
+        boolean isCovered(Reservation record, Reservation proven) {
+            return super.isCovered(record, proven) || (is(FREES_RENEWED) && record.token() == proven.token());
+        }
+
+        @Override
+        long waitingNanos() {
+            return is(FREES_AT_ONCE) ? 0 : super.waitingNanos();
+        }
     }
 
     private final class Holder extends ReservationMachine {

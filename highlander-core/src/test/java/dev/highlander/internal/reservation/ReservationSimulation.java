@@ -16,8 +16,10 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 
 /**
- * Runs both machines on three nodes, whose clocks are 10 % slow or fast. Nodes are cut off and crash. Requests and answers are delayed or
- * lost, and a write may be executed long after it has failed. A child that has to stop runs until its very deadline.
+ * Runs the machines of reservations on three nodes, whose clocks are 10 % slow or fast. Nodes are cut off, freeze, and crash. Requests and
+ * answers are delayed or lost, and a write may be executed long after it has failed. A child that has to stop runs until its very deadline.
+ *
+ * <p>A node that has crashed is usually restarted. Two of the nodes share a machine, which has so few ports that they are soon reused.
  *
  * <p>The lock is taken as correct: a hold is startable after a settle, or on proof that the hold before it has ended.
  */
@@ -27,7 +29,8 @@ final class ReservationSimulation {
         NONE,
         OLDER_NODE,
         LOST_RECORD,
-        OPERATOR
+        OPERATOR,
+        CLONE
     }
 
     enum Seen {
@@ -37,6 +40,11 @@ final class ReservationSimulation {
         LONG_RUN_WITHOUT_LOCK,
         SUCCESSOR_FREED,
         FREED_AGAIN,
+        RESTART_FREED,
+        RESTART_FREED_REVIVED,
+        RESTART_FREED_PUT_BACK,
+        RESTART_MET_FROZEN_HOLDER,
+        CLONE_FREED_LIVING_RUN,
         WAIT_RESUMED,
         WAITER_SKIPPED,
         STARTED_TERM_SKIPPED,
@@ -54,6 +62,7 @@ final class ReservationSimulation {
     private record Due(long at, Runnable event) {}
 
     private final SplittableRandom random;
+    private final int crashSeconds;
     private final Hazard hazard;
     private final boolean meetsCondition;
     private final ReservationMutant mutant;
@@ -66,6 +75,7 @@ final class ReservationSimulation {
     private long now;
     private long calmUntil;
     private long tokens;
+    private long restarts;
     private long startedToken;
     private String tally = "";
     private Term lock;
@@ -79,11 +89,13 @@ final class ReservationSimulation {
 
     ReservationSimulation(long seed, Hazard hazard, boolean meetsCondition, ReservationMutant mutant) {
         this.random = new SplittableRandom(seed);
+        this.crashSeconds = seed % 3 == 0 ? 40 : 200; // frequent crashes would hide the faults of long waits
         this.hazard = hazard;
         this.meetsCondition = meetsCondition;
         this.mutant = mutant;
         for (int i = 0; i < 3; i++) {
-            nodes.add(new Node(i == 0 && hazard == Hazard.OLDER_NODE));
+            nodes.add(new Node(i == 0 && hazard == Hazard.OLDER_NODE, i == 0 ? "alone" : "shared"));
+            nodes.get(i).takePort();
         }
     }
 
@@ -123,10 +135,10 @@ final class ReservationSimulation {
         Node node = nodes.get(random.nextInt(nodes.size()));
         if (onceIn(30)) {
             node.awayUntil = now + random.nextLong(2 * LONGEST);
+            node.frozenUntil = random.nextInt(8) == 0 ? node.awayUntil : 0;
             lock = lock == node.term ? null : lock;
-        } else if (onceIn(150) && node.term != null) {
-            node.term.isDead = true;
-            node.term.end(random.nextBoolean()); // with or without a certificate of death
+        } else if (onceIn(crashSeconds)) {
+            node.crash();
         } else if (onceIn(100) && hazard == Hazard.NONE) {
             loseLastFree();
         } else if (onceIn(40) && hazard != Hazard.NONE) {
@@ -137,10 +149,11 @@ final class ReservationSimulation {
         }
     }
 
-    /** A failover loses a holder's "free", which needs no condition. */
+    /** A failover loses the "free" of a holder, or that of a restarted process before anybody has started. That needs no condition. */
     private void loseLastFree() {
         Reservation record = Reservation.stored(KEY, stored());
-        if (record.isFree() && record.write().startsWith("w" + record.token() + ".")) {
+        boolean isOfRestart = record.write().startsWith("r") && startedToken == record.token();
+        if (record.isFree() && (isOfRestart || record.write().startsWith("w" + record.token() + "."))) {
             texts.remove(texts.size() - 1);
             nodes.forEach(node -> node.isAway = true);
         }
@@ -157,6 +170,14 @@ final class ReservationSimulation {
             texts.add(record.freed("operator" + now).text());
             return true;
         }
+        if (hazard == Hazard.CLONE && network.isEmpty()) {
+            if (meetsCondition) { // the holder can renew while the clone waits, and can then read its record
+                calmUntil = now + 3 * LEASE.nanos();
+            }
+            Node node = nodes.get(random.nextInt(nodes.size()));
+            node.restart = new Restart(node, true);
+            return true;
+        }
         if (hazard == Hazard.OLDER_NODE && nodes.get(0).term == null && network.isEmpty()) {
             hasOlderNode = !hasOlderNode;
             if (hasOlderNode && meetsCondition) { // the holder can look, and the older node has to settle
@@ -170,15 +191,42 @@ final class ReservationSimulation {
     private final class Node {
         final boolean isOlder;
         final double rate = random.nextBoolean() ? 0.9 : 1.1;
+        final String place;
+        String fingerprint = "";
+        Restart restart;
         long awayUntil;
+        long frozenUntil;
         boolean isAway;
         Term term;
         Term lastStarted;
         long connectedAt;
         TallyMachine.Memory memory = TallyMachine.Memory.NONE;
 
-        Node(boolean isOlder) {
+        Node(boolean isOlder, String place) {
             this.isOlder = isOlder;
+            this.place = place;
+        }
+
+        void takePort() {
+            String next;
+            do {
+                next = random.nextInt(3) + "." + place;
+            } while (ownerOf(next) != null);
+            fingerprint = next;
+        }
+
+        void crash() {
+            if (term != null) {
+                term.isDead = true;
+                term.end(random.nextBoolean()); // with or without a certificate of death
+            }
+            frozenUntil = 0;
+            takePort();
+            restart = isOlder || random.nextInt(4) == 0 ? null : new Restart(this, false);
+        }
+
+        boolean isFrozen() {
+            return now < frozenUntil && !isCalm();
         }
 
         long clock() {
@@ -192,6 +240,9 @@ final class ReservationSimulation {
             if (wasAway && !isAway && lastStarted != null) {
                 lastStarted.on(lastStarted.machine::reconnected);
             }
+            if (restart != null) {
+                restart.step(wasAway && !isAway);
+            }
             if (term == null && lock == null && !isAway && (hasOlderNode || !isOlder) && random.nextBoolean()) {
                 term = new Term(this);
                 lock = term;
@@ -200,11 +251,109 @@ final class ReservationSimulation {
         }
     }
 
+    private Node ownerOf(String fingerprint) {
+        return nodes.stream()
+                .filter(node -> node.fingerprint.equals(fingerprint))
+                .findAny()
+                .orElse(null);
+    }
+
+    /** The restart rule of one process, and its runner. On a clone, each fingerprint seems to be local, and each port is free. */
+    private final class Restart {
+        final Node node;
+        final boolean isClone;
+        RestartMachine machine = newMachine();
+        boolean hasFreed;
+
+        Restart(Node node, boolean isClone) {
+            this.node = node;
+            this.isClone = isClone;
+        }
+
+        private RestartMachine newMachine() {
+            return mutant.restart(KEY, "r" + ++restarts);
+        }
+
+        void step(boolean hasReconnected) {
+            if (hasReconnected) {
+                machine = mutant == ReservationMutant.PROVES_AFTER_RECONNECT ? newMachine() : machine;
+                on(machine, machine::reconnected);
+            } else if (node.clock() >= machine.wakeAt()) {
+                on(machine, () -> {});
+            }
+        }
+
+        private void on(RestartMachine asker, Runnable event) {
+            if (node.restart == this && asker == machine) {
+                asker.advance(node.clock());
+                event.run();
+                asker.step().forEach(action -> perform(action, asker));
+            }
+        }
+
+        private void perform(ReservationAction action, RestartMachine asker) {
+            if (action instanceof ReservationAction.Probe probe) {
+                boolean isReleased = isClone || isReleased(probe.fingerprint());
+                network.add(new Due(now, () -> on(asker, () -> asker.probed(isReleased))));
+            } else if (!(action instanceof ReservationAction.ReportFreed)) {
+                boolean fails = node.isAway || (!isCalm() && random.nextInt(20) == 0);
+                if (fails) {
+                    network.add(new Due(now + delay(), () -> on(asker, () -> asker.failed("timed out"))));
+                }
+                if (!node.isAway) {
+                    network.add(new Due(now + (fails ? random.nextLong(LONGEST) : delay()), () -> {
+                        Runnable answer = execute(action, asker);
+                        network.add(new Due(now + delay(), () -> on(asker, fails ? () -> {} : answer)));
+                    }));
+                }
+            }
+        }
+
+        private boolean isReleased(String fingerprint) {
+            if (!fingerprint.endsWith(node.place)) {
+                return mutant == ReservationMutant.ANY_PLACE;
+            }
+            Node owner = ownerOf(fingerprint);
+            if (owner != null && owner.isFrozen() && owner.term != null && owner.term.runs()) {
+                seen.add(Seen.RESTART_MET_FROZEN_HOLDER);
+            }
+            return owner == null;
+        }
+
+        private Runnable execute(ReservationAction action, RestartMachine asker) {
+            String text = stored();
+            if (!(action instanceof ReservationAction.Write write)
+                    || !(text.equals(write.expected()) || mutant == ReservationMutant.FREES_BLINDLY)) {
+                return () -> asker.found(text);
+            }
+            Reservation record = Reservation.stored(KEY, text);
+            store(write.next());
+            seen.add(hasFreed ? Seen.RESTART_FREED_REVIVED : Seen.RESTART_FREED);
+            hasFreed = true;
+            if (!record.write().startsWith("w" + record.token() + ".")) {
+                seen.add(Seen.RESTART_FREED_PUT_BACK);
+            }
+            if (terms.stream().anyMatch(term -> term.token == record.token() && term.runs())) {
+                seen.add(Seen.CLONE_FREED_LIVING_RUN);
+            }
+            return asker::written;
+        }
+    }
+
+    private void store(Reservation record) {
+        texts.add(record.text());
+        lost = lost != null && record.precedes(lost) ? lost : null;
+    }
+
+    private long delay() {
+        return isCalm() || random.nextInt(25) > 0 ? random.nextInt(2) * STEP : random.nextLong(LONGEST);
+    }
+
     /** One hold and its runner. It outlives its child until it has freed the key. */
     private final class Term {
         final Node node;
         final long token = ++tokens;
-        final Reserving reserving = new Reserving(KEY, token, "node", "", "w" + token, LEASE);
+        final Reserving reserving;
         final boolean wasFreeAtGrant = Reservation.stored(KEY, stored()).isFree();
         final long provenToken;
         final long settlesAt;
@@ -221,6 +370,7 @@ final class ReservationSimulation {
 
         Term(Node node) {
             this.node = node;
+            this.reserving = new Reserving(KEY, token, "node", "", "w" + token, node.fingerprint, LEASE);
             boolean hasProof = lastStartable != null && lastStartable.isEndProven && !(node.isOlder && isCalm());
             this.provenToken = hasProof ? lastStartable.token : -1;
             this.settlesAt = node.clock() + (hasProof ? 0 : LEASE.settle());
@@ -236,6 +386,9 @@ final class ReservationSimulation {
 
         /** Returns whether nothing is left of this term. */
         boolean step() {
+            if (node.isFrozen() && machine != null) {
+                return false;
+            }
             if (!isEnded) {
                 followLock();
             }
@@ -315,7 +468,9 @@ final class ReservationSimulation {
         }
 
         void on(Runnable event) {
-            if (wait != null) {
+            if (node.isFrozen() && machine != null && !isDead) {
+                network.add(new Due(now + STEP, () -> on(event)));
+            } else if (wait != null) {
                 ReservationWait present = wait;
                 present.advance(node.clock(), lockEnd);
                 event.run();
@@ -396,8 +551,13 @@ final class ReservationSimulation {
                     asker.found(text);
                 };
             }
-            texts.add(write.next().text());
-            lost = lost != null && write.next().precedes(lost) ? lost : null;
+            store(write.next());
+            if (mutant == ReservationMutant.FINGERPRINT_OF_WAITER && asker == wait) {
+                texts.add(write.next().text().replace(write.next().fingerprint(), reserving.fingerprint()));
+            }
+            if (asker == wait && !write.next().isFree() && !isCalm() && random.nextBoolean()) {
+                network.add(new Due(now, node::crash)); // it is the last writer of another node's reservation
+            }
             if (asker == wait && write.next().isFree()) {
                 seen.add(Seen.SUCCESSOR_FREED);
             } else if (asker == machine && machine.isFreed()) {
@@ -423,10 +583,6 @@ final class ReservationSimulation {
                     }
                 }));
             }
-        }
-
-        private long delay() {
-            return isCalm() || random.nextInt(25) > 0 ? random.nextInt(2) * STEP : random.nextLong(LONGEST);
         }
     }
 }

@@ -15,6 +15,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -49,6 +50,7 @@ class ReservationSimulationTest {
         if (hazard != Hazard.NONE && hazard != Hazard.LOST_RECORD) { // both lose writes, and so may repeat a tick
             assertThat(all).doesNotContain(Seen.STARTED_TERM_SKIPPED);
         }
+        assertThat(all.contains(Seen.CLONE_FREED_LIVING_RUN)).isEqualTo(hazard == Hazard.CLONE);
         assertThat(all.contains(Seen.HAZARD_MET_RESERVATION)).isEqualTo(hazard != Hazard.NONE);
     }
 
@@ -73,6 +75,17 @@ class ReservationSimulationTest {
     void a_revived_reservation_is_freed_again() {
         assertThat(find(Seen.FREED_AGAIN, 200, Hazard.NONE, true, ReservationMutant.NONE))
                 .isPresent();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "RESTART_FREED, NONE",
+        "RESTART_FREED_REVIVED, NONE",
+        "RESTART_MET_FROZEN_HOLDER, NONE",
+        "RESTART_FREED_PUT_BACK, LOST_RECORD"
+    })
+    void the_seeds_of_ci_reach_each_situation_of_a_restart(Seen situation, Hazard hazard) {
+        assertThat(find(situation, 2000, hazard, true, ReservationMutant.NONE)).isPresent();
     }
 
     @Test

@@ -23,7 +23,7 @@ class ReservationWaitTest {
     private static final Reservation RESERVED = reserved(7, 2);
 
     private long endedToken = -1;
-    private final Reserving term = new Reserving(KEY, 9, "b", "crontab.5", "b", Lease.DEFAULT);
+    private final Reserving term = new Reserving(KEY, 9, "b", "crontab.5", "b", "2.b", Lease.DEFAULT);
     private final ReservationWait wait = new ReservationWait(
             term,
             token -> token == endedToken,

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Rules 10 and 11, step by step. Term 5 has reserved the key, and term 9 follows term 8. The whole wait lasts for 50 seconds. */
 class TallyMachineTest {
     private static final long SECOND = 1_000_000_000L;
-    private static final Reserving TERM = new Reserving(Key.of("report"), 9, "b", "", "b", Lease.DEFAULT);
+    private static final Reserving TERM = new Reserving(Key.of("report"), 9, "b", "", "b", "", Lease.DEFAULT);
     private static final String RESERVED = "reservation report 5 a 40000 - true 0 1 a.1";
     private static final String RENEWED = "reservation report 5 a 40000 - true 0 2 a.2";
 

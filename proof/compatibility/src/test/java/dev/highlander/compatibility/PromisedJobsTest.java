@@ -116,11 +116,14 @@ class PromisedJobsTest {
         String id = Reservation.idOf(key);
         Reservation record = new Reservation(
                 key, 7, "node a", Reservation.USUAL, Reservation.termOf(id, 6), true, TICK.toEpochMilli(), 2, "a.2");
+        String ofJavaJob = record.text() + " 40000." + SharedRecord.nameOf("a machine");
 
         assertThat(Reservation.parse(record.text())).contains(record);
         Promises.in("reservations.txt")
                 .areExactly(List.of(
-                        id + " " + record.text(), id + " " + record.freed("b.1").text()));
+                        id + " " + record.text(),
+                        id + " " + record.freed("b.1").text(),
+                        id + " " + Reservation.stored(key, ofJavaJob).text()));
     }
 
     @Test

@@ -1,0 +1,102 @@
+package dev.highlander.internal.reservation;
+
+import dev.highlander.lock.Key;
+import dev.highlander.time.Agenda;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the node's {@link ProcessPort} bound for one singleton with Java jobs, and runs the {@link RestartMachine} of its key on the
+ * decisions thread.
+ */
+public final class RestartRunner {
+    private final Key key;
+    private final String id;
+    private final String fingerprint;
+    private final NodeReservations node;
+    private final RestartMachine machine;
+    private Agenda.@Nullable Timer timer;
+
+    private RestartRunner(Key key, String fingerprint, NodeReservations node) {
+        this.key = key;
+        this.id = Reservation.idOf(key);
+        this.fingerprint = fingerprint;
+        this.node = node;
+        this.machine = new RestartMachine(key, node.newWriter(), node.lease);
+    }
+
+    /** The caller has acquired the port, and got {@code fingerprint}. */
+    static RestartRunner start(Key key, String fingerprint, NodeReservations node) {
+        RestartRunner runner = new RestartRunner(key, fingerprint, node);
+        node.restarts.add(runner);
+        runner.post(() -> {});
+        return runner;
+    }
+
+    public String fingerprint() {
+        return fingerprint;
+    }
+
+    /** Call this only after the singleton's last child has ended, because another process takes the free port as proof of that. */
+    public void close() {
+        if (node.restarts.remove(this)) {
+            node.port.release();
+        }
+    }
+
+    void reconnected() {
+        post(machine::reconnected);
+    }
+
+    private void post(Runnable event) {
+        node.decisions.execute(() -> on(event));
+    }
+
+    private void on(Runnable event) {
+        if (!node.restarts.contains(this)) {
+            return;
+        }
+        machine.advance(node.time.nanos());
+        event.run();
+        machine.step().forEach(this::perform);
+        if (timer != null) {
+            timer.cancel();
+        }
+        timer = machine.wakeAt() == Long.MAX_VALUE ? null : node.decisions.at(machine.wakeAt(), () -> on(() -> {}));
+    }
+
+    private void perform(ReservationAction action) {
+        if (action instanceof ReservationAction.Read) {
+            read();
+        } else if (action instanceof ReservationAction.Probe probe) {
+            node.write(() -> probe(probe.fingerprint()), why -> post(() -> machine.probed(false)));
+        } else if (action instanceof ReservationAction.Write write) {
+            node.write(() -> replace(write), this::failed);
+        } else if (action instanceof ReservationAction.ReportFreed freed) {
+            node.log(
+                    System.Logger.Level.INFO,
+                    key + ": freed the reservation of a run on " + freed.node()
+                            + ", because that process ran on this machine and has ended.");
+        }
+    }
+
+    private void read() {
+        node.read(id, text -> post(() -> machine.found(text)), this::failed);
+    }
+
+    private void probe(String ofRecord) {
+        boolean isReleased = node.port.isReleased(ofRecord);
+        post(() -> machine.probed(isReleased));
+    }
+
+    private void replace(ReservationAction.Write write) {
+        if (node.shelf.replace(id, write.expected(), write.next().text())) {
+            post(machine::written);
+        } else {
+            read();
+        }
+    }
+
+    private void failed(String why) {
+        post(() -> machine.failed(why));
+    }
+}
