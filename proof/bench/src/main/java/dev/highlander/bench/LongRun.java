@@ -31,12 +31,17 @@ final class LongRun {
     /** The age of the run when the fault strikes. */
     private static final long AGE = 5_000;
 
+    private static final long RESTART_DELAY = 5_000;
+
     /** Longer than the wait of Highlander's first start. */
     private static final long SETTLED = 15_000;
 
     private enum Fault {
         OUTAGE,
-        KILL
+        /** The process does not return, as if its machine had died. */
+        KILL,
+        /** The process is killed, and restarted on the same machine. */
+        RESTART
     }
 
     private LongRun() {}
@@ -86,7 +91,11 @@ final class LongRun {
                     MachineClock.until(nanos() + millis(OUTAGE));
                     server.startAgain();
                 }
-                case KILL -> running.signal("KILL");
+                case KILL -> cluster.killForGood(running);
+                case RESTART -> {
+                    running.signal("KILL");
+                    MachineClock.until(nanos() + millis(RESTART_DELAY)); // the cluster then replaces it
+                }
             }
             // A second run may overlap the first, so watch the first one to its end in any case.
             cluster.keepUp(millis(tick + PERIOD - origin));

@@ -39,7 +39,7 @@ public final class Main {
 
             outage: stops Postgres for 60 s during a long run, with Highlander and ShedLock. It shows whether the run
             finished, any overlap, and the time until the next run. It shows the same for a node that is killed during
-            its run. This takes up to 8 minutes.
+            its run, with and without a restart. This takes up to 8 minutes.
 
             costs: counts the round trips and bytes of idle nodes, of a job's run and of an open page, on each lock service
             and beside ShedLock and db-scheduler. This takes about five minutes. MongoDB needs mongod on the PATH. With

@@ -158,6 +158,15 @@ final class TickCluster implements AutoCloseable {
                 .node;
     }
 
+    /** Kills a node, and starts no other in its place. */
+    void killForGood(NodeProcess node) throws InterruptedException {
+        Place place =
+                places.stream().filter(each -> each.node == node).findAny().orElseThrow();
+        end(place, "KILL");
+        place.wire.close();
+        places.remove(place);
+    }
+
     private void replace(Place place, String signal) throws InterruptedException {
         end(place, signal);
         place.node = start(place.url, place.clock);

@@ -25,7 +25,12 @@ final class OutlastDrill {
         /** The same happens to all new nodes, and the holder comes back last. */
         OUTAGE,
         FREEZE,
-        /** The holder is cut off for the length of the fault, and then killed. The shortest of these faults is a plain kill. */
+        /** The holder is reset or frozen, and the other new node is restarted beside it, in the same network namespace. */
+        NEIGHBOUR_RESTARTS,
+        /**
+         * The holder is cut off for the length of the fault, and then killed and restarted in the same network namespace. The shortest of
+         * these faults is a plain kill.
+         */
         KILL
     }
 
@@ -70,9 +75,8 @@ final class OutlastDrill {
         Lane.Member holder = lane.holderOf(run);
         // An old node that returns while the holder is cut off may run a second copy, as the guarantees say. So it
         // stays connected.
-        List<SilentProxy> others = lane.members().stream()
+        List<Lane.Member> others = lane.members().stream()
                 .filter(each -> !each.equals(holder) && !each.isOld())
-                .map(Lane.Member::wire)
                 .toList();
         long length = strike == Strike.KILL && aim == Aim.AT_THE_LEASE ? 0 : random.nextLong(aim.least, aim.most);
         MachineClock.until(MachineClock.nanos() + random.nextLong(Lane.LEASE.heartbeat()));
@@ -82,13 +86,16 @@ final class OutlastDrill {
             case SILENCE, KILL -> holder.wire().silence(true, true);
             case RESET -> reset(holder.wire());
             case OUTAGE -> {
-                others.forEach(OutlastDrill::reset);
+                others.forEach(other -> reset(other.wire()));
                 reset(holder.wire());
             }
             case FREEZE -> holder.process().signal("STOP");
+            case NEIGHBOUR_RESTARTS -> restartBeside(holder, others);
         }
         MachineClock.until(from + (long) (length * random.nextDouble(0.5, 1)));
-        others.forEach(SilentProxy::heal);
+        if (strike == Strike.OUTAGE) {
+            others.forEach(other -> other.wire().heal());
+        }
         if (aim != Aim.WITHIN_THE_LIMIT && random.nextInt(8) == 0) {
             lane.finish(run); // its outcome can't be stored yet
         }
@@ -96,6 +103,10 @@ final class OutlastDrill {
         switch (strike) {
             case SILENCE, RESET, OUTAGE -> holder.wire().heal();
             case FREEZE -> holder.process().signal("CONT");
+            case NEIGHBOUR_RESTARTS -> {
+                holder.wire().heal();
+                holder.process().signal("CONT");
+            }
             case KILL -> {
                 lane.end(holder, "KILL");
                 lane.start(Version.present());
@@ -109,6 +120,18 @@ final class OutlastDrill {
         lane.finish(run);
         lane.awaitRun();
         return judge(strike, from, length, lane.journal().latestStateOf(run));
+    }
+
+    private void restartBeside(Lane.Member holder, List<Lane.Member> others) throws Exception {
+        if (random.nextBoolean()) {
+            reset(holder.wire());
+        } else {
+            holder.process().signal("STOP");
+        }
+        for (Lane.Member other : others) {
+            lane.end(other, "KILL");
+            lane.start(Version.present());
+        }
     }
 
     private Result judge(Strike strike, long from, long length, Journal.Entry run) {
