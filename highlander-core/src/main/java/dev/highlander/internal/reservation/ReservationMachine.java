@@ -13,7 +13,31 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when one term reserves, renews and frees its key, and how long its hold lasts: rules 1 to 4 and 7 to 9.
+ * Lets a run go on through an outage of the lock service, without a second copy on another node. Otherwise an outage of 6 s would stop the
+ * run, and halt the JVM if the run ignored its interrupt.
+ *
+ * <p>Before a run, the term stores a reservation: a record that makes each successor wait. Only after that write is confirmed does the
+ * term <em>rely</em> on it, which means that it adds the reserved time to the deadline of its hold. This machine decides when one term
+ * reserves, renews and frees its key, by rules 1 to 4 and 7 to 9 of {@code proof/spec/reservation.md}. {@link ReservationWait} is the
+ * successor's side.
+ *
+ * <p>For example, take a lease of 10 s and a reservation of 180 s. The last confirmed check of the lock was sent at 0 s, and the node is
+ * then cut off. Its run goes on, and must have ended by 190 s, so its stop begins at 186 s. A successor settles for 12.5 s and then waits
+ * for 225 s, so it starts only at about 237.5 s. If the node reconnects at 60 s, it has lost its lock, but it renews the
+ * reservation every 2 s until the run has ended. Each renewal moves its own deadline, and begins the successor's wait anew.
+ *
+ * <p>These invariants hold:
+ *
+ * <ul>
+ *   <li>The term never relies on more than it has stored. A longer reservation counts only once it is confirmed, and the term gives up
+ *       the longer deadline before it writes "free".
+ *   <li>A reservation counts from the moment when it was sent, and only if the answer arrives before the stop has begun.
+ *   <li>The term reserves only after a look has shown that all connected nodes obey reservations. It stops relying if it sees a node that
+ *       does not, a later term's record, or its own record freed by somebody else. The run then goes on if the term still has its
+ *       lock, and is stopped otherwise.
+ *   <li>Once a stop has begun, the deadline never rises. If it falls, it still leaves the usual time for that stop.
+ *   <li>Each write is a compare-and-set with a text that was never written before, so a delayed write can't undo a later one.
+ * </ul>
  *
  * <pre>
  *   unreserved &lt;-&gt; reserved -&gt; reserved, without the lock
@@ -33,11 +57,16 @@ class ReservationMachine implements ReservationAction.Answers {
     private static final long AT_ONCE = Long.MIN_VALUE;
     private static final long LONGEST_RENEWAL_NANOS = 2_000_000_000L;
 
-    /** The term that waits or reserves. {@code writer} is unique to one machine. */
+    /**
+     * The term that waits or reserves. Its values go into each {@link Reservation} that it makes.
+     *
+     * @param writer an id that no other instance of this class or of {@link ReservationWait} has
+     */
     record Reserving(Key key, long token, String node, String within, String writer, String fingerprint, Lease lease) {}
 
     /**
-     * Rule 2. The deadline of the lock rises without an event, so other threads compute the hold's deadline from this value.
+     * The formula for the hold's deadline (rule 2). Each confirmed check extends the lock without telling this machine, so other threads
+     * apply this formula to the lock's present deadline.
      *
      * @param extra the time that is added to the deadline of the lock
      * @param fixed the deadline that holds instead once the lock is lost; {@link #NEVER} before that
@@ -45,7 +74,7 @@ class ReservationMachine implements ReservationAction.Answers {
     record Deadline(long extra, long fixed) {
         static final Deadline OF_LOCK = new Deadline(0, NEVER);
 
-        /** The argument {@code ofLock} and the result leave out the {@code leap} of the clock. */
+        /** {@code ofLock} and the result are times of the monotonic clock. {@code fixed} includes its leaps, so {@code leap} is subtracted. */
         long of(long ofLock, long leap) {
             return fixed == NEVER ? plus(ofLock, extra) : plus(fixed, -leap);
         }
@@ -58,9 +87,14 @@ class ReservationMachine implements ReservationAction.Answers {
     private long now;
 
     // The child.
+    /** The longest reservation that an open run asks for, in nanoseconds; zero if none does. */
     private long wanted;
+
     private boolean hasRuns;
+
+    /** Whether a look or a write has failed, or a look has found an unmarked node. The run then begins without its reservation. */
     private boolean isRefused;
+
     private boolean shutsDown;
     private boolean isEnding;
 
@@ -72,24 +106,28 @@ class ReservationMachine implements ReservationAction.Answers {
     private @Nullable Loss loss;
     private long connectedAt = AT_ONCE;
 
-    /** The last contact before an outage that only the reservation has outlasted, until the reconnect is reported. */
+    /** The last contact before an outage that would have stopped an unreserved run. It is reset once the reconnect is reported. */
     private long outageSince = NEVER;
 
     /** The length of the reservation on which the term relies; zero if it relies on none. */
     private long granted;
 
+    /** When the latest confirmed reservation was sent. */
     private long renewedAt = AT_ONCE;
 
     // The record.
     private String stored;
     private long version;
+
+    /** True from the sending of a reservation until a "free" is confirmed, or another term has ended the reservation. */
     private boolean mayBeReserved;
+
     private boolean mustRenew;
 
     /** Whether {@link #stored} may be outdated, because no request has succeeded since a reconnect or a failure. */
     private boolean isInDoubt;
 
-    /** Whether {@link #stored} is a reservation that this term had already freed. */
+    /** Whether {@link #stored} is a reservation that this term had already freed, because a failover has lost the "free". */
     private boolean isRevived;
 
     private boolean isAsking;
@@ -139,7 +177,7 @@ class ReservationMachine implements ReservationAction.Answers {
         lookAt = AT_ONCE;
         outageSince = plus(lockEnd, -term.lease.nanos());
         if (granted > 0 && why != Loss.EXPIRED && why != Loss.DISCONNECTED) {
-            lockEnd = Math.min(lockEnd, now); // the successor may not have had to settle
+            lockEnd = Math.min(lockEnd, now); // after such a loss, a successor may skip its settle
         }
         if (granted == 0 || isTooLate(deadBy())) {
             stop(why);
@@ -156,7 +194,7 @@ class ReservationMachine implements ReservationAction.Answers {
         wanted = nanos;
     }
 
-    /** The server may be another one now, with an older record and other nodes. */
+    /** After a failover, the new server may have an older record, and other nodes may be connected to it. So read and look again. */
     void reconnected() {
         connectedAt = now;
         isInDoubt = true;
@@ -166,12 +204,12 @@ class ReservationMachine implements ReservationAction.Answers {
         retryAt = AT_ONCE;
     }
 
-    /** A process that is killed during its grace must not leave a reservation, or each deployment could cost minutes. */
+    /** Gives up the reservation if the term has its lock. Otherwise a kill during the grace would block the key for minutes. */
     void shutsDown() {
         shutsDown = true;
     }
 
-    /** Rules 3 and 8: another node may start in spite of the reservation, so only the lock still protects the run. */
+    /** Stops relying on the reservation, because another node may start despite it (rules 3 and 8). A run without the lock must stop. */
     void distrust() {
         if (hasLock()) {
             granted = 0;
@@ -210,7 +248,7 @@ class ReservationMachine implements ReservationAction.Answers {
         isRevived = false;
         if (record.isFree()) {
             mayBeReserved = false;
-        } else if (!isStopped()) { // rule 1: a successor may have read the record before a late write
+        } else if (!isStopped()) { // rule 1: after the stop has begun, a successor may have read "free" already
             rely(record.length().toNanos(), askedAt);
         }
     }
@@ -246,12 +284,15 @@ class ReservationMachine implements ReservationAction.Answers {
         }
     }
 
-    /** The node's name would not do, because two processes may have the same. */
+    /** Compares the writer's id instead of the node's name, because two processes may have the same name. */
     boolean isOwn(Reservation record) {
         return record.write().startsWith(term.writer + ".");
     }
 
-    /** Any other foreign text is outdated, or is this term's reservation as a successor has put it back. */
+    /**
+     * Whether another writer has freed this term's reservation, or a later term has written the record. Any other foreign text ends nothing:
+     * it is from an earlier term, or a successor has restored this term's reservation after a loss.
+     */
     boolean isEndedBy(Reservation foreign) {
         return foreign.token() > term.token || (foreign.token() == term.token && foreign.isFree());
     }
@@ -299,7 +340,7 @@ class ReservationMachine implements ReservationAction.Answers {
         if (!unmarked.isEmpty()) {
             yieldToUnmarked();
         } else if (hasLock() && !wants()) {
-            granted = 0; // rule 4; the lock still leaves the time for a stop
+            granted = 0; // rule 4: give up the longer deadline first, and write "free" afterwards
         } else if (!hasLock() && !hasRuns && !isEnding) {
             isEnding = true;
             actions.add(new ReservationAction.EndTerm());
@@ -324,7 +365,7 @@ class ReservationMachine implements ReservationAction.Answers {
         }
         long nanos = nextLength();
         mustRenew = false;
-        mayBeReserved |= nanos > 0; // until "free" is confirmed, because a write that fails may still be carried out
+        mayBeReserved |= nanos > 0; // even if this write fails, the server may still carry it out
         version++;
         writing = new Reservation(
                 term.key,
@@ -340,7 +381,7 @@ class ReservationMachine implements ReservationAction.Answers {
         actions.add(new ReservationAction.Write(stored, writing));
     }
 
-    /** The record never promises less than the term relies on. So it says "free" only after the longer deadline is given up. */
+    /** The length to write. It is never less than the term relies on, so it is zero ("free") only after the term has stopped relying. */
     long nextLength() {
         return mayRaise() ? wanted : granted;
     }
@@ -349,7 +390,10 @@ class ReservationMachine implements ReservationAction.Answers {
         return wants() && wanted > granted && allObey;
     }
 
-    /** Rule 9 frees only the revived text itself. Any other may belong to a later term, if tokens have fallen. */
+    /**
+     * After the term has freed its key, it frees again only a revived text of its own (rule 9). Even a text with a smaller token may belong to
+     * a later term, because tokens can fall after a loss of data.
+     */
     private boolean mustWrite() {
         return mayRaise() || (relies() && mustRenew) || (granted == 0 && mayBeReserved) || isRevived;
     }
@@ -421,12 +465,12 @@ class ReservationMachine implements ReservationAction.Answers {
         return relies() && !hasLock() && failure == null && now < renewedAt + 2 * renewalNanos;
     }
 
-    /** Whether the runs have their reservation, or have to begin without it. */
+    /** Whether a waiting run may begin: its reservation is confirmed, can't be made, or is not wanted. */
     boolean mayBegin() {
         return granted >= wanted || isRefused || !wants();
     }
 
-    /** Whether the record is known not to hold up a successor in the name of this term. */
+    /** Whether no reservation of this term is stored or under way, as far as this term knows. */
     boolean isFreed() {
         return !mayBeReserved;
     }

@@ -23,9 +23,28 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hold that obeys the reservation of an earlier term, and that a run can extend by one of its own. It runs a {@link ReservationWait},
- * and a {@link ReservationMachine} from the first run that reserves. Both run on the decisions thread, like the singleton's machine, so
- * they agree with it on whether a stop has begun.
+ * Keeps a singleton from starting while an earlier term's run may go on without its lock, and lets its own runs do the same. The lock
+ * service knows nothing of reservations, so without this wrapper around its hold, a successor would start beside such a run.
+ * {@code proof/spec/reservation.md} has the rules.
+ *
+ * <p>This class is a runner. It first runs a {@link ReservationWait}, and then a {@link ReservationMachine} from the first run that reserves.
+ * The singleton sees only a hold that becomes startable later, or lasts longer.
+ *
+ * <p>For example, the lock is granted at 0 s, and is startable after its settle at 12.5 s. The record then shows a reservation of 180 s. If
+ * nobody renews or frees it, this hold frees it after 225 s, and becomes startable at 237.5 s. While a run of its own has reserved the key,
+ * {@link #deadBy} is 180 s later than the lock's deadline, and the singleton is not told when the lock is lost.
+ *
+ * <p>These invariants hold:
+ *
+ * <ul>
+ *   <li>The record is first read after the lock is startable, because the earlier holder can still reserve until then. The singleton
+ *       starts only after a read or a write has shown that the key is free.
+ *   <li>A shorter deadline is published, and given to the guard of the commands, before "free" is written.
+ *   <li>Even a lost lock is released only after the child has ended.
+ *   <li>A run of a {@code same-machine} group reserves the shared key too, and the earlier of the two deadlines counts.
+ *   <li>Both machines run on the decisions thread, like the singleton's machine, so all agree on whether a stop has begun. Other threads
+ *       read only volatile fields.
+ * </ul>
  */
 public final class ReservedHold implements Hold, Reserver {
 
@@ -50,21 +69,27 @@ public final class ReservedHold implements Hold, Reserver {
     private volatile OptionalLong previousToken = OptionalLong.empty();
 
     // Used on the decisions thread.
+    /** The jobs that have an open run, each with the reservation that it wants. */
     private final Map<Object, Duration> runs = new HashMap<>();
+
+    /** The runs that begin once their reservation is stored or refused. */
     private final List<Runnable> beginnings = new ArrayList<>();
+
+    /** The callbacks of {@link #awaitsFreeing}. */
     private final List<Runnable> releases = new ArrayList<>();
+
     private @Nullable ReservationWait wait;
     private @Nullable ReservationMachine machine;
     private Agenda.@Nullable Timer timer;
 
-    /** The text with which the wait has ended; null before that, and once this term may make no first reservation. */
+    /** The record's text at the end of the wait, which the first reservation replaces. Null during the wait, and after a shutdown or the end. */
     private @Nullable String firstText;
 
     private boolean isEnded;
     private boolean shutsDown;
     private boolean isRevoked;
 
-    /** {@code id} is that of the key's record. */
+    /** {@code id} is the id of the key's reservation record. */
     ReservedHold(Hold lock, String id, ReservingClaimant claimant, NodeReservations node) {
         this.lock = lock;
         this.id = id;
@@ -99,7 +124,8 @@ public final class ReservedHold implements Hold, Reserver {
 
     @Override
     public long deadBy() {
-        // Read the lock first, or a later check could be added to a reservation that was given up before that check.
+        // Read the lock first. Otherwise another thread could give up the reservation and extend the lock between
+        // the two reads, and the sum would be a deadline that the hold never had.
         long ofLock = lock.deadBy();
         Deadline present = deadline;
         long own = present.of(ofLock, time.leap());
@@ -141,7 +167,11 @@ public final class ReservedHold implements Hold, Reserver {
                 why == Shortfall.TOO_SHORT ? DurationText.of(Duration.ofNanos(deadline.extra())) : status.detail());
     }
 
-    /** May be called on any thread. {@code problem} says why records are missing, unless the user has switched them off. */
+    /**
+     * Says why runs can't reserve their key, unless the user has chosen that. May be called on any thread.
+     *
+     * @param problem why the node stores no records; empty if it does, or if the user has switched them off
+     */
     public Optional<Exposure> exposure(Optional<Duration> outlast, boolean storesRecords, Optional<String> problem) {
         Shortfall why = shortfallOfSettings(outlast, storesRecords).orElse(Shortfall.OLDER_NODE);
         Optional<String> detail = switch (why) {
@@ -336,7 +366,7 @@ public final class ReservedHold implements Hold, Reserver {
     }
 
     private void on(Runnable event) {
-        // A suspend between these readings makes the lock's deadline earlier and the present later, never the reverse.
+        // Keep this order. A suspend between these readings then makes the deadline seem closer, which is safe.
         long leap = time.leap();
         long ofLock = Time.plus(lock.deadBy(), leap);
         long now = time.nanos();
@@ -419,7 +449,7 @@ public final class ReservedHold implements Hold, Reserver {
         }
     }
 
-    /** Forks in a step of its own, so that a lack of threads can't cut the present step short. */
+    /** Starts the thread in a later task, because an error from a lack of threads would skip the remaining actions of this step. */
     private void fork(Runnable work) {
         decisions.execute(() -> time.fork("highlander-reservations", work));
     }

@@ -16,11 +16,28 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shared lock that shows that a node obeys reservations, and the statements by which it does so. The mark names the {@link
- * ReservationTables} that the node reads, so only nodes with equal marks find each other's reservations. Used by the session's thread.
+ * Keeps a run from relying on a reservation that another node would not read. That node could be of an older version, or lack the rights on
+ * the table, and it would start a second copy during an outage. Rules 7 and 8 and "Marks on Postgres" in {@code proof/spec/reservation.md}
+ * specify this.
  *
- * <p>A holder may rely on a mark until it sees that the mark is gone. So a node whose mark is lost or changed starts nothing for a settle,
- * and counts itself as unmarked meanwhile.
+ * <p>Each node that obeys reservations holds a shared advisory lock, its <em>mark</em>. The lock's id depends on the {@link
+ * ReservationTables} that the node reads, so nodes with equal marks find each other's reservations. A holder reserves only while a
+ * {@link #look} into {@code pg_locks} shows its own mark on all connected nodes of the namespace.
+ *
+ * <p>For example, with a lease of 10 s, A has a reserved run, and B loses its rights on the table. B notices that at 0 s, and gives up its
+ * mark. A looks every 2 s, so by 2 s it stops relying on its reservation. If A has no lock, it also stops its run, which takes up to 4 s.
+ * Meanwhile B must not take the key for free just because it can't read the record, so all its reads fail for one settle, until 12.5 s.
+ *
+ * <p>These invariants hold:
+ *
+ * <ul>
+ *   <li>A read succeeds only if the tables that it finds are those of the node's mark. A node without a mark finds no reservation.
+ *   <li>After its mark was lost or changed, a node fails each read, and so starts no child, until one session has been connected for a
+ *       whole settle. During that time, its looks also list the node itself, so it reserves nothing.
+ *   <li>If it is unknown whether the mark was taken or given back, the session ends.
+ * </ul>
+ *
+ * <p>Only the session's thread uses this class.
  */
 public final class ReservationMark {
     private static final System.Logger LOG = System.getLogger("dev.highlander.postgres");
@@ -31,10 +48,10 @@ public final class ReservationMark {
                     + " the other nodes must have noticed that.",
             "Wait for up to three leases. Its log names any right that is missing.");
 
-    /** The longest wait for a locked table. Checks and releases wait behind it. */
+    /** The longest wait for a locked table. It is short, because the checks and releases of all keys use the same connection. */
     private static final long LOCK_MILLIS = 100;
 
-    /** Reads {@code pg_locks} only once, so that it sees both locks of a node at the same moment. */
+    /** Finds sessions that hold the namespace's lease lock without the mark. It reads {@code pg_locks} once, to see both at the same moment. */
     private static final String UNMARKED = "select n.pid, coalesce(a.application_name, '') from (select l.pid"
             + " from pg_locks l where l.locktype = 'advisory' and l.granted and l.mode = 'ShareLock' and l.objsubid = 2"
             + " and l.database = (select oid from pg_database where datname = current_database()) group by l.pid"
@@ -53,13 +70,13 @@ public final class ReservationMark {
     private boolean hasRights;
 
     private @Nullable LockId held;
-    /** Whether the mark was lost or changed, and no session has shown that for a whole settle. */
+    /** Whether the mark was lost or changed, and the other nodes have not yet had a whole settle to notice that. */
     private boolean settles;
 
     private long missingSince;
     private @Nullable Problem logged;
 
-    /** {@code digest} gets the mark's lock, or no lock, whenever that may have changed. */
+    /** {@code digest} is told which lock the mark is, if any, because the session's checks compare all its locks with those that it expects. */
     ReservationMark(SessionSettings settings, Time time, Supplier<Lease> longestLease, Consumer<List<LockId>> digest) {
         this.settings = settings;
         this.time = time;
@@ -69,7 +86,7 @@ public final class ReservationMark {
         this.tables = new ReservationTables(settings, lockMillis);
     }
 
-    /** Prepares {@link #take(Connection, Batch)}, whose batch must not fail for the lack of a right. */
+    /** Finds out whether the login may use the tables. Call this before {@link #take(Connection, Batch)}, whose batch must not fail. */
     void checkRights(Batch batch) {
         hasRights = false;
         tables.search(batch, settings.lockMillis(), () -> hasRights = tables.mark() != null);
@@ -88,7 +105,7 @@ public final class ReservationMark {
         }
     }
 
-    /** The pool's role may have the rights that the login lacks. */
+    /** Searches the tables again, because a connection pool may switch to a role that has the rights which the login lacks. */
     private @Nullable LockId markOfPool(Connection on) throws SQLException {
         try {
             tables.search(on);
@@ -131,7 +148,7 @@ public final class ReservationMark {
         }
     }
 
-    /** Follows new tables and changed rights, so that the settle after a loss is usually over before the next handover. */
+    /** Adapts the mark to new tables and changed rights. This happens regularly, so that the settle after a change rarely delays a takeover. */
     void review(Connection on) throws SQLException {
         endSettleIfDue();
         try {
@@ -171,7 +188,7 @@ public final class ReservationMark {
         }
     }
 
-    /** After a failure, the session must end. */
+    /** Takes the mark or gives it back. After a failure it is unknown whether the session has the mark, so the session must end. */
     private static boolean execute(Connection on, String sql, LockId mark) throws SQLException {
         try {
             return Query.all(on, sql, List.of(mark.classId(), mark.objId()), row -> row.getBoolean(1))
@@ -188,7 +205,10 @@ public final class ReservationMark {
         }
     }
 
-    /** Ends the session as a broken connection does, which lets the node take its keys back. A wrong digest would stop their children. */
+    /**
+     * Turns an error into that of a broken connection, so that the node reconnects and takes its keys back. If the session went on, its next
+     * check could find other locks than expected, and that would stop all its children.
+     */
     private static SQLException uncertain(SQLException e) {
         return Problems.isOfConnection(e) ? e : new SQLException(e.getMessage(), "08000", e);
     }
@@ -234,7 +254,10 @@ public final class ReservationMark {
     /** The names of the namespace's nodes that lack {@code mark}, by their backends. */
     public record Look(LockId mark, Map<Integer, String> unmarked) {}
 
-    /** Compares all marks with this node's own. A node without one finds itself, and all others that may not use every table. */
+    /**
+     * Lists the connected nodes whose mark differs from this node's. If this node has no mark, it compares them with the mark of a node that may
+     * use all tables, so it lists itself too.
+     */
     public Look look(Connection on, boolean reviewsFirst) throws SQLException {
         if (reviewsFirst) {
             review(on);
