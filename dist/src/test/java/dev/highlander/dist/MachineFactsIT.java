@@ -73,6 +73,17 @@ class MachineFactsIT {
         assertThat(ended.out()).as(ended.err()).isEqualTo(" dc 0a\n");
     }
 
+    @Test
+    void a_hook_that_the_locale_would_change_is_refused() throws Exception {
+        machine.write("/etc/hook", "rw-------", "on-change=echo €*\n");
+
+        Ended ended = machine.run(
+                "LANG=de_DE.ISO-8859-1 highlander run --config /etc/hook --locks file:/tmp/locks --key k -- ls");
+
+        assertThat(ended.status()).as(ended.err()).isEqualTo(64);
+        assertThat(ended.err()).contains("on-change", "LC_ALL");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"LANG=de_DE.ISO-8859-1", "LANG=C.UTF-8 LC_TIME=nl_NL.UTF-8"})
     void no_locale_changes_a_command_a_hook_a_path_or_a_variable(String locale) throws Exception {

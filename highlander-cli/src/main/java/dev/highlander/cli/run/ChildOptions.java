@@ -265,6 +265,11 @@ public final class ChildOptions implements Settings.Aware {
      */
     public Launch launch(List<String> words, Map<String, String> environment) {
         check();
+        // The configuration file is in UTF-8, and Java writes ? for a character that the locale lacks.
+        if (!meaning().stream().allMatch(Inherited.ofSystem().newEncoder()::canEncode)) {
+            throw FailedException.usage("The value of on-change or ready-when has a character that this locale lacks."
+                    + " Set LC_ALL to an installed locale such as C.UTF-8.");
+        }
         Set<String> withheld = new TreeSet<>(settings.variables());
         if (hideCredentials) {
             withheld.addAll(CREDENTIALS);

@@ -45,8 +45,8 @@ record Inherited(Set<String> withheld) implements Surroundings {
         };
     }
 
-    /** The charset in which Java writes the environment of a process. */
-    private static Charset ofSystem() {
+    /** The charset in which Java writes the arguments and the environment of a process. */
+    static Charset ofSystem() {
         return Charset.forName(System.getProperty("native.encoding", "UTF-8"));
     }
 
