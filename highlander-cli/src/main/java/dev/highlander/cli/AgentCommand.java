@@ -9,7 +9,7 @@ import dev.highlander.cli.agent.OutputLog;
 import dev.highlander.cli.guard.AgentGuards;
 import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
-import dev.highlander.cli.jobfile.CronMachine;
+import dev.highlander.cli.jobfile.CronSurroundings;
 import dev.highlander.cli.jobfile.CrontabImport;
 import dev.highlander.cli.jobfile.JobFile;
 import dev.highlander.cli.jobfile.NextTicks;
@@ -138,7 +138,7 @@ final class AgentCommand extends PlaceCommand {
 
     private int imported(Path crontab, Account account) {
         Host host = new Host(account, Lease.DEFAULT, environment);
-        CronMachine machine = CronMachine.read(Path.of("/"), environment, account.name(), host::lacksHome);
+        CronSurroundings machine = CronSurroundings.read(Path.of("/"), environment, account.name(), host::lacksHome);
         CrontabImport result = importing.convert(crontab, machine, error -> tell("ERROR", error));
         result.remarks().forEach(remark -> tell("WARN", remark));
         if (result.yaml().isEmpty()) {

@@ -1,7 +1,7 @@
 package dev.highlander.cli;
 
 import dev.highlander.cli.input.FailedException;
-import dev.highlander.cli.jobfile.CronMachine;
+import dev.highlander.cli.jobfile.CronSurroundings;
 import dev.highlander.cli.jobfile.CrontabImport;
 import dev.highlander.cli.jobfile.JobFile;
 import dev.highlander.lock.Key;
@@ -51,7 +51,7 @@ final class ImportOptions {
     private @Nullable Key sameMachine;
 
     /** {@code report} gets the errors of the earlier job file. */
-    CrontabImport convert(Path crontab, CronMachine machine, Consumer<String> report) {
+    CrontabImport convert(Path crontab, CronSurroundings machine, Consumer<String> report) {
         Optional<JobFile> earlier = Optional.ofNullable(namesFrom).map(path -> JobFile.read(path, false));
         List<String> errors = earlier.map(JobFile::errors).orElse(List.of());
         errors.forEach(report);

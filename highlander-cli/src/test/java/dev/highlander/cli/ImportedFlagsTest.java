@@ -2,7 +2,7 @@ package dev.highlander.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.cli.jobfile.CronMachine;
+import dev.highlander.cli.jobfile.CronSurroundings;
 import dev.highlander.cli.jobfile.CrontabImport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,7 +32,7 @@ class ImportedFlagsTest {
                         Optional.of("app"),
                         Optional.empty(),
                         CrontabImport.Names.NONE,
-                        CronMachine.read(directory, Map.of(), "app", user -> false))
+                        CronSurroundings.read(directory, Map.of(), "app", user -> false))
                 .yaml();
 
         assertThat(yaml.lines().filter(line -> line.contains("shell: ")))

@@ -68,7 +68,7 @@ public record CrontabImport(String yaml, List<String> remarks) {
      * @throws FailedException if the file can't be read
      */
     public static CrontabImport of(
-            Path file, Optional<String> user, Optional<Format> format, Names names, CronMachine machine) {
+            Path file, Optional<String> user, Optional<Format> format, Names names, CronSurroundings machine) {
         Path source = file.toString().equals("-") ? Path.of("/dev/stdin") : file;
         String name = source.toString().equals("/dev/stdin") ? UNNAMED : file.toString();
         String path = source.toAbsolutePath().normalize().toString();

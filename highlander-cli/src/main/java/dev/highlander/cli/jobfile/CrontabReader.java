@@ -59,7 +59,7 @@ final class CrontabReader {
 
     private final String file;
     private final String user;
-    private final CronMachine machine;
+    private final CronSurroundings machine;
 
     private final Map<String, String> variables = new LinkedHashMap<>();
     private final List<String> comments = new ArrayList<>();
@@ -69,7 +69,7 @@ final class CrontabReader {
     /** The recipients of the next lines; absent before the first {@code MAILTO}, and blank for none. */
     private Optional<String> mailTo = Optional.empty();
 
-    CrontabReader(String file, String user, CronMachine machine) {
+    CrontabReader(String file, String user, CronSurroundings machine) {
         this.file = file;
         this.user = user;
         this.machine = machine;

@@ -12,7 +12,7 @@
  * </ol>
  *
  * <p>{@code Errors} collects the mistakes, so that the user sees several at once. For an import, {@code CrontabReader}
- * turns each {@code CronLine} into an {@code ImportedJob}, and adds what cron takes from the {@code CronMachine}.
+ * turns each {@code CronLine} into an {@code ImportedJob}, and adds what cron takes from the {@code CronSurroundings}.
  */
 @NullMarked
 package dev.highlander.cli.jobfile;

@@ -30,13 +30,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CrontabImportTest {
-    private static final CronMachine WITHOUT_MAIL = machine(false, Set.of());
+    private static final CronSurroundings WITHOUT_MAIL = machine(false, Set.of());
 
     @TempDir
     private Path directory;
 
-    private static CronMachine machine(boolean canMail, Set<String> otherVariables) {
-        return new CronMachine(
+    private static CronSurroundings machine(boolean canMail, Set<String> otherVariables) {
+        return new CronSurroundings(
                 Optional.of(ZoneId.of("Asia/Tokyo")),
                 Map.of("LANG", "ja_JP.UTF-8"),
                 otherVariables,
@@ -46,7 +46,7 @@ class CrontabImportTest {
                 "homeless"::equals);
     }
 
-    private static CrontabImport convert(CronMachine machine, String crontab) {
+    private static CrontabImport convert(CronSurroundings machine, String crontab) {
         return new CrontabReader("crontab", "app", machine).read(crontab.getBytes(UTF_8), Optional.empty(), Names.NONE);
     }
 

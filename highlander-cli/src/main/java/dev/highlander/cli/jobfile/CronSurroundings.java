@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * @param user the present user
  * @param lacksHome whether a user is known to have no home that it may enter
  */
-public record CronMachine(
+public record CronSurroundings(
         Optional<ZoneId> zone,
         Map<String, String> locale,
         Set<String> otherVariables,
@@ -43,18 +43,18 @@ public record CronMachine(
     private static final Pattern VARIABLE = Pattern.compile("\\s*(?:export\\s+)?(\\w+)=[\"']?([^\"'#]*)");
 
     /** Reads the files below {@code root}. */
-    public static CronMachine read(
+    public static CronSurroundings read(
             Path root, Map<String, String> environment, String user, Predicate<String> lacksHome) {
         Map<String, String> locale = new TreeMap<>(Map.of("LANG", "C")); // or a job would inherit the agent's
         Map<String, String> others = new TreeMap<>();
         VARIABLES.stream()
                 .map(root::resolve)
-                .flatMap(CronMachine::lines)
+                .flatMap(CronSurroundings::lines)
                 .map(VARIABLE::matcher)
                 .filter(Matcher::lookingAt)
                 .forEach(found -> (found.group(1).matches("LANG|LANGUAGE|LC_[A-Z]+") ? locale : others)
                         .put(found.group(1), found.group(2).strip()));
-        return new CronMachine(
+        return new CronSurroundings(
                 MachineZone.find(environment, root),
                 locale,
                 others.keySet(),
@@ -71,7 +71,7 @@ public record CronMachine(
         } catch (IOException e) {
             // The folder is optional.
         }
-        return files.stream().flatMap(CronMachine::lines).anyMatch(line -> !line.matches("\\s*(#.*)?"));
+        return files.stream().flatMap(CronSurroundings::lines).anyMatch(line -> !line.matches("\\s*(#.*)?"));
     }
 
     private static Stream<String> lines(Path file) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @DisabledOnOs(OS.WINDOWS)
-class CronMachineTest {
+class CronSurroundingsTest {
     @TempDir
     private Path root;
 
@@ -24,8 +24,8 @@ class CronMachineTest {
         return Files.writeString(root.resolve(path), text);
     }
 
-    private CronMachine read(Map<String, String> environment) {
-        return CronMachine.read(root, environment, "app", user -> false);
+    private CronSurroundings read(Map<String, String> environment) {
+        return CronSurroundings.read(root, environment, "app", user -> false);
     }
 
     private String zone(Map<String, String> environment) {
