@@ -2,7 +2,7 @@ package dev.highlander.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.cli.jobfile.CronMachine;
+import dev.highlander.cli.jobfile.CronSurroundings;
 import dev.highlander.cli.jobfile.CrontabImport;
 import dev.highlander.cli.jobfile.JobFile;
 import java.io.IOException;
@@ -59,7 +59,7 @@ class ConfigurationsTest {
                         Optional.of("app"),
                         Optional.empty(),
                         CrontabImport.Names.NONE,
-                        CronMachine.read(directory, Map.of(), "app", user -> false));
+                        CronSurroundings.read(directory, Map.of(), "app", user -> false));
                 findings.addAll(
                         imported.yaml().isEmpty()
                                 ? List.of(crontab + ": " + imported.remarks())
