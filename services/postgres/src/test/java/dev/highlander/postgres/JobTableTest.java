@@ -11,6 +11,7 @@ import dev.highlander.Singleton;
 import dev.highlander.WhenStuck;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.internal.access.OptionalRecords;
+import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Condition.Problem;
@@ -203,6 +204,29 @@ final class JobTableTest {
 
         database.execute("revoke update on newer.highlander_jobs from " + database.role);
         assertThat(ready(node()).jobRecords().absence()).isPresent();
+    }
+
+    @Test
+    void once_a_row_was_locked_no_write_waits_long_for_a_lock() throws Exception {
+        create("public", database.role);
+        PostgresLocks locks = ready(node());
+        JobRecords records = locks.jobRecords();
+        assertThat(records.replace(ID, "", "one")).isTrue();
+        database.execute("create function waits() returns trigger language plpgsql as $$ begin"
+                + " new.record = current_setting('lock_timeout'); return new; end $$;"
+                + " create trigger waits before insert on highlander_jobs for each row execute function waits()");
+        String job = UUID.randomUUID().toString();
+        String key = UUID.randomUUID().toString();
+
+        database.execute("begin; select from highlander_jobs for update");
+        assertThatThrownBy(() -> records.replace(ID, "one", "two")).hasMessageContaining("[LEDGER_LOCKED]");
+        assertThat(records.replace(job, "", "any")).isTrue();
+        assertThat(ReservationShelf.of(locks).orElseThrow().replace(key, "", "any"))
+                .isTrue();
+        database.execute("commit");
+
+        assertThat(database.ask("select record from highlander_jobs where record <> 'one'"))
+                .containsExactly("10ms", "10ms");
     }
 
     @Test

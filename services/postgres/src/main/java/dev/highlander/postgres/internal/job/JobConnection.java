@@ -43,6 +43,8 @@ public final class JobConnection implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static final String READ_ONLY = "25006";
+    private static final String LOCK_TIMEOUT = "55P03";
+    private static final long BRIEF_LOCK_MILLIS = 10;
 
     /** Leaves a session behind a pooler alone, because the settings might reach other clients. */
     private static final String SET = "select set_config(s.name, w.value, false) from unnest(?::text[], ?::text[])"
@@ -66,6 +68,8 @@ public final class JobConnection implements AutoCloseable {
 
     private long session;
     private int backend;
+    /** The time until which records count as locked. Only the thread of this connection uses it. */
+    private long lockedUntil = System.nanoTime();
 
     /** Statements that may be sent again. {@code again} says that an earlier attempt may have had its effect. */
     interface Work<T> {
@@ -106,6 +110,14 @@ public final class JobConnection implements AutoCloseable {
     /** How long a statement may wait for another session's lock. */
     long lockMillis() {
         return limits.replyLimit() / 2_000_000;
+    }
+
+    /**
+     * Like {@link #lockMillis}, for the write of one record. All jobs of the node wait behind such a write, so once a statement has timed
+     * out, the others hardly wait for a lock. Otherwise twenty locked rows would keep this connection busy for 30 s in each round.
+     */
+    long recordLockMillis() {
+        return System.nanoTime() - lockedUntil < 0 ? BRIEF_LOCK_MILLIS : lockMillis();
     }
 
     /** Whether this connection is still wanted, and has never worked. */
@@ -182,6 +194,8 @@ public final class JobConnection implements AutoCloseable {
         } catch (RefusedException e) {
             if (e.getCause() instanceof SQLException cause && READ_ONLY.equals(cause.getSQLState())) {
                 drop(); // the server may have been replaced
+            } else if (e.getCause() instanceof SQLException cause && LOCK_TIMEOUT.equals(cause.getSQLState())) {
+                lockedUntil = System.nanoTime() + limits.nanos();
             }
             throw e;
         } catch (SQLException e) {

@@ -227,8 +227,14 @@ public final class PostgresJobRecords
     @Override
     public boolean replace(String id, String expected, String text) {
         NoteBoard.check(id, text);
-        return ask((on, again) ->
-                certain(jobs.useTexts(on, suffix, WRITE, rows -> rows.replace(id, expected, text)), again));
+        return ask((on, again) -> certain(
+                jobs.useTexts(
+                        on,
+                        suffix,
+                        WRITE,
+                        rows -> rows.waitingAtMost(connection.recordLockMillis())
+                                .replace(id, expected, text)),
+                again));
     }
 
     @Override

@@ -43,8 +43,9 @@ public final class PostgresReservations implements ReservationShelf {
     PostgresReservations(PostgresSession session, SessionSettings settings, @Nullable JobConnection records) {
         this.session = session;
         this.stopsOnOutage = settings.stopsOnOutage();
-        this.writer =
-                records == null ? null : new Writer(records, new ReservationTables(settings, records.lockMillis()));
+        this.writer = records == null
+                ? null
+                : new Writer(records, new ReservationTables(settings, records.lockMillis(), records::recordLockMillis));
     }
 
     /** Like {@link JobRecords#none}, for a node that still obeys reservations. */

@@ -83,7 +83,7 @@ public final class ReservationMark {
         this.longestLease = longestLease;
         this.digest = digest;
         this.lockMillis = Math.min(LOCK_MILLIS, settings.lockMillis() / 2);
-        this.tables = new ReservationTables(settings, lockMillis);
+        this.tables = new ReservationTables(settings, lockMillis, () -> lockMillis);
     }
 
     /** Finds out whether the login may use the tables. Call this before {@link #take(Connection, Batch)}, whose batch must not fail. */

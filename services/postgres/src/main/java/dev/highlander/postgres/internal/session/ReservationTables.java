@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,7 @@ public final class ReservationTables {
     private final String namespace;
     private final PoolRights pool;
     private final long lockMillis;
+    private final LongSupplier writeLockMillis;
 
     /** The schemas that have a usable table, the oldest table first. */
     private List<String> schemas = List.of();
@@ -50,7 +52,7 @@ public final class ReservationTables {
     private @Nullable LockId mark;
     private String read;
 
-    public ReservationTables(SessionSettings settings, long lockMillis) {
+    public ReservationTables(SessionSettings settings, long lockMillis, LongSupplier writeLockMillis) {
         String besideLedger = " and exists (select from pg_class l where l.relnamespace = n.oid and l.relname = '"
                 + LedgerTable.nameOf(settings.namespace()) + "')";
         this.search = "select n.nspname, " + USABLE + " as usable from pg_class c"
@@ -63,6 +65,7 @@ public final class ReservationTables {
         this.namespace = hash + TextRows.OF_KEYS;
         this.pool = settings.pool();
         this.lockMillis = lockMillis;
+        this.writeLockMillis = writeLockMillis;
         this.read = statementsOfRead();
     }
 
@@ -221,7 +224,8 @@ public final class ReservationTables {
             if (isUpdate && schemas.size() == 1 && mark != null && accepts.test(mark)) {
                 LedgerTable table = SideTables.JOBS.in(schemas.get(0));
                 try {
-                    boolean isWritten = new TextRows(on, table.sql(), "record", namespace, lockMillis, isDurable)
+                    boolean isWritten = new TextRows(
+                                    on, table.sql(), "record", namespace, writeLockMillis.getAsLong(), isDurable)
                             .updateIf(id, expected, text, findsAgain(), on.createArrayOf("text", found.toArray()));
                     if (isWritten || !findsOthers(on)) {
                         return isWritten;
@@ -263,7 +267,7 @@ public final class ReservationTables {
         }
         LedgerTable table = SideTables.JOBS.in(schemas.size() == 1 ? schemas.get(0) : schemaFor(on, id));
         try {
-            return new TextRows(on, table.sql(), "record", namespace, lockMillis, isDurable)
+            return new TextRows(on, table.sql(), "record", namespace, writeLockMillis.getAsLong(), isDurable)
                     .replace(id, expected, text);
         } catch (SQLException e) {
             throw TableAccess.explain(on, table, e, TableAccess.WRITE);

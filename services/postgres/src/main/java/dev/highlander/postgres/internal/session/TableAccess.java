@@ -135,7 +135,10 @@ public record TableAccess(
         return new Problem(
                 "LEDGER_LOCKED",
                 "The table " + table + " is locked by "
-                        + (blockers.isEmpty() ? "another session" : String.join(" and ", blockers)) + ".",
-                "End what has locked it, such as VACUUM FULL or ALTER TABLE, or what that itself waits for.");
+                        + (blockers.isEmpty()
+                                ? "another session, as a whole or in some rows"
+                                : String.join(" and ", blockers))
+                        + ".",
+                "End what has locked it, such as an open transaction or VACUUM FULL, or what that itself waits for.");
     }
 }

@@ -30,6 +30,10 @@ public record TextRows(
         this(connection, table, column, namespace, lockMillis, true);
     }
 
+    public TextRows waitingAtMost(long millis) {
+        return new TextRows(connection, table, column, namespace, millis, isDurable);
+    }
+
     public Map<String, String> all() throws SQLException {
         return select("", List.of(namespace));
     }
