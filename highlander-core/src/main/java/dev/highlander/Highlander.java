@@ -64,7 +64,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs each child on one node at a time, among all processes that share a lock service.
+ * Runs a loop, a scheduled job or a service on one node at a time, and starts it on another node if that one fails. <b>To keep two copies
+ * from running, Highlander halts your JVM if a task ignores its interrupt while another node is about to take over.</b>
  *
  * <pre>{@code
  * try (Highlander highlander = Highlander.connect(url)) {
@@ -73,20 +74,58 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
+ * <p>Run the same code in each of your processes, the <em>nodes</em>. They agree through a <em>lock service</em>, such as your database, on
+ * which node holds each <em>key</em>, such as {@code mail-relay}. Only that node runs the key's work, which this API calls the
+ * <em>child</em>. One node's time as the holder is a {@linkplain Term term}.
+ *
+ * <p>The <em>lease</em> is how long a holder may go on without an answer from the lock service. The times on this page are for the default
+ * of 10 s, which {@link LockSettings#lease(Lease)} changes.
+ *
+ * <h2>What your task must do</h2>
+ *
+ * <ul>
+ *   <li><b>End within 3 s of an interrupt.</b> A node that loses its key interrupts the task. If the task still runs 3 s later, Highlander
+ *       halts the JVM, because Java can't kill a thread. An outage of the lock service can cause this, and a read from a socket ignores
+ *       interrupts: see {@link Term#onStop} and {@link #whenStuck}.
+ *   <li><b>Call {@link Term#ensureHeld()} right before each step that two nodes must not both take.</b> A frozen process can wake up after
+ *       another node has taken over, and that call then throws.
+ *   <li><b>Be safe to repeat.</b> A node can crash after it has sent a mail and before it has noted that.
+ * </ul>
+ *
+ * <h2>How long a takeover takes</h2>
+ *
+ * <ul>
+ *   <li>After an orderly stop, as in a deployment, the next node starts within about a second.
+ *   <li>After a process is killed, the next node starts within 14 s. If the holder's machine is powered off, frozen or cut off, that takes
+ *       about 15 s, and on Postgres up to 27 s.
+ *   <li><b>After a crash during a job's run, the key waits about four minutes.</b> On Linux, restarting the crashed process on the same
+ *       machine or in the same pod ends that wait. {@link #outlast} has the reason, and changes the time.
+ *   <li>The very first start waits 12.5 s, because an earlier copy might still be running somewhere. Lock files never wait.
+ * </ul>
+ *
+ * <h2>Settings return a copy</h2>
+ *
+ * <p>A {@code Highlander} is immutable and safe for use by many threads; make one for each lock service. Each setting returns a changed
+ * copy that shares the connection, and applies only to what you start from that copy:
+ *
+ * <pre>{@code
+ * highlander.outlast(Duration.ofMinutes(10));               // does nothing, because the copy is dropped
+ * highlander.outlast(Duration.ofMinutes(10)).schedule(job); // applies to this job
+ * }</pre>
+ *
+ * <h2>The methods by purpose</h2>
+ *
  * <ul>
  *   <li><b>Connect</b> by {@link #connect(String)}, or use your own locks by {@link #with(Locks)}. {@link #close} stops everything.
- *   <li><b>Run</b> a loop by {@link #run}, and a job by {@link #schedule(String, Schedule, JobTask) schedule}. For more control, make a spec
- *       by {@link #task}, {@link #child}, {@link #tree} or {@link #jobs(String, JobSpec, JobSpec...) jobs}. These four start nothing: give
- *       the spec to {@link #start(ChildSpec) start}, or to {@link #wrap(ChildSpec) wrap} for a supervisor of yours.
+ *   <li><b>Run</b> a loop by {@link #run}, and a job by {@link #schedule(String, Schedule, JobTask) schedule}. For more control, make a
+ *       spec by {@link #task}, {@link #child}, {@link #tree} or {@link #jobs(String, JobSpec, JobSpec...) jobs}. These four start nothing:
+ *       give the spec to {@link #start(ChildSpec) start}, or to {@link #wrap(ChildSpec) wrap} for a supervisor of yours.
  *   <li><b>Configure</b> the singletons before you start them, for example by {@link #backoff}, {@link #outlast}, {@link #listener} or
  *       {@link #preferredNodes}.
  *   <li><b>Inspect</b> this node by {@link #singletons} and {@link #jobs()}, and all nodes by {@link #status}, {@link #history} and
  *       {@link #locate(String) locate}.
  *   <li><b>Operate</b> by {@link #request}, which drains a node, pauses or moves a key, and starts or stops a run.
  * </ul>
- *
- * <p>Immutable and safe for use by many threads; make one for each lock service. Methods that change a setting, such as
- * {@link #backoff}, return a changed copy.
  */
 public final class Highlander implements AutoCloseable {
     /** The shortest lease for which {@link WhenStuck#HALT} is accepted: halting a JVM can itself take seconds. */
@@ -162,14 +201,19 @@ public final class Highlander implements AutoCloseable {
         return connect(LockSettings.of(url));
     }
 
-    /** Like {@link #connect(String)}, but with a namespace, a lease or other settings. */
+    /**
+     * Connects to a lock service with a namespace, a node name, a lease or other settings. Returns at once, even if the service is
+     * unreachable. {@link #connect(String)} lists the URLs.
+     *
+     * @throws IllegalArgumentException if the URL is wrong, or if the class path has no lock service for it
+     */
     public static Highlander connect(LockSettings settings) {
         Objects.requireNonNull(settings, "settings");
         Locks locks = LockServices.of(Context.PLAIN).find(settings).open(settings);
         return with(locks).with(changed -> changed.ownsLocks = true);
     }
 
-    /** Uses locks that you have opened. You must close them yourself. */
+    /** Uses a lock service that you have opened. {@link #close()} leaves it open, so you must close it yourself. */
     public static Highlander with(Locks locks) {
         Objects.requireNonNull(locks, "locks");
         return new Highlander(locks, new Settings(), new NodeRuntime(locks, LOG, NotHeldException::new));
@@ -182,11 +226,14 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Closes all {@link #singletons()} and waits for their children. Then closes the locks, if {@link #connect} has opened them.
-     * Idempotent. If a child or a listener calls this, the method starts closing and does not wait. Close a supervisor with
-     * {@linkplain #wrap wrapped} children first, or the supervisor will try to restart them.
+     * Stops all {@link #singletons()}, including those of the copies of this object, and waits for their children to end. Then closes the
+     * connection to the lock service, if {@link #connect(String) connect} has opened it. Idempotent.
      *
-     * @throws StuckChildException if a child ignores its kill: its key is not released
+     * <p>If a child or a listener calls this, the method starts closing and does not wait. Close a supervisor with
+     * {@linkplain #wrap(ChildSpec) wrapped} children first, or the supervisor will try to restart them.
+     *
+     * @throws StuckChildException if a child still runs after its grace, the time that it has for an orderly stop, and ignores being
+     *     killed. Its key is not released
      */
     @Override
     public void close() {
@@ -218,12 +265,26 @@ public final class Highlander implements AutoCloseable {
     // Run.
 
     /**
-     * Runs {@code task} on one node at a time, under {@code key}. Returns at once. The task runs here when this node is granted the
-     * key, and should end when it is interrupted.
+     * Runs a loop on one node at a time. <b>If this node loses the key and {@code task} does not end within 3 s of its interrupt,
+     * Highlander {@linkplain #whenStuck halts the JVM}.</b>
      *
-     * <p>This is short for {@code start(task(key, task))}, so the task is restarted whether it fails or returns. Use
-     * {@link #start} for a child with settings of its own.
+     * <pre>{@code
+     * highlander.run("mail-relay", term -> {
+     *     while (true) {
+     *         Mail mail = outbox.take(); // throws InterruptedException, which ends the loop
+     *         term.ensureHeld();
+     *         send(mail);
+     *     }
+     * });
+     * }</pre>
      *
+     * <p>This method returns at once on every node. The task starts on a thread of its own when this node gets {@code key}. An outage of
+     * the lock service of more than 3 s may stop it. If the holder is killed, another node starts the task within 14 s.
+     *
+     * <p><b>The task is started again whether it throws or returns,</b> here or on another node. This method is short for
+     * {@code start(task(key, task))}; use that form to change the restart or other settings of the {@link ChildSpec}.
+     *
+     * @throws IllegalArgumentException if the lease is too short for {@link WhenStuck#HALT}
      * @throws IllegalStateException if the lock service is closed
      */
     public Singleton run(String key, TermTask task) {
@@ -231,37 +292,57 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Runs {@code task} at each tick of {@code schedule}, on one node at a time. Returns at once. The key is {@code name}.
+     * Runs a job on a schedule, on one node at a time. <b>If this node loses the key and a run does not end within 3 s of its interrupt,
+     * Highlander {@linkplain #whenStuck halts the JVM}.</b>
      *
      * <pre>{@code
      * highlander.schedule("report", Schedule.cron("30 2 * * *", zone), run -> report(run.tick()));
      * }</pre>
      *
-     * <p>Each tick is recorded before it begins, so it begins at most once. The latest tick that was due during a handover or a
-     * takeover runs late, if there is proof that it never began. {@link #jobs()} tells what has run.
+     * <p>This method returns at once on every node. The key is {@code name}. Each time at which the job is due is a <em>tick</em>. A tick
+     * is recorded before it begins, so it begins at most once among all nodes. The latest tick that was due while the key changed hands
+     * runs late, if there is proof that it never began. {@link #jobs()} tells what has run.
      *
+     * <p>A run goes on through an outage of the lock service of up to three minutes. In return, <b>the key waits about four minutes if its
+     * node crashes during a run</b>, unless a restart of that process ends the wait: see {@link #outlast}. A run that fails or dies with
+     * its node is repeated only with {@link JobSpec#retries(int)}.
+     *
+     * @throws IllegalArgumentException if the lease is too short for {@link WhenStuck#HALT}
      * @throws IllegalStateException if the lock service is closed
      */
     public Singleton schedule(String name, Schedule schedule, JobTask task) {
         return schedule(JobSpec.of(name, schedule, task));
     }
 
-    /** Like {@link #schedule(String, Schedule, JobTask)}, for a job with settings. This is short for {@code start(jobs(name, job))}. */
+    /**
+     * Runs a job with settings, such as a time limit or retries, on one node at a time. <b>A run that ignores its interrupt can halt the
+     * JVM, and a crash during a run holds up the key for minutes,</b> as {@link #schedule(String, Schedule, JobTask)} explains.
+     *
+     * <p>This method returns at once. The key is the job's name. To run several jobs under one key, use
+     * {@link #jobs(String, JobSpec, JobSpec...)}.
+     */
     public Singleton schedule(JobSpec job) {
         return start(jobs(Objects.requireNonNull(job, "job").name(), job));
     }
 
-    /** Runs {@code child} on one node at a time, under the key that is its id. */
+    /**
+     * Runs a task, a service or a supervision tree on one node at a time, with the id of {@code child} as the key. <b>If this node loses
+     * the key and the child does not stop within 3 s, Highlander {@linkplain #whenStuck halts the JVM}.</b> Returns at once;
+     * {@link #start(Key, ChildSpec)} describes the restarts.
+     */
     public Singleton start(ChildSpec child) {
         return start(keyOf(child), child);
     }
 
     /**
-     * Runs {@code child} on one node at a time, under {@code key}. Returns at once, even if the lock service is
-     * unreachable. The child runs here when this node is granted the key.
+     * Runs a task, a service or a supervision tree on one node at a time, under a key that may differ from its id. <b>If this node loses
+     * the key and the child does not stop within 3 s, Highlander {@linkplain #whenStuck halts the JVM},</b> whatever grace the spec allows
+     * for an orderly stop.
      *
-     * <p>A child that ends by itself is restarted as its spec says, after a wait in which any node may take over.
-     * Losses and outages do not count as failures, and never end the singleton.
+     * <p>This method returns at once, even if the lock service is unreachable. The child runs here when this node gets {@code key}.
+     *
+     * <p>A child that ends by itself is restarted as its spec says, after a {@linkplain #backoff wait} in which any node may take over. A
+     * lost key or an outage does not count as a failure, and never ends the singleton.
      *
      * @throws IllegalArgumentException if the lease is too short for {@link WhenStuck#HALT}
      * @throws IllegalStateException if the lock service is closed
@@ -278,18 +359,22 @@ public final class Highlander implements AutoCloseable {
         return opener(Closer.HOOK).open(key, child, restarts);
     }
 
-    /** Wraps {@code child} for a supervisor of yours, so that it runs on one node at a time. The child's id is the key. */
+    /**
+     * Returns a spec for a supervisor of yours that runs {@code child} on one node at a time, with the child's id as the key. Starts
+     * nothing. {@link #wrap(Key, ChildSpec)} describes the restarts and the halt of the JVM.
+     */
     @CheckReturnValue
     public ChildSpec wrap(ChildSpec child) {
         return wrap(keyOf(child), child);
     }
 
     /**
-     * Wraps {@code child} as a child for a supervisor of yours. The supervisor starts the wrapper on every node, and
-     * {@code child} runs on the node that holds {@code key}.
+     * Returns a spec for a supervisor of yours that runs {@code child} on one node at a time. The supervisor starts this wrapper on every
+     * node, and {@code child} runs on the node that holds {@code key}. <b>If that node loses the key and the child does not stop within 3
+     * s, Highlander {@linkplain #whenStuck halts the JVM}.</b>
      *
-     * <p>The wrapper ends when the child ends by itself, and the supervisor decides what follows.
-     * {@link #restartInPlace} and {@link #standAside} describe the exceptions.
+     * <p>The wrapper ends when the child ends by itself, and the supervisor decides what follows. {@link #restartInPlace} and
+     * {@link #standAside} describe the exceptions.
      *
      * @throws IllegalArgumentException if the lease is too short for {@link WhenStuck#HALT}
      */
@@ -341,23 +426,29 @@ public final class Highlander implements AutoCloseable {
                 NoProgressException::new);
     }
 
-    /** Makes the spec of a loop or a job that is handed its term. */
+    /**
+     * Returns the spec of a task that receives its {@link Term}, runs on a thread of its own, and is stopped by an interrupt. Starts
+     * nothing: give the spec to {@link #start(ChildSpec)} or {@link #wrap(ChildSpec)}.
+     */
     @CheckReturnValue
     public ChildSpec task(String id, TermTask body) {
         Objects.requireNonNull(body, "body");
         return child(id, SpecFromTerm.task(id, body));
     }
 
-    /** Makes the spec of a child from a recipe of your own, which is handed the term. */
+    /**
+     * Returns the spec of a child that your own code starts, with the {@link Term} as its argument. Starts nothing: give the spec to
+     * {@link #start(ChildSpec)} or {@link #wrap(ChildSpec)}.
+     */
     @CheckReturnValue
-    public ChildSpec child(String id, TermStart recipe) {
-        Objects.requireNonNull(recipe, "recipe");
-        return ChildSpec.of(id, new StartWithTerm(id, recipe));
+    public ChildSpec child(String id, TermStart start) {
+        Objects.requireNonNull(start, "start");
+        return ChildSpec.of(id, new StartWithTerm(id, start));
     }
 
     /**
-     * Makes the spec of a supervision tree that is built from its term. The tree's stop has no time limit, unless the
-     * key is lost.
+     * Returns the spec of a supervision tree that is built from its {@link Term}, so that its tasks can use the token. Starts nothing: give
+     * the spec to {@link #start(ChildSpec)} or {@link #wrap(ChildSpec)}. The tree's stop has no time limit, unless the key is lost.
      */
     @CheckReturnValue
     public ChildSpec tree(String id, Function<? super Term, SupervisorSpec> tree) {
@@ -368,8 +459,9 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Makes the spec of a child that runs jobs, for jobs that share a key. Give it to {@link #start} or {@link #wrap}. Its grace is
-     * 30 seconds: an orderly stop waits that long before it interrupts a run.
+     * Returns the spec of several jobs that share a key, and so run on the same node. Starts nothing: give the spec to
+     * {@link #start(ChildSpec)} or {@link #wrap(ChildSpec)}. Its grace is 30 seconds: an orderly stop waits that long before it interrupts
+     * a run.
      *
      * @throws IllegalArgumentException if two jobs have the same name
      */
@@ -384,16 +476,26 @@ public final class Highlander implements AutoCloseable {
 
     // Configure.
 
-    /** Sets what happens to a child that ignores its kill while its key is lost. */
+    /**
+     * Returns a copy that halts the JVM, or only logs an error, if a child does not stop after this node has lost its key. <b>The default
+     * is {@link WhenStuck#HALT}:</b> Highlander writes a thread dump and ends the process with status {@value WhenStuck#EXIT_STATUS},
+     * without running shutdown hooks. With {@link WhenStuck#REPORT}, the process lives on, but two copies may run until the child ends.
+     *
+     * <p>The child has 30 % of the lease to stop, so 3 s by default. If the process was frozen until its lease was over, the child has only
+     * 50 ms. A slow stop halts nothing as long as this node holds the key, because no other node can start then.
+     *
+     * <p>The default is {@link WhenStuck#REPORT} for lock files, for a peer cluster without a quorum, and in a JVM that a debugger has
+     * launched.
+     */
     @CheckReturnValue
-    public Highlander whenStuck(WhenStuck what) {
-        Objects.requireNonNull(what, "what");
-        return with(changed -> changed.whenStuck = what);
+    public Highlander whenStuck(WhenStuck response) {
+        Objects.requireNonNull(response, "response");
+        return with(changed -> changed.whenStuck = response);
     }
 
     /**
-     * Sets the waits between the restarts of a {@linkplain #start started} child. The default is
-     * {@link Backoff#DEFAULT}.
+     * Returns a copy with other waits between the restarts of a {@linkplain #start(ChildSpec) started} child. The default is
+     * {@link Backoff#DEFAULT}, which grows from a second to a minute.
      */
     @CheckReturnValue
     public Highlander backoff(Backoff waits) {
@@ -402,29 +504,28 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Restarts a child at once on this node, up to {@code most} times within {@code window}. The node keeps the key and
-     * the token, and other nodes notice nothing. Without this setting, the node gives the key up when the child ends.
+     * Returns a copy that restarts a child at once on this node, up to {@code maxRestarts} times within {@code window}. The node keeps the
+     * key and the token, and other nodes notice nothing. Without this setting, the node gives the key up when the child ends.
      *
-     * <p>An end counts only if the child's spec asks for a restart. Losses, conflicts and outages never count.
-     * {@link #standAside} describes what follows one restart too many.
+     * <p>An end counts only if the child's spec asks for a restart. A lost key or an outage never counts. {@link #standAside} describes
+     * what happens when the limit is exceeded.
      *
-     * @throws IllegalArgumentException if {@code most} is negative, or {@code window} is zero, negative or longer than
-     *     a day
+     * @throws IllegalArgumentException if {@code maxRestarts} is negative, or {@code window} is zero, negative or longer than a day
      */
     @CheckReturnValue
-    public Highlander restartInPlace(int most, Duration window) {
+    public Highlander restartInPlace(int maxRestarts, Duration window) {
         Objects.requireNonNull(window, "window");
-        if (most < 0 || window.isNegative() || window.isZero() || window.compareTo(LONGEST) > 0) {
-            throw new IllegalArgumentException(most + " restarts in place in " + DurationText.of(window)
+        if (maxRestarts < 0 || window.isNegative() || window.isZero() || window.compareTo(LONGEST) > 0) {
+            throw new IllegalArgumentException(maxRestarts + " restarts in place in " + DurationText.of(window)
                     + " are out of range. Use zero or more, in more than zero and at most a day.");
         }
-        return with(changed ->
-                changed.intensity = new Intensity(most, window.toNanos(), true, changed.intensity.standAsideNanos()));
+        return with(changed -> changed.intensity =
+                new Intensity(maxRestarts, window.toNanos(), true, changed.intensity.standAsideNanos()));
     }
 
     /**
-     * Sets how long this node leaves the key to others when its child keeps ending here. The default is a minute; zero
-     * turns this off.
+     * Returns a copy that leaves the key to other nodes for {@code howLong} when its child keeps ending here, which is a <em>crash
+     * loop</em>. The default is a minute; zero turns this off.
      *
      * <p>A crash loop begins with:
      *
@@ -451,10 +552,23 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Sets how long an outage of the lock service may last before a job's run is stopped. The run reserves its key for that time, so
-     * after a crash during a run, the key waits 1.25 times as long. The default is three minutes, or the lease if that is longer.
+     * Returns a copy whose jobs go on running through an outage of the lock service of up to {@code outage}. <b>This object does not
+     * change, so a call whose result you drop has no effect.</b> The default is three minutes, or the lease if that is longer.
      *
-     * <p>With zero, runs reserve nothing, but this node still waits for the reservations of others. Singletons without jobs never reserve.
+     * <pre>{@code
+     * highlander.outlast(Duration.ofMinutes(10)).schedule(job);
+     * }</pre>
+     *
+     * <p>Each run <em>reserves</em> its key for that time in the lock service, and the next holder waits for the reservation. Other nodes
+     * can't tell a crash from an outage. So <b>after a crash during a run, the takeover takes 1.25 times {@code outage} longer</b>, which
+     * makes about four minutes by default. A crash between runs causes no such wait.
+     *
+     * <p>On Linux, restarting the crashed process on the same machine or in the same pod ends the wait, because the new process can prove
+     * that the old one is dead. The key still waits after a reboot, or if the pod is replaced.
+     *
+     * <p>With zero, runs reserve nothing, but this node still waits for the reservations of others. Loops and services never reserve.
+     * Neither do runs whose lock service can't store a reservation, such as a peer cluster or a Redis that is not durable. Without a
+     * reservation, an outage of more than 3 s may stop the work.
      *
      * @throws IllegalArgumentException unless {@code outage} is zero, or between the lease and a day
      */
@@ -466,7 +580,7 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Adds a listener. It gets every transition of every singleton that is opened afterwards, including wrapped ones.
+     * Returns a copy with one more listener. It is told of each change of state of the singletons that you start or wrap with that copy.
      */
     @CheckReturnValue
     public Highlander listener(SingletonListener listener) {
@@ -476,12 +590,11 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Sets the address at which other nodes can call this node, such as {@code http://10.0.0.5:8080}. {@link #locate}
-     * returns the address while a child runs here. A child can {@linkplain Term#publish publish} a different address
+     * Returns a copy that publishes the address at which other nodes can call this node, such as {@code http://10.0.0.5:8080}.
+     * {@link #locate(String)} finds the address while a child runs here. A child can {@linkplain Term#publish publish} a different address
      * for itself.
      *
-     * @param where an absolute URI of at most 500 characters. All nodes of the lock service can read it, so it must not
-     *     contain a password
+     * @param where an absolute URI of at most 500 characters. All nodes of the lock service can read it, so it must not contain a password
      * @throws IllegalArgumentException if the address breaks these rules
      */
     @CheckReturnValue
@@ -491,11 +604,11 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Labels this Kubernetes pod while a child runs here, so that a Service can select the holder. Works with every lock service,
-     * and needs highlander-kubernetes and the rights to list and patch pods. Use the returned copy for one key only.
+     * Returns a copy that labels this Kubernetes pod while a child runs here, so that a Service can select the holder. Works with every
+     * lock service, and needs highlander-kubernetes and the rights to list and patch pods. Use the copy for one key only.
      *
-     * <p>The removal begins with the child's stop, and never delays it. The release of the key waits for the removal, for a tenth of
-     * the lease at most. The next holder removes a label that was left behind. Failures are logged, retried and shown by
+     * <p>The removal of the label begins with the child's stop, and never delays it. The release of the key waits for the removal, for a
+     * tenth of the lease at most. The next holder removes a label that was left behind. Failures are logged, retried and shown by
      * {@link Singleton#labelProblem()}; the child runs anyway.
      *
      * @param label {@code name=value}, such as {@code runs-the-relay=yes}
@@ -506,7 +619,10 @@ public final class Highlander implements AutoCloseable {
         return podLabel(label, System.getenv());
     }
 
-    /** Like {@link #podLabel(String)}, but finds the pod by the given environment variables, such as {@code POD_NAME}. */
+    /**
+     * Returns a copy that {@linkplain #podLabel(String) labels a pod}, and finds that pod by the given variables, such as {@code POD_NAME},
+     * instead of this process's environment.
+     */
     @CheckReturnValue
     public Highlander podLabel(String label, Map<String, String> environment) {
         Objects.requireNonNull(label, "label");
@@ -518,8 +634,8 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Sets whether this node may run children. The default is true. A node that is not a candidate never claims a key, but
-     * still locates and shows its singletons.
+     * Returns a copy that may, or may not, run children on this node. The default is true. A node that is not a candidate never claims a
+     * key, but still locates and shows its singletons.
      */
     @CheckReturnValue
     public Highlander candidate(boolean mayRun) {
@@ -527,7 +643,7 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Names the nodes that should run the child. A preferred node gets the key if one claims it. Other nodes wait two
+     * Returns a copy that prefers the named nodes for its children. A preferred node gets a free key if one claims it. Other nodes wait two
      * seconds after their own start, so that preferred nodes can claim first. A running child stays where it is.
      *
      * <p>Give the same names on all nodes. A node without a name of its own goes by the name of its machine.
@@ -538,7 +654,8 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Names the nodes that should run the child only if no other node can. The rules of {@link #preferredNodes} apply.
+     * Returns a copy whose children run on the named nodes only if no other node can run them. As with {@link #preferredNodes}, give the
+     * same names on all nodes, and a running child stays where it is.
      */
     @CheckReturnValue
     public Highlander avoidedNodes(String... names) {
@@ -546,11 +663,12 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Makes singletons ignore all requests that the lock service has not stored. Storing a request takes a right on a table or a
-     * directory, whereas on Postgres every role that may connect can send one.
+     * Returns a copy whose singletons ignore each {@linkplain #request request} that the lock service has not stored. Use it to limit who
+     * can stop your work: storing a request needs a right on a table or a directory, whereas on Postgres every role that may connect can
+     * send one.
      *
-     * <p>Step-downs and moves are never stored, so they are refused. So are all drains and pauses on Postgres without a ledger,
-     * and in a peer cluster. {@link Singleton#stepDown} still works.
+     * <p>Step-downs and moves are never stored, so they are refused. So are all drains and pauses on Postgres without a ledger, and in a
+     * peer cluster. {@link Singleton#stepDown} still works.
      */
     @CheckReturnValue
     public Highlander storedRequestsOnly() {
@@ -558,8 +676,8 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Leaves out the JVM shutdown hook, for a framework that has its own order of closing. By default, the hook closes
-     * supervisors, then {@linkplain #start started} singletons, and then their locks.
+     * Returns a copy whose singletons are not closed by Highlander's JVM shutdown hook, for a framework that has its own order of closing.
+     * By default, the hook closes supervisors, then {@linkplain #start(ChildSpec) started} singletons, and then their locks.
      */
     @CheckReturnValue
     public Highlander withoutShutdownHook() {
@@ -604,7 +722,10 @@ public final class Highlander implements AutoCloseable {
         return OpenSingletons.find(key);
     }
 
-    /** Calls {@link #find(Key)} with {@code Key.of(key)}. A child's key is its id, unless another key was given. */
+    /**
+     * Finds the singleton with this name that is open in this JVM, by the rules of {@link #find(Key)}. The name is the key that was given
+     * to {@link #run}, the name of a job, or the id of a child that was started without a key.
+     */
     public static Optional<Singleton> find(String key) {
         return find(Key.of(key));
     }
@@ -619,7 +740,10 @@ public final class Highlander implements AutoCloseable {
         return runtime.locations().locate(Objects.requireNonNull(key, "key"));
     }
 
-    /** Calls {@link #locate(Key)} with {@code Key.of(key)}. A child's key is its id, unless another key was given. */
+    /**
+     * Finds the node that holds the key with this name, and follows the key from node to node until the locator is closed. Returns at once,
+     * like {@link #locate(Key)}. A child's key is its id, unless another key was given.
+     */
     public Locator locate(String key) {
         return locate(Key.of(key));
     }
@@ -656,7 +780,7 @@ public final class Highlander implements AutoCloseable {
         }
     }
 
-    /** The locks that this {@code Highlander} uses. */
+    /** Returns the lock service that this {@code Highlander} uses. {@link Locks#guarantee()} has its worst-case times of a takeover. */
     public Locks locks() {
         return locks;
     }
@@ -665,7 +789,7 @@ public final class Highlander implements AutoCloseable {
 
     /**
      * Sends an operator's request to the nodes, and waits for its effect. That usually takes a minute at most. A drain or a pause can
-     * take four, or more with a longer {@link #outlast}, if a silent node has a reserved run.
+     * take four minutes, or more with a longer {@link #outlast}, if a node that does not answer has reserved a key for a run.
      *
      * <pre>{@code
      * Receipt receipt = highlander.request(Request.drain("web-1"));
@@ -674,7 +798,7 @@ public final class Highlander implements AutoCloseable {
      * }
      * }</pre>
      *
-     * <p>A name that nobody knows is refused, unless the request is {@linkplain Request#force() forced}.
+     * <p>A request for an unknown node or key is refused, unless the request is {@linkplain Request#force() forced}.
      *
      * @throws LocksUnavailableException if the lock service can't be asked, or if this node may not store the request there
      * @throws UnsupportedOperationException if the lock service carries no {@linkplain Locks#messages() messages}

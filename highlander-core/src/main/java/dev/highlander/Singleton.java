@@ -15,30 +15,40 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
 /**
- * A child that runs on one node at a time, as this node sees it: running here, or standing by. Methods may be called
- * from any thread.
+ * This node's handle on work that runs on one node at a time. {@link Highlander#run}, {@link Highlander#schedule(JobSpec) schedule} and
+ * {@link Highlander#start(dev.highlander.supervisor.ChildSpec) start} return it on every node. The work, called the <em>child</em>, runs on
+ * the node that holds the key. Each other node is a <em>standby</em>, and waits to take over.
+ *
+ * <p>Use the handle to watch, await or close the singleton. Do not use it to guard other work, because Highlander can stop only its child.
+ * <b>If the child does not stop within 3 s after this node has lost the key, Highlander
+ * {@linkplain Highlander#whenStuck halts the JVM}.</b>
+ *
+ * <p>Methods may be called from any thread.
  */
 public interface Singleton extends AutoCloseable {
+    /** The key that a node must hold to run the child. */
     Key key();
 
+    /** What this singleton is doing on this node at the moment, such as standing by or running. */
     State state();
 
     /**
-     * Whether the child runs here. Inside the child, ask its {@link Term} instead, which also knows when the key is
-     * lost.
+     * Whether the child runs here. <b>Never use this to decide whether to do work,</b> because the node may lose the key right after the
+     * check. Put the work into the child, and call {@link Term#ensureHeld()} there.
      */
     default boolean isRunning() {
         return state() == State.RUNNING;
     }
 
     /**
-     * Whether the child goes on here during an outage of the lock service. It is stopped unless its key is confirmed again in time.
+     * Whether the child is running here although the lock service is not confirming its key, as in an outage. The child is stopped unless
+     * the key is confirmed again in time.
      */
     default boolean isHoldInterrupted() {
         return false;
     }
 
-    /** The present term, while a child exists here. */
+    /** The current term, which is this node's time as the holder of the key. Empty unless a child exists here. */
     Optional<Term> term();
 
     /**
@@ -54,7 +64,10 @@ public interface Singleton extends AutoCloseable {
         return Optional.empty();
     }
 
-    /** The status of each job of this singleton, also on a standby. Empty unless its child {@linkplain Highlander#jobs(String, JobSpec, JobSpec...) runs jobs}. */
+    /**
+     * The status of each job of this singleton, also on a standby. Empty unless its child
+     * {@linkplain Highlander#jobs(String, JobSpec, JobSpec...) runs jobs}.
+     */
     default List<JobStatus> jobs() {
         return List.of();
     }
@@ -64,18 +77,22 @@ public interface Singleton extends AutoCloseable {
         return Optional.empty();
     }
 
-    /** Lists the child, whether it runs here or not. On a standby it is not alive. */
+    /** Describes the one child, as a supervisor lists its children. On a standby, the child is listed as not alive. */
     List<ChildInfo> whichChildren();
 
     /** Counts {@link #whichChildren()}: one child, which is active if it is alive here. */
     ChildCounts countChildren();
 
-    /** The expected remaining time of the settle; empty unless the state is SETTLING. */
+    /**
+     * How much longer this node expects to wait before it starts the child, because an earlier copy might still be running on another node.
+     * Empty unless the state is {@link State#SETTLING}.
+     */
     Optional<Duration> settling();
 
     /**
-     * The time until this node claims the key again after a step-down, a crash loop or a backoff. Empty if this node
-     * claims or holds the key. Also empty during a {@linkplain #standstill() standstill}, whose end is unknown.
+     * The time until this node claims the key again after a {@linkplain #stepDown step-down}, a
+     * {@linkplain Highlander#standAside crash loop} or a {@linkplain Highlander#backoff backoff}. Empty if this node claims or holds the
+     * key. Also empty during a {@linkplain #standstill() pause or drain}, whose end is unknown.
      */
     Optional<Duration> standingAside();
 
@@ -114,7 +131,7 @@ public interface Singleton extends AutoCloseable {
      *     not always restarted. The log and the listeners have seen the end by then
      * @throws InterruptedException if this thread is interrupted; the singleton goes on
      * @throws IllegalStateException if the child itself or a listener calls this before the end, because it would wait for itself
-     * @throws dev.highlander.lock.StuckChildException if the singleton was closed and its child ignores its kill
+     * @throws dev.highlander.lock.StuckChildException if the singleton was closed and its child does not end
      */
     default Exit await() throws InterruptedException {
         try {
@@ -138,17 +155,19 @@ public interface Singleton extends AutoCloseable {
      */
     void stepDown(Duration standAside);
 
-    /** Calls {@code listener} for every transition from now on. */
+    /** Calls {@code listener} at each change of {@link #state()} from now on, until the subscription is closed. */
     Subscription listen(SingletonListener listener);
 
     /**
-     * Stops the child if it runs here, and releases the key. Idempotent.
+     * Stops the child if it runs here, and releases the key, so that a standby can take over at once. This node does not claim the key
+     * again. Idempotent.
      *
-     * <p>Waits for at most the child's grace plus a second for its kill, and for less than half a lease more to remove
-     * a pod's label and a reservation. Leaves the thread's interrupt flag as it was. If the child itself or a listener calls this, it begins the stop and does
-     * not wait.
+     * <p>The child has its <em>grace</em> to end, by default 5 s for a task and 30 s for jobs. After that it is killed, which for a task
+     * means another interrupt. This method waits for at most the grace plus a second, and for less than half a lease more to remove a pod's
+     * label and a run's reservation. It leaves the thread's interrupt flag as it was. If the child itself or a listener calls this, it
+     * begins the stop and does not wait.
      *
-     * @throws dev.highlander.lock.StuckChildException if the child ignores its kill: its key is not released
+     * @throws dev.highlander.lock.StuckChildException if the child still runs after it was killed. Its key is not released
      */
     @Override
     void close();

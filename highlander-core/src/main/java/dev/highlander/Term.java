@@ -12,10 +12,27 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * One uninterrupted holding of a key by this node, as its child sees it. All methods may be called from any thread, and
- * none does I/O.
+ * One node's uninterrupted time as the holder of a key. Highlander passes it to your task, the <em>child</em>, which uses it to check that
+ * it may still act, and to learn of its stop.
  *
- * <p>A child that is restarted in place gets a new {@code Term} object with the same token. The earlier object counts
+ * <pre>{@code
+ * highlander.run("feed", term -> {
+ *     Feed feed = openFeed();
+ *     term.onStop(reason -> feed.close()); // ends a read that ignores interrupts
+ *     while (!Thread.interrupted()) {
+ *         String message = feed.next();
+ *         term.ensureHeld(); // throws if another node may have taken over
+ *         feed.acknowledge(message);
+ *     }
+ * });
+ * }</pre>
+ *
+ * <p><b>If this node loses the key, the child is interrupted and must end within 3 s, or Highlander
+ * {@linkplain Highlander#whenStuck halts the JVM}.</b> That time is 30 % of the <em>lease</em>, for which a holder may go on without an
+ * answer from the lock service.
+ *
+ * <p>All methods may be called from any thread, and none does I/O. A child that is
+ * {@linkplain Highlander#restartInPlace restarted in place} gets a new {@code Term} object with the same token. The earlier object counts
  * as ended, in case the earlier child has left code running.
  */
 public interface Term {
@@ -28,14 +45,15 @@ public interface Term {
         return SingletonRunner.termOf(Thread.currentThread());
     }
 
+    /** The key that this node holds during the term. */
     Key key();
 
     /** The name of this node. */
     String node();
 
     /**
-     * The fencing token, which is greater than the token of every earlier term of the key. Give it to resources that
-     * can check it.
+     * The fencing token, which is greater than the token of every earlier term of the key. A database that remembers the greatest token,
+     * and refuses writes with a smaller one, is safe even from a process that freezes right after {@link #ensureHeld()}.
      */
     long token();
 
@@ -48,38 +66,52 @@ public interface Term {
     Instant since();
 
     /**
-     * Whether this node certainly holds the key. In an orderly stop it holds the key until the child is down, so the
-     * child may finish its step. For a job's run that is cut short, this is false from 3 s after its interrupt on.
+     * Whether this node certainly holds the key; {@link #ensureHeld()} throws if it does not. In an orderly stop, this stays true until the
+     * child has ended, so the child may finish its step. If a job's run is stopped early, as at its time limit, this becomes false for that
+     * run 3 s after its interrupt.
      */
     boolean isHeld();
 
-    /** Whether the child's grace has run out, or a job's run is cut short, so that it must not finish its step. This node may still hold the key. */
+    /**
+     * Whether the child must end now, without finishing its step. That is so once its <em>grace</em>, the time for an orderly stop, has run
+     * out, or once a job's run is stopped early. This node may still hold the key.
+     */
     default boolean isKilled() {
         return false;
     }
 
-    /**
-     * The time for which this node holds the key even if no further check is confirmed. Zero if the key is lost or
-     * uncertain.
-     */
+    /** How long this node certainly keeps the key, even if the lock service does not answer again. Zero if the key is lost or uncertain. */
     Duration remaining();
 
-    /** Calls {@link #ensureHeld(Duration)} with a time of zero. */
+    /**
+     * Throws unless this node certainly holds the key at this moment. <b>Call it right before each step that two nodes must not both
+     * take,</b> such as sending a mail. It does no I/O, so it is cheap enough for every step of a loop.
+     *
+     * <p>The interrupt alone is not enough. A process can freeze, as in a long garbage collection, and wake up after another node has taken
+     * over. Its task may then take another step before the interrupt arrives. This call refuses that step, unless the freeze comes just
+     * after the call. Only a resource that checks the {@link #token()} closes that last gap.
+     *
+     * <p>This method does not throw merely because an orderly stop has begun, so the task must still obey its interrupt.
+     *
+     * @throws NotHeldException if the key is lost or uncertain, or if this run of a job was stopped at least 3 s ago. Let it end your task
+     */
     default void ensureHeld() {
         ensureHeld(Duration.ZERO);
     }
 
     /**
-     * Checks that this node holds the key for {@code atLeast} from now. Call it right before a step that must not be
-     * done twice.
+     * Throws unless this node certainly holds the key for {@code atLeast} from now. Use it instead of {@link #ensureHeld()} before a step
+     * that takes time, such as a request with a timeout. Keep the time well below the lease: with the default of 10 s, even a healthy node
+     * may be certain of only about 8 s.
      *
-     * @throws NotHeldException if the key is lost, or is certain for less than {@code atLeast}, or if this run was cut short 3 s ago
+     * @throws NotHeldException if the key is lost, or is certain for less than {@code atLeast}, or if this run of a job was stopped at
+     *     least 3 s ago
      */
     void ensureHeld(Duration atLeast);
 
     /**
-     * Reports progress of a child that {@linkplain dev.highlander.supervisor.ChildSpec#expectProgress is expected to}
-     * do so. It is cheap enough for every step of a loop, and has no effect once the child is gone.
+     * Reports that the child is still making progress, so that {@link dev.highlander.supervisor.ChildSpec#expectProgress} does not stop it
+     * as hung. It is cheap enough for every step of a loop, and has no effect once the child has ended.
      */
     void progress();
 
@@ -93,18 +125,26 @@ public interface Term {
     default void publish(URI address) {}
 
     /**
-     * Runs {@code hook} when the child is asked to stop, on another thread and before the child is interrupted. Use it
-     * to close a socket that the child is blocked on. A hook that is added after the stop has begun runs at once.
+     * Runs {@code hook} when the child is asked to stop, on another thread and before the child is interrupted. Use it to close a socket
+     * that the child is blocked on, because such a read ignores interrupts and could {@linkplain Highlander#whenStuck halt the JVM}. A hook
+     * that is added after the stop has begun runs at once.
      *
-     * <p>Hooks run in the order given. A hook may block: after 20 ms, the remaining hooks run in parallel. The interrupt waits
-     * for the hooks, but at most 40 ms when the key is lost. In an orderly stop it waits at most a quarter of the grace, and
-     * never more than 5 s.
+     * <p>Hooks run in the order in which they were added. If one blocks for 20 ms, the remaining hooks run in parallel. The interrupt waits
+     * for the hooks, but at most 40 ms when the key is lost. In an orderly stop it waits at most a quarter of the grace, and never more
+     * than 5 s.
      *
-     * <p>In a job, the hook belongs to the run. It is called when the key is lost, at the end of the grace, or at the time limit with
-     * {@link StopReason#NO_PROGRESS}. Only a grace without a limit calls it at its start. A hook that outlasts its run stays with the term,
-     * so close its subscription when the run ends. A term logs a warning when it has 1000 hooks.
+     * <p>In a job, the hook belongs to the current run, and is called when that run is stopped:
      *
-     * @return the subscription. Close it to remove a hook that concerns only one of many steps; a running hook goes on
+     * <ul>
+     *   <li>when the key is lost;
+     *   <li>at the run's time limit, with {@link StopReason#NO_PROGRESS}, or when an operator stops the run;
+     *   <li>in an orderly stop, when the grace has run out. If the grace is unlimited, the hook is called as soon as the stop begins.
+     * </ul>
+     *
+     * <p><b>Close the subscription before a job's run ends.</b> Otherwise the hook stays in memory until the term ends, and is called then.
+     * Highlander logs a warning when a term has 1000 hooks.
+     *
+     * @return the subscription. Closing it removes the hook, but does not stop a hook that is already running
      */
     Subscription onStop(Consumer<StopReason> hook);
 }

@@ -1,12 +1,18 @@
 /**
- * Runs a child on one node at a time. A node claims a key, runs the child while it provably holds the key, and stops
- * the child before another node can start its own.
+ * Runs a loop, a scheduled job or a service on one node at a time; start with {@link dev.highlander.Highlander}.
  *
- * <p>A {@link dev.highlander.Singleton} goes from STANDBY through SETTLING, STARTING and RUNNING to STOPPING and back.
- * A state machine without threads or a clock decides each step, and a runner carries it out.
+ * <p>Each of your processes is a <em>node</em>, and all nodes declare the same work under the same <em>key</em>. A <em>lock service</em>,
+ * such as your database, lets one node hold that key. Only this holder runs the work, which the API calls the <em>child</em> of a
+ * {@link dev.highlander.Singleton}. One node's time as the holder is a {@link dev.highlander.Term}.
  *
- * <p>An uncertain key counts as not held. If no check is confirmed for a lease minus the time of a stop, the child is
- * stopped, whether or not the lock service answers.
+ * <p>A holder may go on for one <em>lease</em> without an answer from the lock service, 10 s by default. If the answers stop, it interrupts
+ * its child 6 s after the last confirmed check. The next node waits for more than a lease before it starts its own copy, so it takes over
+ * within 14 s after a process is killed. A job's run {@linkplain dev.highlander.Highlander#outlast outlasts longer outages}, and in return
+ * a crash during a run holds up its key for about four minutes.
+ *
+ * <p><b>If a child still runs 3 s after its node has lost the key, Highlander
+ * {@linkplain dev.highlander.Highlander#whenStuck halts the JVM},</b> because another node is about to start. A frozen process can't stop
+ * in time, so call {@link dev.highlander.Term#ensureHeld()} right before each step that two nodes must not both take.
  */
 @NullMarked
 package dev.highlander;

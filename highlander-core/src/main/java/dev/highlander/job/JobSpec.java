@@ -12,7 +12,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A job: a task with a name, a schedule and settings. Immutable; methods that change a setting return a changed copy.
+ * A job: a task with a name, a schedule and settings, for {@link dev.highlander.Highlander#schedule(JobSpec)}. Each time at which the job
+ * is due is a <em>tick</em>, and each execution of its task is a <em>run</em>. A tick begins at most once among all nodes, unless you ask
+ * for {@linkplain #retries(int) retries}.
  *
  * <pre>{@code
  * highlander.schedule(JobSpec.of("report", Schedule.cron("30 2 * * *"), run -> report(run.tick()))
@@ -20,16 +22,25 @@ import org.jspecify.annotations.Nullable;
  *         .retries(2)
  *         .catchUp(Duration.ofHours(6)));
  * }</pre>
+ *
+ * <p><b>A run must end within 3 s of an interrupt.</b> If its node has lost the key, Highlander otherwise
+ * {@linkplain dev.highlander.Highlander#whenStuck halts the JVM}.
+ *
+ * <p><b>If a node crashes during a run, the job waits about four minutes</b> before another node takes it over. On Linux, restarting the
+ * crashed process on the same machine or in the same pod ends that wait. {@link dev.highlander.Highlander#outlast} has the reason, and
+ * changes the time.
+ *
+ * <p>A {@code JobSpec} is immutable. Each setting returns a changed copy, so a call whose result you drop has no effect.
  */
 public final class JobSpec {
     private static final Duration LONGEST = Duration.ofDays(36_500);
     private static final int MOST_RETRIES = 100;
 
-    /** The fate of a tick that is due while its job still runs. Two runs of a job never overlap. */
+    /** What happens to a tick that is due while its job still runs. Two runs of a job never overlap. */
     public enum Overlap {
-        /** The tick is skipped. This is the default for calendars. */
+        /** The tick is skipped. This is the default for cron expressions and other calendars. */
         SKIP,
-        /** The latest such tick runs when the earlier run has ended. This is the default for rates. */
+        /** The latest such tick runs when the earlier run has ended. This is the default for fixed rates. */
         WAIT
     }
 
@@ -69,7 +80,8 @@ public final class JobSpec {
     }
 
     /**
-     * Makes a job. Its record is kept under its key and its name, so a renamed job is a new job.
+     * Returns a job without a time limit and without retries. Its history is recorded under its key and its name, so a renamed job is a new
+     * job.
      *
      * @throws IllegalArgumentException if the name would not be valid as a key
      */
@@ -98,8 +110,10 @@ public final class JobSpec {
     }
 
     /**
-     * {@linkplain dev.highlander.Term#onStop Stops} a run after {@code limit}, and records it as timed out. The key stays here, and nothing of this job begins, until
-     * the run has ended. There is no limit by default.
+     * Returns a copy that stops a run after {@code limit}, and records it as timed out. There is no limit by default.
+     *
+     * <p>Highlander calls the run's {@linkplain dev.highlander.Term#onStop stop hooks}, and then interrupts it. A run that ignores this
+     * does not halt the JVM, because its node keeps the key. But no later tick of this job begins until that run has ended.
      */
     @CheckReturnValue
     public JobSpec timeLimit(Duration limit) {
@@ -107,36 +121,45 @@ public final class JobSpec {
         return with(changed -> changed.timeLimit = Optional.of(checked));
     }
 
-    /** Calls {@link #retries(int, Duration)} with a pause of ten seconds. */
+    /**
+     * Returns a copy that tries a tick again, up to {@code maxRetries} times, if its run fails, times out or dies with its node. The pause
+     * before each retry is ten seconds, unless {@link #retries(int, Duration)} has set another. There are no retries by default.
+     *
+     * @throws IllegalArgumentException if {@code maxRetries} is not between 0 and 100
+     */
     @CheckReturnValue
-    public JobSpec retries(int most) {
-        return retries(most, settings.retryPause);
+    public JobSpec retries(int maxRetries) {
+        return retries(maxRetries, settings.retryPause);
     }
 
     /**
-     * Tries a tick again, up to {@code most} times, if its run fails, times out or is lost with its node. The next tick ends the
-     * retries. A run by hand is not retried. There are no retries by default.
+     * Returns a copy that tries a tick again after {@code pause}, up to {@code maxRetries} times, if its run fails, times out or dies with
+     * its node. That run may have done part of its work, so the task must be safe to repeat.
      *
-     * @param pause the wait before each retry
-     * @throws IllegalArgumentException if {@code most} is not between 0 and 100
+     * <p>The retries end when the next tick is due. A run that an operator has started or stopped is not retried.
+     *
+     * @throws IllegalArgumentException if {@code maxRetries} is not between 0 and 100
      */
     @CheckReturnValue
-    public JobSpec retries(int most, Duration pause) {
-        if (most < 0 || most > MOST_RETRIES) {
-            throw new IllegalArgumentException(most + " retries are out of range. Use 0 to " + MOST_RETRIES + ".");
+    public JobSpec retries(int maxRetries, Duration pause) {
+        if (maxRetries < 0 || maxRetries > MOST_RETRIES) {
+            throw new IllegalArgumentException(
+                    maxRetries + " retries are out of range. Use 0 to " + MOST_RETRIES + ".");
         }
         Duration checked = positive("pause before a retry", pause);
         return with(changed -> {
-            changed.retries = most;
+            changed.retries = maxRetries;
             changed.retryPause = checked;
         });
     }
 
     /**
-     * Runs the latest missed tick if it is at most {@code within} old, for example after all nodes were down. Without this setting,
-     * a tick may be ten minutes late, so that it outlasts a failover. Even with zero, it may be as late as the grace plus the longest
-     * takeover. A late tick always needs proof that it never began.
-     * Only calendars need this setting, because an overdue rate or delay runs however late.
+     * Returns a copy that runs the latest missed tick if it is at most {@code within} old, for example after all nodes were down. Without
+     * this setting, a tick may be ten minutes late, which is enough for a failover of a database. A late tick runs only if there is proof
+     * that it never began.
+     *
+     * <p>Even with zero, a tick may be as late as the grace of an orderly stop plus the longest takeover. Only cron expressions and other
+     * calendars need this setting, because an overdue fixed rate or delay runs however late it is.
      */
     @CheckReturnValue
     public JobSpec catchUp(Duration within) {
@@ -145,22 +168,28 @@ public final class JobSpec {
     }
 
     /**
-     * Never runs a tick that was due before this node's term, not even with {@link #catchUp}. Use this while another scheduler
-     * runs the same job, because Highlander has no record of those runs.
+     * Returns a copy that never runs a tick that was due before this node got the key, not even with {@link #catchUp(Duration)}. Use this
+     * while another scheduler runs the same job, because Highlander has no record of those runs.
      */
     @CheckReturnValue
     public JobSpec withoutLateTicks() {
         return with(changed -> changed.lateTicks = false);
     }
 
-    /** Sets what happens to a tick that is due during a run. A tick always waits for a run by hand, and for a late run. */
+    /**
+     * Returns a copy that skips a tick, or lets it wait, if it is due while the job still runs. {@link Overlap} names the defaults. A tick
+     * always waits if the earlier run is a late one, or was started by an operator.
+     */
     @CheckReturnValue
-    public JobSpec overlap(Overlap what) {
-        Objects.requireNonNull(what, "what");
-        return with(changed -> changed.overlap = Optional.of(what));
+    public JobSpec overlap(Overlap policy) {
+        Objects.requireNonNull(policy, "policy");
+        return with(changed -> changed.overlap = Optional.of(policy));
     }
 
-    /** Makes jobs of one key and one {@code group} take turns. By default, each job runs independently of the others. */
+    /**
+     * Returns a copy that never runs at the same time as another job with the same key and the same {@code group}. By default, the jobs of
+     * a key run in parallel.
+     */
     @CheckReturnValue
     public JobSpec group(String group) {
         Objects.requireNonNull(group, "group");
@@ -168,22 +197,22 @@ public final class JobSpec {
     }
 
     /**
-     * Lets every program that may connect to the lock service run this job by hand. By default, a program that does not have this
-     * job itself needs the right to write the records of jobs.
+     * Returns a copy that every program with access to the lock service may start outside its schedule. By default, a program that does not
+     * have this job itself needs the right to write the records of jobs.
      */
     @CheckReturnValue
     public JobSpec startedByAnybody() {
         return with(changed -> changed.startedByAnybody = true);
     }
 
-    /** Makes the thread of each run with {@code factory}, which must not start it. */
+    /** Returns a copy that gets the thread of each run from {@code factory}, which must not start that thread. */
     @CheckReturnValue
     public JobSpec threads(ThreadFactory factory) {
         Objects.requireNonNull(factory, "factory");
         return with(changed -> changed.threads = Optional.of(factory));
     }
 
-    /** Passes the error of each failed run to {@code handler}, on the run's thread. By default, the error is logged. */
+    /** Returns a copy that passes the error of each failed run to {@code handler}, on the run's thread. By default, the error is logged. */
     @CheckReturnValue
     public JobSpec errorHandler(BiConsumer<Run, Throwable> handler) {
         Objects.requireNonNull(handler, "handler");
@@ -191,8 +220,8 @@ public final class JobSpec {
     }
 
     /**
-     * Shares the ticks of a calendar with Spring applications of Highlander 0.2.0, which record them under {@code id} beside a
-     * ledger. The starter sets this.
+     * Returns a copy that shares the ticks of a calendar with Spring applications of Highlander 0.2.0, which record them under
+     * {@code id} beside a ledger. The starter sets this.
      *
      * @deprecated Only Highlander needs this, for upgrades from 0.2.0.
      */

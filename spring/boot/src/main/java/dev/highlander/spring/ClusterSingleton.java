@@ -9,8 +9,8 @@ import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * Runs a bean, or a method of it, on one instance of the application at a time. Another instance takes over when that instance
- * ends.
+ * Runs a bean, or a method of it, on one instance of the application at a time, and on another instance if that one fails. <b>To keep two
+ * copies from running, Highlander halts your JVM if the work ignores its interrupt while another instance is about to take over.</b>
  *
  * <pre>{@code
  * @Component
@@ -25,24 +25,47 @@ import org.springframework.aot.hint.annotation.Reflective;
  * }
  * }</pre>
  *
+ * <p>The annotation's value is a <em>key</em>, which one instance holds at a time. The instances agree on that through a <em>lock
+ * service</em>, by default the application's database. The times below are for the default {@code highlander.lease} of 10 s.
+ *
+ * <h2>Where to put it</h2>
+ *
  * <p>The bean itself exists on every instance. The place of the annotation decides which code runs on only one instance:
  *
  * <ul>
- *   <li>On a {@link org.springframework.scheduling.annotation.Scheduled} method: that method, on its schedule. On the class of
- *       a bean with such methods, or on its {@code @Bean} method: all of them, with one key. With Boot's single scheduler
- *       thread, one long run then holds up all these jobs, on all instances. A method with its own annotation has its own key.
- *   <li>On any other method: a loop, which runs until it is interrupted and is started again if it returns.
- *   <li>On any other bean: a {@link Runnable}, a {@link dev.highlander.supervisor.Task} or a {@link dev.highlander.TermTask} is
- *       such a loop. A {@link org.springframework.context.Lifecycle} is started and stopped; it must not start by itself. A
+ *   <li>On a {@link org.springframework.scheduling.annotation.Scheduled} method: that method, on its schedule. Each time at which it is due
+ *       is a <em>tick</em>. On the class of a bean with such methods, or on its {@code @Bean} method: all of them, with one key. With
+ *       Boot's single scheduler thread, one long run then holds up all these jobs, on all instances. A method with its own annotation has
+ *       its own key.
+ *   <li>On any other method: a loop, which Highlander calls by itself, and <b>calls again whenever it returns</b>. So annotate the
+ *       {@code @Scheduled} method itself, and not a method that it calls.
+ *   <li>On any other bean: a {@link Runnable}, a {@link dev.highlander.supervisor.Task} or a {@link dev.highlander.TermTask} is such a
+ *       loop. A {@link org.springframework.context.Lifecycle} is started and stopped; it must not start by itself. A
  *       {@link dev.highlander.supervisor.ChildSpec} runs under this key instead of its id, with its own settings.
  * </ul>
  *
- * <p>Only calls by Highlander are limited to one instance. A direct call of the method, such as from
- * a test or a controller, is not guarded: it runs at once, on the calling instance.
+ * <p><b>A direct call of the method is not guarded.</b> A call from a test or a controller runs at once, on the calling instance.
  *
- * <p>A method has no parameters, or a {@link dev.highlander.Term}. A {@code @Scheduled} method may take a {@link
- * dev.highlander.job.Run} instead. When the key is lost, the method is interrupted and has to end: see {@code
- * highlander.when-stuck}.
+ * <p>A method has no parameters, or a {@link dev.highlander.Term}, which stands for this instance's time as the holder of the key. A
+ * {@code @Scheduled} method may take a {@link dev.highlander.job.Run} instead.
+ *
+ * <h2>What your method must do</h2>
+ *
+ * <ul>
+ *   <li><b>End within 3 s of an interrupt.</b> An instance that loses its key interrupts the method, and halts the JVM if the method still
+ *       runs 3 s later. An outage of the lock service can cause this, and a read from a socket ignores interrupts: see
+ *       {@link dev.highlander.Term#onStop}. With {@code highlander.when-stuck=report}, the JVM lives on, but two copies may run.
+ *   <li><b>Call {@link dev.highlander.Term#ensureHeld()} right before each step that two instances must not both take.</b> A frozen process
+ *       can wake up after another instance has taken over, and that call then throws.
+ * </ul>
+ *
+ * <h2>How long a takeover takes</h2>
+ *
+ * <p>The next instance starts within about a second of an orderly stop, and within 14 s after a process is killed. If the holder's machine
+ * is powered off, frozen or cut off, that takes about 15 s, and on Postgres up to 27 s.
+ *
+ * <p><b>After a crash during the run of a {@code @Scheduled} method, the key waits about four minutes:</b> see {@link #outlast}. On Linux,
+ * restarting the crashed instance on the same machine or in the same pod ends that wait.
  */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
@@ -51,8 +74,8 @@ import org.springframework.aot.hint.annotation.Reflective;
 public @interface ClusterSingleton {
     /**
      * The key. It must be the same on all instances, and in all versions of the application that run side by side. {@link
-     * dev.highlander.lock.Key#parse} reads it. May have {@code ${placeholders}}, and {@code #{expressions}} if it begins with
-     * one. Otherwise an expression is refused, because earlier versions take it as text.
+     * dev.highlander.lock.Key#parse} reads it. May have {@code ${placeholders}}. It may have {@code #{expressions}} only if it begins
+     * with an expression, because earlier versions take any other value as plain text.
      */
     String value();
 
@@ -64,6 +87,8 @@ public @interface ClusterSingleton {
      * counts as stuck. The default is five seconds. A run of a {@code @Scheduled} method may finish within this time before it
      * is interrupted. For such a method, the default is the time for which its scheduler awaits termination, or else {@code
      * spring.lifecycle.timeout-per-shutdown-phase}. May have {@code ${placeholders}} and {@code #{expressions}}.
+     *
+     * <p>The grace does not apply if the key is lost. The singleton then has 3 s, because another instance is about to start.
      */
     String grace() default "";
 
@@ -96,8 +121,9 @@ public @interface ClusterSingleton {
     String retryPause() default "";
 
     /**
-     * How long a run goes on in an outage of the lock service, such as {@code 5m} or {@code 0}. After a crash during a run, the key
-     * waits 1.25 times as long. The default is {@code highlander.outlast}, or else that of {@link dev.highlander.Highlander#outlast}.
+     * How long a run goes on in an outage of the lock service, such as {@code 5m} or {@code 0}. Other instances can't tell a crash
+     * from an outage, so a takeover after a crash during a run takes 1.25 times this time longer, unless a restart ends the wait. The
+     * default is {@code highlander.outlast}, or else three minutes: see {@link dev.highlander.Highlander#outlast}.
      */
     String outlast() default "";
 
