@@ -1,4 +1,45 @@
-/** Runs a child on one node at a time, supervises it, and starts it elsewhere when its node dies. */
+/**
+ * Runs a loop, a scheduled job or a service on one node at a time, and starts it on another node if that one fails.
+ *
+ * <pre>{@code
+ * try (Highlander highlander = Highlander.connect("postgres://app@db/orders")) {
+ *     highlander.schedule("report", Schedule.cron("30 2 * * *"), run -> report(run.tick()));
+ *     highlander.run("mail-relay", term -> {
+ *         while (true) {
+ *             Mail mail = outbox.take();
+ *             term.ensureHeld(); // throws if another node may have taken over
+ *             send(mail);
+ *         }
+ *     }).await();
+ * }
+ * }</pre>
+ *
+ * <p>Run this in each of your processes, with the library for your lock service, here {@code highlander-postgres}. <b>If a process loses
+ * its lock and its task ignores the interrupt for 3 s, Highlander halts that JVM,</b> because another one is about to start the task.
+ *
+ * <h2>For applications</h2>
+ *
+ * <p>Most programs need only these types:
+ *
+ * <ul>
+ *   <li>{@link dev.highlander.Highlander} connects, and starts loops and jobs. Read its page first.
+ *   <li>{@link dev.highlander.Term} tells a task whether its node still holds the lock.
+ *   <li>{@link dev.highlander.Singleton} lets you watch, await and close what you have started.
+ *   <li>{@link dev.highlander.job.Schedule} says when a job is due.
+ *   <li>{@link dev.highlander.job.JobSpec} gives a job a time limit or retries.
+ *   <li>{@link dev.highlander.job.Run} tells a job's task for which time it was due.
+ *   <li>{@link dev.highlander.lock.LockSettings} sets the namespace, the node's name and the lease.
+ *   <li>{@link dev.highlander.supervisor.ChildSpec} describes a task or a service, with its restart and its stop.
+ *   <li>{@link dev.highlander.supervisor.Supervisor} runs several tasks together.
+ * </ul>
+ *
+ * <p>In Spring Boot, use {@code @ClusterSingleton} from {@code highlander-spring-boot} instead.
+ *
+ * <h2>For authors of lock services</h2>
+ *
+ * <p>The packages {@link dev.highlander.spi} and {@link dev.highlander.time}, and most of {@link dev.highlander.lock}, are for connecting
+ * Highlander to another kind of database. An application can ignore them.
+ */
 @org.jspecify.annotations.NullMarked
 @SuppressWarnings("module") // the modules in a qualified export do not exist yet when this one is compiled
 module dev.highlander.core {

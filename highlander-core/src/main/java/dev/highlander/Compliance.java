@@ -10,13 +10,14 @@ import java.util.Optional;
 
 /**
  * The result of {@link Highlander#drain}, {@link Highlander#pause(String)}, or a request that ends one of them.
- * These methods are deprecated, because the {@link Receipt} of {@link Highlander#request} tells more.
  *
  * @param nodes the nodes that obey. Nodes of earlier versions neither obey nor answer
  * @param busy the nodes that may still run something: they had not stopped it within a minute, do not obey, or hold a key
  *     and do not answer
  * @param lasting whether the lock service stores the request for nodes that start later
+ * @deprecated Only deprecated methods return this. Use {@link Highlander#request}, whose {@link Receipt} tells more.
  */
+@Deprecated(since = "0.7.0")
 public record Compliance(List<String> nodes, List<String> busy, boolean lasting) {
     public Compliance {
         nodes = List.copyOf(nodes);

@@ -8,15 +8,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The result of {@link Highlander#stepDown(Key)} or {@link Highlander#move(Key, String)}. These methods are deprecated,
- * because the {@link Receipt} of {@link Highlander#request} tells more.
+ * The result of {@link Highlander#stepDown(Key)} or {@link Highlander#move(Key, String)}.
  *
  * @param outcome whether the request was carried out
  * @param node the node that steps down, or that has the key after a move; empty unless the outcome is {@code DONE}
  * @param answered the nodes that claim the key and answered. Nodes of earlier versions neither obey nor answer
+ * @deprecated Only deprecated methods return this. Use {@link Highlander#request}, whose {@link Receipt} tells more.
  */
+@Deprecated(since = "0.7.0")
 public record Handover(Outcome outcome, Optional<String> node, List<String> answered) {
-    /** The ways in which a request can end. */
+    /**
+     * The ways in which a request can end.
+     *
+     * @deprecated Use {@link Highlander#request}, which reports a {@link Receipt.Outcome}.
+     */
+    @Deprecated(since = "0.7.0")
     public enum Outcome {
         DONE,
         /** No node that answers has the key. */

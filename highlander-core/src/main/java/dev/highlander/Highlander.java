@@ -943,6 +943,7 @@ public final class Highlander implements AutoCloseable {
         return resume(Key.of(key));
     }
 
+    @SuppressWarnings("deprecation") // serves the deprecated requests
     private Compliance comply(Request request) throws InterruptedException {
         refuseIfClosed();
         try (Access access = NodeAccess.of(locks)) {

@@ -38,10 +38,12 @@ class MovingASingletonTest extends NodesOfOneMachine {
         return last;
     }
 
+    @SuppressWarnings("deprecation") // the result of 0.2.0
     private static Handover done(Callable<Handover> request) throws Exception {
         return ask(request, handover -> handover.outcome() == Outcome.DONE);
     }
 
+    @SuppressWarnings("deprecation") // the result of 0.2.0
     private static Compliance obeyed(Callable<Compliance> request) throws Exception {
         return ask(request, compliance -> !compliance.nodes().isEmpty());
     }

@@ -1,5 +1,7 @@
 /**
- * The interface of a lock service, its keys and its holds.
+ * The settings and keys of a lock service, and the interface that its author implements. An application usually needs only
+ * {@link dev.highlander.lock.LockSettings}, with its {@link dev.highlander.lock.Namespace}, {@link dev.highlander.lock.Node} and
+ * {@link dev.highlander.lock.Lease}.
  *
  * <p>A lock service decides who may run; it never runs anything. {@link dev.highlander.lock.LocalLocks} is the one for
  * a single machine.

@@ -4,7 +4,11 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Suggests the intended name for a misspelt one. */
+/**
+ * Suggests the intended name for a misspelt one.
+ *
+ * @hidden
+ */
 public final class SpellingSuggestion {
     private SpellingSuggestion() {}
 

@@ -12,7 +12,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.function.Function;
 
-/** Reads a small file, such as a secret, that a user may have written in any editor. */
+/**
+ * Reads a small file, such as a secret, that a user may have written in any editor.
+ *
+ * @hidden
+ */
 public final class TextFile {
     /** Some editors begin a file with this character. Its bytes also show whether the file is UTF-16. */
     private static final char BYTE_ORDER_MARK = '\ufeff';

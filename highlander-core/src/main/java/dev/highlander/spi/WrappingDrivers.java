@@ -4,7 +4,11 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** JDBC drivers that put their name in front of another driver's URL, as in {@code jdbc:p6spy:mysql://host/database}. */
+/**
+ * JDBC drivers that put their name in front of another driver's URL, as in {@code jdbc:p6spy:mysql://host/database}.
+ *
+ * @hidden
+ */
 public final class WrappingDrivers {
     private static final Pattern KNOWN =
             Pattern.compile("(?i)^jdbc:(?:(?:p6spy|otel|aws-wrapper|log4jdbc|tracing):(?=[a-z]))+");

@@ -1,5 +1,6 @@
 /**
- * The interface for lock services, and the parts that they share. Programs that only use a lock service do not need it.
+ * For authors of lock services: the interfaces to implement, and the parts that lock services share. Programs that only use a lock
+ * service do not need this package.
  *
  * <p>A lock service consists of
  *

@@ -19,11 +19,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a child, from the beginning of its start to its end. For Highlander's own use: unlike the rest of this package, it can
- * change in any version.
+ * One run of a child, from the beginning of its start to its end. Only Highlander itself needs this class, so the Javadoc hides it. It was
+ * released as public, so it stays compatible like the rest of this package.
  *
- * <p>The child's own code runs on threads of the child, so that it can't block the caller. It runs on the caller's
- * thread only if no new thread is available.
+ * <p>The child's own code runs on threads of the child, so that it can't block the caller. It runs on the caller's thread only if no new
+ * thread is available.
+ *
+ * @hidden
  */
 public final class ChildRun {
     private static final System.Logger LOG = LastingLog.named("dev.highlander.supervisor");
@@ -31,7 +33,11 @@ public final class ChildRun {
     /** How long a child may take to end by itself before a warning is logged. Also how long its kill may take. */
     private static final long PATIENCE_NANOS = 1_000_000_000L;
 
-    /** Gets the events of a run, on any thread. Every method must return at once. */
+    /**
+     * Gets the events of a run, on any thread. Every method must return at once.
+     *
+     * @hidden
+     */
     public interface Listener {
         /** The child has come up. */
         void started();

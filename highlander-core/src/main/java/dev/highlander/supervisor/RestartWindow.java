@@ -6,6 +6,8 @@ import java.util.Deque;
 /**
  * Counts the restarts within a time window, and says when there are too many. As in OTP, a restart exactly at the
  * window's edge counts. Not thread-safe.
+ *
+ * @hidden
  */
 public final class RestartWindow {
     private final int most;

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  *       again soon. A node that can get no key does not say that it waits.
  * </ul>
  */
+@SuppressWarnings("deprecation") // the deprecated requests return its result as it is
 public final class MoveMachine implements RequestMachine<MoveMessage, Handover> {
     static final long ROUND_NANOS = 1_000_000_000L;
     /** Some lock services take two seconds for a question and its answer. */

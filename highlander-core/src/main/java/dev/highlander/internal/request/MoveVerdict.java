@@ -14,6 +14,7 @@ import java.util.Optional;
  *
  * @param stillStops whether the node that steps down had not released its key in time
  */
+@SuppressWarnings("deprecation") // turns the released result into a receipt
 record MoveVerdict(RequestFindings before, MoveMachine machine, boolean stillStops) {
     Receipt receipt() {
         Handover handover = machine.result().orElseThrow();

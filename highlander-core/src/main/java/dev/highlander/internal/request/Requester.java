@@ -93,6 +93,7 @@ public record Requester(
     }
 
     /** Like {@link #change}, with the result and the exception that 0.2.0 has released. */
+    @SuppressWarnings("deprecation") // serves the deprecated requests
     public Compliance comply(Request request, Optional<KeyDirectory> directory) throws InterruptedException {
         try {
             Receipt receipt = change(request, DirectorySnapshot.of(directory));
@@ -362,12 +363,14 @@ public record Requester(
     }
 
     /** Asks the holder of {@code key} to leave it to others for a minute. Returns when the holder answers, before its child has stopped. */
+    @SuppressWarnings("deprecation") // serves the deprecated requests
     public static Handover stepDown(Messages nodes, Key key, String asker, Duration patience)
             throws InterruptedException {
         return runMove(nodes, key, Optional.empty(), asker, patience).result().orElseThrow();
     }
 
     /** Asks all other nodes to leave {@code key} to the standby {@code to}, and waits until {@code to} has the key. */
+    @SuppressWarnings("deprecation") // serves the deprecated requests
     public static Handover move(Messages nodes, Key key, String to, String asker, Duration patience)
             throws InterruptedException {
         return runMove(nodes, key, Optional.of(to), asker, patience).result().orElseThrow();

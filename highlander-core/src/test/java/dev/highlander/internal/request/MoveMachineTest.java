@@ -14,6 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Each test is the side of whoever asks. Nodes a, b and c answer as the test says. */
+@SuppressWarnings("deprecation") // the result is that of 0.2.0
 class MoveMachineTest {
     private static final Key KEY = Key.of("relay");
     private static final long PATIENCE = 100 * MoveMachine.ROUND_NANOS;
