@@ -21,8 +21,32 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes the record of one job for one term: in the store, or else by telling the other nodes. A term keeps the way that it
- * found at its first read. All methods and callbacks run on the agenda of the jobs.
+ * Reads and writes the record of one job during one term. The record says which ticks have begun, so it keeps the next holder of the key
+ * from beginning a tick a second time. {@code JobMachine} decides what to write, and this class gets it there.
+ *
+ * <p>Suppose that A stores at 02:30:00 that this tick has begun, starts the run, and is killed at 02:30:05. When B gets the key, it reads a
+ * run without an end. So it records the run as lost, and repeats it only if the job has retries. If A dies while its write is still under
+ * way, the run has not begun. Should that write arrive after B's first one, it fails, because the text that it expects is gone. Should it
+ * arrive between B's read and B's first write, B's write conflicts, and B goes on from A's record.
+ *
+ * <p>These invariants hold if the lock service stores records. {@code proof/spec/runs.md} has three timelines.
+ *
+ * <ul>
+ *   <li>A write is reported as done only when the store has its text, and a run begins only after that. So no run begins during an outage.
+ *   <li>Each write is a compare-and-set against the text that this term last saw. Its stamp is above every version that this term has seen,
+ *       so a late write can't replace a newer one.
+ *   <li>A write whose outcome is unknown is repeated with the same text. So if only its reply was lost, the term recognises its own text
+ *       instead of reporting a conflict.
+ *   <li>After a conflict, only a term that still holds its key may write over the other text. The machine then ends the term if a later
+ *       term wrote that text, and writes its own record again if the store has gone back to an older one.
+ * </ul>
+ *
+ * <p>Without a store, the record is only <em>told</em>: it is sent to the other nodes as a message, which may be lost, and a run does not
+ * wait for it. The next holder therefore relies only on a record that says that the previous term has ended. After a crash it has none, so
+ * it leaves out the ticks that might have begun.
+ *
+ * <p>The first read decides whether this term stores or tells, and that does not change during the term. All methods and callbacks run on
+ * the one thread that decides for all jobs, {@code JobStorage.agenda()}.
  */
 @SuppressWarnings("deprecation") // keeps the table of ticks of 0.2.0
 final class JobRecordWriter {
@@ -31,6 +55,7 @@ final class JobRecordWriter {
     private final Term term;
     private final BooleanSupplier isOver;
 
+    /** The result of this term's first read; null until that has succeeded. */
     private @Nullable Reading first;
     /** The stored text, as this term has last seen it. */
     private String expected = "";
@@ -38,12 +63,24 @@ final class JobRecordWriter {
     /** The highest version that this term has seen stored. A store that shows a lower one has lost writes. */
     private long version;
 
+    /** Completes the write of a term's last told record, once that message has come back to this node and so was really sent. */
     private @Nullable Runnable whenEchoed;
 
-    /** {@code text} is empty without a store. */
+    /**
+     * The result of a read.
+     *
+     * @param text the stored text, which is "" if the job has no record yet. It is absent if the lock service stores no records
+     * @param former the time up to which ticks have begun, by the table that is shared with nodes of 0.2.0
+     * @param restored whether the store has loaded the record from a dump, so that later writes may be lost
+     */
     private record Reading(Optional<String> text, OptionalLong former, boolean restored) {}
 
-    /** {@code other} is the stored text after a conflict. */
+    /**
+     * The result of a write.
+     *
+     * @param other the text that the store has instead of this term's, after a conflict
+     * @param mayBegin false after a conflict, or if the table of 0.2.0 refuses the tick
+     */
     private record Writing(Optional<String> other, boolean mayBegin) {}
 
     JobRecordWriter(OpenJob job, Term term, BooleanSupplier isOver) {
@@ -71,7 +108,9 @@ final class JobRecordWriter {
                     && expected.isEmpty()
                     && job.told().isPresent()
                     && handedOver().isEmpty()) {
-                storage.ask(List.of(job)); // the key may have been quicker than the last text of its holder
+                // The store has no record, but an earlier holder has told one. This node may have got the key before
+                // that holder's last message arrived, so ask the other nodes for it, and wait for their answers.
+                storage.ask(List.of(job));
                 long patience = TimeUnit.MILLISECONDS.toNanos(job.during(term).answer());
                 storage.agenda().at(storage.locks().time().nanos() + patience, answer);
             } else {
@@ -81,8 +120,9 @@ final class JobRecordWriter {
     }
 
     /**
-     * The last record of the term just before, if that term stored none and has stopped. So a deployment that turns the store on
-     * goes on where it was. A text never overrules what that term has stored, because sending one takes no right.
+     * Returns the last record that the previous term has told, if that term has ended without storing any. So a job goes on where it was
+     * when a deployment turns the store on. A told record never overrules one that its term has stored, because a program can send messages
+     * without the right to write records.
      */
     private Optional<JobRecord> handedOver() {
         long stored = JobRecord.parse(expected).map(JobRecord::term).orElse(0L);
@@ -119,7 +159,7 @@ final class JobRecordWriter {
         return store.read(List.of(job.id())).getOrDefault(job.id(), "");
     }
 
-    /** The record that other nodes have told; empty unless this term knows that there is no store. */
+    /** Returns the latest record that any node has told. Empty unless the first read has shown that there is no store. */
     Optional<Found> told() {
         Reading reading = first;
         return reading == null || reading.text.isPresent()
@@ -155,7 +195,7 @@ final class JobRecordWriter {
         }
     }
 
-    /** A record of this job has arrived, perhaps this term's own. */
+    /** Notes that a told record of this job has arrived. If this term's last write is waiting for that message, it is now done. */
     void heard() {
         Runnable echoed = whenEchoed;
         if (echoed != null && job.isEchoed()) {
@@ -165,8 +205,9 @@ final class JobRecordWriter {
     }
 
     /**
-     * Repeats the same text until its fate is known, because an attempt that failed may have been carried out. Such a text is
-     * written once more, because it may be visible without being durable, as after a cancelled wait for a synchronous standby.
+     * Stores a record by compare-and-set, and repeats the same text until it has succeeded or conflicted, because an attempt that failed
+     * may have been carried out. If the store already shows this text, it is written once more. It could otherwise be visible without being
+     * durable, as when Postgres has cancelled its wait for a synchronous standby.
      */
     private void store(
             JobAction.Write write,
@@ -200,6 +241,10 @@ final class JobRecordWriter {
         });
     }
 
+    /**
+     * Claims a tick in the table that is shared with nodes of 0.2.0, and returns whether the run may begin. A retry, a run by hand, and a
+     * job that shares no ticks with such nodes need no claim.
+     */
     private boolean beginFormerTick(JobRecords store, Optional<RunRecord> begins) {
         RunRecord run =
                 begins.filter(each -> each.attempt() == 1 && !each.byHand()).orElse(null);
@@ -207,7 +252,10 @@ final class JobRecordWriter {
         return run == null || id == null || store.beginFormerTick(term.key(), id, term.token(), run.tick());
     }
 
-    /** Keeps the last record of a term that has ended. After a lost key, it may know more than the store or the other nodes. */
+    /**
+     * Keeps the last record of an ended term in memory, and tells it to the other nodes if there is no store and they may lack it. A term
+     * that has lost its key may know an outcome that it could not write any more.
+     */
     void leave(JobRecord last) {
         job.remember(last);
         JobRecord told = told().flatMap(Found::record).orElse(null);

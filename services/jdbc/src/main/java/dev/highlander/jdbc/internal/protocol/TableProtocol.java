@@ -22,13 +22,55 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides about all the keys of one node: events and the time go in, actions come out. It has no threads, no I/O and no
- * clock.
+ * Decides about all keys of one node in SQL tables. Events and the time go in, actions come out. It has no threads, no I/O and no clock.
  *
- * <p>A node has one row, its <em>life</em>, and confirms it by heartbeats. All its keys name that row as their holder. Each
- * heartbeat raises a counter in the row, the <em>beat</em>. If the beat does not change for too long, any other node
- * deletes the row, which frees all of its keys. One request is under way at a time. {@link TableRules} has the rules that
- * safety rests on, numbered as in {@code proof/spec/table.md}.
+ * <p>A row stays in its table when its writer dies, so other nodes must be able to free the keys of a silent node. But that node may only
+ * be cut off, with its children still running. This class makes sure that they are down before anybody frees their keys, and it compares no
+ * clocks of different machines for that.
+ *
+ * <p>A node has one row, its <em>life</em>, and all its keys name that row as their holder. Each heartbeat raises a counter in the row, the
+ * <em>beat</em>. The node trusts its holds for a lease after it sent the last confirmed heartbeat. If another node sees the same beat for
+ * 1.25 leases, it deletes the row, which frees all keys of that life. This deletion is the <em>fence</em>.
+ *
+ * <p>With the default lease of 10 s, heartbeats are 2 s apart, and each node reads the beats once a second. Suppose that A sends a
+ * heartbeat at 0 s, and is cut off right after the reply. A begins to stop its child at 6 s, and the child is dead by 10 s. B first sees
+ * that beat between 0 and 1 s, so it fences A between 12.5 and 13.5 s, and then takes the key. This class starts and stops no child: it
+ * reports the trust, and the claimant keeps these deadlines.
+ *
+ * <p>These invariants hold. The rules are numbered as in {@code proof/spec/table.md}, and {@link TableRules} has their conditions.
+ *
+ * <ul>
+ *   <li>Only a heartbeat that changes the life's row extends the trust. An error or a missing reply neither extends nor ends it (rule 2).
+ *   <li>A life whose lease has ended never comes back, even if a late reply confirms it. The node begins a new life with a new id (rules 1
+ *       and 3).
+ *   <li>A child starts only after the reply to its take. The node releases a key, or deletes its own row, only after the children that
+ *       depend on it are down (rules 3 to 5).
+ *   <li>Any statement may be executed late, so each is harmless then. For example, a fence names the beat that it has seen, and a release
+ *       names its token (rules 5, 6 and 9).
+ * </ul>
+ *
+ * <p>They lead to this behaviour in other failures:
+ *
+ * <ul>
+ *   <li><b>A connection fails.</b> The life is <em>interrupted</em>, and only tries to get a heartbeat through. Its children go on with the
+ *       same tokens if that succeeds before their stop begins.
+ *   <li><b>The server restarts or fails over.</b> It then has a new <em>incarnation</em>, on which the life's heartbeat changes no row. A
+ *       life with holds <em>moves</em> there while its lease lasts: it keeps each hold that the new server shows with its token, and loses
+ *       the others at once. If the life's own row is lost, it loses all (rule 13).
+ *   <li><b>The new server has lost another node's take.</b> That key looks free while its child still runs. So after its first heartbeat on
+ *       a new incarnation, a life takes no key for 1.25 times the longest lease. This is the <em>first wait</em>, W in the diagram. A node
+ *       that has finished it marks the server as <em>settled</em>, which spares others the wait unless an earlier incarnation can return
+ *       (rule 8).
+ *   <li><b>The reply to a take is lost.</b> No child starts. The node counts its keys in the table, finds that one, and releases it.
+ *   <li><b>Somebody deletes the life's row, or restores a dump.</b> The next heartbeat changes no row on the same incarnation, so the node
+ *       loses all its holds. Its next life has a first wait, even on a settled server (rule 10). Nodes that have watched the deleted life
+ *       wait up to 12.5 s before they take its keys (rule 16).
+ *   <li><b>Somebody deletes a key's row.</b> The holder notices that at its next count, within a lease, and ends its life. Nodes that have
+ *       seen the key held wait for three times W, or 37.5 s. A node that has never seen it held can't know, and may start a second copy
+ *       (rule 16).
+ *   <li><b>A run has reserved its key.</b> Its child may outlast the life, so a fence does not prove that the child has stopped (rule 14).
+ *       This class grants the key all the same, and {@code ReservedHold} in core makes the next holder wait.
+ * </ul>
  *
  * <pre>{@code
  *          Look, Enter            Beat                after W, or at once on a settled server
@@ -41,8 +83,8 @@ import org.jspecify.annotations.Nullable;
  *    +---- from anywhere: the lease ends, or rows are lost. Leave deletes the old row when its children are down
  * }</pre>
  *
- * <p>This class keeps the life and its holds. {@link WantedKeys} has the claims, {@link Beats} watches the other lives, and
- * {@link Questions} and {@link Mailbox} have what else shares the connection.
+ * <p>One request is under way at a time. This class keeps the life and its holds. {@link WantedKeys} has the claims, {@link Beats} watches
+ * the other lives, and {@link Questions} and {@link Mailbox} have the other requests that share the connection.
  */
 public final class TableProtocol {
     private static final long NEVER = Long.MAX_VALUE;
@@ -71,8 +113,8 @@ public final class TableProtocol {
     /** Lives that have ended, but whose rows may still exist. */
     private final List<Life> over = new ArrayList<>();
     /**
-     * The server incarnation that has lost rows of this node. The field is cleared when a life has completed a first wait (rule
-     * 10).
+     * The incarnation of the server on which rows of this node have vanished, or null. While it is set, a new life has a first wait even if
+     * the server is settled (rule 10). It is cleared when that wait is over.
      */
     private @Nullable String doubted;
 
@@ -82,7 +124,7 @@ public final class TableProtocol {
     private int failures;
     private long pausedUntil;
     private boolean closing;
-    /** Whether a run relies on a reservation. */
+    /** Whether a run relies on a reservation. Requests then time out and are repeated as quickly as if the node held a lock. */
     private boolean hurries;
 
     private long beatAt;
@@ -98,9 +140,12 @@ public final class TableProtocol {
     private boolean othersFirst;
     /** The last request was a question. Another kind of request goes next, so that many questions delay no heartbeat. */
     private boolean askedLast;
-    /** A key was given up. One batch of texts goes before its release, because the next holder has to hear them first. */
+    /**
+     * A key was given up. One batch of messages to other nodes goes before its release, because the next holder has to hear them before it
+     * takes the key.
+     */
     private boolean textsFirst;
-    /** A watched process may have released a key since the last poll was sent. */
+    /** A process that this node watches has signalled a release since the last poll was sent, so the next poll need not wait. */
     private boolean isNudged;
 
     private List<Action> actions = new ArrayList<>();
@@ -197,7 +242,10 @@ public final class TableProtocol {
         return life.change == null ? deadBy : rules.leaseEndsInMove(deadBy);
     }
 
-    /** Ignores times that have passed: an overdue request is delayed by a setback, and waits for its retry time. */
+    /**
+     * Returns when the next request is due. A time in the past is ignored, because that request is held back after a failure, and is due at
+     * its retry time instead.
+     */
     private long nextDueAt() {
         LongStream.Builder times = LongStream.builder().add(setbacks.nextRetryAt(now.at()));
         if (life != null) {
@@ -227,6 +275,7 @@ public final class TableProtocol {
         return setbacks.areThereAny();
     }
 
+    /** Whether the present life has finished its first wait, or needs none, so that it may take keys. */
     private boolean isSettled() {
         return life != null && now.at() >= life.takesFrom;
     }
@@ -279,7 +328,10 @@ public final class TableProtocol {
         wanted.reopen(contest);
     }
 
-    /** {@code passedOn} is the previous token of a term that never started, or 0 if that token is unknown. */
+    /**
+     * Queues the release of a key. If its term never started a child, {@code passedOn} is the token of the term before, or 0 if that is
+     * unknown. Other nodes are told that token, so that the next holder reports it as the previous one.
+     */
     private void giveUp(String key, long token, OptionalLong passedOn) {
         givenUp.put(key, token);
         textsFirst = true;
@@ -306,7 +358,10 @@ public final class TableProtocol {
         return holds.values().stream().filter(held -> held.life() == holder).toList();
     }
 
-    /** Is not zero while a hold that was lost in a move is unreleased, because its row may come back (rule 14). */
+    /**
+     * Returns zero only if all holds of an ended life are released. That includes holds that it lost in a move, because a second failover
+     * may bring their rows back, and deleting the life would then free their keys (rule 14).
+     */
     private int unreleasedOf(Life ended) {
         if (ended.holds > 0) {
             return ended.holds; // spares a search after each of thousands of releases
@@ -325,12 +380,15 @@ public final class TableProtocol {
         countDiffers = false;
     }
 
-    /** Rule 10: other nodes may still run keys that the table shows as free. */
+    /**
+     * Ends a life whose rows have vanished or are older than it knows them to be. The rows of other nodes may be lost too, so a key that
+     * looks free may still have a running child. The next life therefore has a first wait (rule 10).
+     */
     private void endForLostRows(Life present) {
         doubted = rules.waitsAfterLostRows() ? present.server.incarnation() : null;
         if (present.change != null && present.change.target() != null) {
-            holdsOf(present)
-                    .forEach(held -> held.contest().usedOn = null); // rule 16: a failover has lost them, not a person
+            // Rule 16: a failover has lost these keys, so the first wait is enough. Only a deletion needs more.
+            holdsOf(present).forEach(held -> held.contest().usedOn = null);
         }
         end(present, Loss.REVOKED);
     }
@@ -362,7 +420,11 @@ public final class TableProtocol {
         }
     }
 
-    /** The heartbeat of a move comes last, because other nodes then trust the token of each key that names this life. */
+    /**
+     * Returns the next heartbeat, or the next step of a move: look at the server, read this life's keys, release those that it no longer
+     * holds, and send a heartbeat. The heartbeat comes last, because it tells other nodes that each key of this life shows its latest
+     * token.
+     */
     private Request nextWhileInterrupted(Life present) {
         ServerChange change = present.change;
         if (change == null) {
@@ -379,7 +441,10 @@ public final class TableProtocol {
         return released.isEmpty() ? present.nextBeat(target, mark) : new Request.Release(present.id, released);
     }
 
-    /** Keeps the holds that the new server shows. Each other hold passes to a life that never has a heartbeat. */
+    /**
+     * Rule 13: keeps each hold that the new server shows with its token, and loses the others. A lost hold passes to a separate
+     * {@link Life} object, so that the present life no longer counts it. Keys that name this life without a hold are queued for release.
+     */
     private void keepShown(Life present, Map<String, Long> tokens) {
         forgetRows();
         givenUp.putAll(tokens);
@@ -474,8 +539,9 @@ public final class TableProtocol {
     /**
      * Chooses among the requests other than heartbeats and questions.
      *
-     * <p>Safety needs two orders: nothing comes before the first confirmed heartbeat, and neither a take nor {@code Settle} comes before the end
-     * of the first wait. The rest saves time: a child waits for an announcement, and another node for a release or a fence.
+     * <p>Safety depends on the order in two places: nothing is sent before the first confirmed heartbeat, and neither a take nor
+     * {@code Settle} before the end of the first wait. The rest of the order only saves time. Announcements, releases and fences go early,
+     * because a child or another node waits for them.
      */
     private @Nullable Request nextOther(Life present) {
         if (present.trust == null) {
@@ -585,7 +651,7 @@ public final class TableProtocol {
             questions.delayLoads(now.at() + Math.min(rules.poll(), now.at() - done.sent.at()));
         }
         if (reply instanceof Reply.Undone) {
-            pausedUntil = now.at() + rules.poll() / 4; // it has lost a race in the database, which is no outage
+            pausedUntil = now.at() + rules.poll() / 4; // it lost a race in the database; this is not an outage
             failed(done.request, reply);
         } else if (reply instanceof Reply.None || reply instanceof Reply.Refused) {
             unanswered(done.request, reply);
@@ -624,7 +690,10 @@ public final class TableProtocol {
         }
     }
 
-    /** Returns false for any other reply, as the next two methods do. A life may have ended while its request was under way. */
+    /**
+     * Handles the reply if it is about lives or the server, and returns whether it was. The request's life may have ended while the request
+     * was under way.
+     */
     private boolean repliedAboutLives(Request request, Reply reply, Moment sent) {
         if (request instanceof Request.Look && reply instanceof Reply.Looked looked) {
             looked(looked.server());
@@ -738,14 +807,15 @@ public final class TableProtocol {
             // Rule 1: the first insert may still arrive, and would bring back a life that others have fenced.
             end(life, Loss.DISCONNECTED);
         } else if (request instanceof Request.Take take && isUnknown) {
-            // The take may have succeeded. No child starts without its reply, and the count finds such keys.
+            // The take may have succeeded, but no child starts without its reply. So count this life's keys now, which
+            // finds such a key and has it released.
             wanted.markTried(take);
             readFreeAt = now.at();
             countAt = now.at();
         } else if (request instanceof Request.Leave leave && closing) {
             over.removeIf(each -> each.id.equals(leave.life())); // other nodes will delete the row
         } else if (request instanceof Request.Leave) {
-            Collections.rotate(over, -1); // only this row may be locked
+            Collections.rotate(over, -1); // this row may be locked, so try the other ended lives first
         } else if (request instanceof Request.Fence fence) {
             beats.putLast(fence.life());
         } else if (request instanceof Request.Question question && isUnknown) {
@@ -819,6 +889,7 @@ public final class TableProtocol {
         actions.add(new Action.Trust(present.id, present.trust));
     }
 
+    /** Follows the first confirmed heartbeat of a life on a server, and begins the first wait if one is needed (rule 8). */
     private void begin(Life present) {
         questions.doubtNotes();
         pollAt = now.at();
@@ -836,7 +907,8 @@ public final class TableProtocol {
     private void polled(List<NodeRow> rows, Moment sent) {
         pollAt = sent.at() + rules.poll();
         Set<String> ours = new HashSet<>();
-        // One reserved run may go on for hours. So its life is waited out like any other, which frees its other keys.
+        // An ended life keeps its row while a child may run, and a reserved run may go on for hours. So this node
+        // watches and fences such a life like that of another node, which frees its other keys (rule 14).
         over.stream().filter(each -> unreleasedOf(each) == 0).forEach(each -> ours.add(each.id));
         if (life != null) {
             ours.add(life.id);
@@ -867,8 +939,9 @@ public final class TableProtocol {
     }
 
     /**
-     * A failover may have lost later terms than the row shows. The row's token is certain only if the key has had a holder on this
-     * incarnation of the server, because each later term has then changed the row.
+     * Returns the token of the key's previous term, if it is certain. A failover may have lost terms that came after the one in the row. So
+     * the row's token is certain only if the key has had a holder on this incarnation of the server, because each later term has then
+     * changed the row.
      */
     private OptionalLong previousToken(Life present, Contest contest, long seen) {
         long previous = unused.skip(contest.key, seen);

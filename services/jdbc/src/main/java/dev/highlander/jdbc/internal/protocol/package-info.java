@@ -1,6 +1,7 @@
 /**
  * The decisions of one node, without threads, I/O or a clock. {@code TableProtocol} decides, and {@code TableRules} has the rules that
- * safety rests on. {@code proof/spec/table.md} is the specification. Only this module may use the package.
+ * safety rests on. {@code proof/spec/table.md} is the specification, and comments cite its rules by their numbers. Only this module
+ * may use the package.
  *
  * <p>{@code JdbcSession} calls the protocol on its work thread with each {@code Event}, and carries out each
  * {@code Action}. One {@code Request} is under way at a time.

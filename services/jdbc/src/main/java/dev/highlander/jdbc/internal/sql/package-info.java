@@ -1,6 +1,6 @@
 /**
  * The SQL of the tables. {@code Tables} turns the protocol's requests into the statements of each {@code Dialect}. Only Highlander's own
- * modules may use the package.
+ * modules may use the package. Comments cite the rules by their numbers in {@code proof/spec/table.md}.
  *
  * <p>This package has no threads. Its calls block the thread that uses the connection.
  *

@@ -2,8 +2,8 @@
  * The decisions of a session: the messages, the requests, and the machine that chooses them. No class here has threads, I/O
  * or a clock. Only this module may use this package.
  *
- * <p>{@code PostgresProtocol} decides, and {@code PostgresRules} has the rules that safety rests on, numbered as in
- * {@code proof/spec/README.md}. The session's thread calls the protocol, and executes one {@code Request} at a time.
+ * <p>{@code PostgresProtocol} decides, and {@code PostgresRules} has the rules that safety rests on, numbered as in the section "Postgres"
+ * of {@code proof/spec/README.md}. The session's thread calls the protocol, and executes one {@code Request} at a time.
  *
  * <p>{@code proof/spec/timelines.md} shows five exchanges between two nodes. One term goes like this:
  *

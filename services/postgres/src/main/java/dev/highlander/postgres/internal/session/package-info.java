@@ -1,6 +1,7 @@
 /**
  * The connection that holds the locks: its admission, its statements, the ledger, and the thread that runs the protocol.
- * Only this module may use this package.
+ * Only this module may use this package. Unless a class names another document, comments cite the rules by their numbers in the section
+ * "Postgres" of {@code proof/spec/README.md}.
  *
  * <p>{@code PostgresSession} is that thread. It may be stuck in a network call for any time, and safety does not depend
  * on it, because other threads watch the deadlines. When there is new work, they end its wait for notifications through

@@ -8,9 +8,34 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules for the keys that this node holds: trust, take back and lose. Only a view extends a hold; a reply never does.
+ * Decides whether this node keeps, takes back or loses each key that it holds in a store, such as Kubernetes, Redis or MongoDB.
  *
- * <p>No other node can have begun while a hold is trusted. So if its records vanish, the holder writes them again without a wait.
+ * <p>Any record of a store can vanish or change: an operator deletes a Lease, or Redis fails over. Another node may then take the key, so a
+ * holder must not go on merely because its heartbeats succeed. It goes on only while its {@link View}, its copy of the store, shows two
+ * records: its <em>life</em>, which each heartbeat rewrites, and the key with that life and the hold's token. A key counts only if it is
+ * <em>sealed</em>, which means that a hash in it matches its content. A new or edited record is unsealed, and other nodes take it only
+ * after it has stayed unchanged for 1.25 leases.
+ *
+ * <p>With the default lease of 10 s, suppose that the view shows a heartbeat that was sent at 0 s. Unless the hold is extended, the
+ * claimant begins to stop the child at 6 s, and the child is dead by 10 s. At 1 s, somebody deletes the key's record. A standby creates it
+ * anew, but can't take it before 13.5 s. The holder need not wait, because no other term can have begun while its hold is trusted. So it
+ * writes the key again, which is the <em>take-back</em>. If its view shows the key before 6 s, the child goes on with the same token.
+ * Otherwise the hold is lost.
+ *
+ * <p>These invariants hold. The rules are numbered as in {@code proof/spec/record.md}.
+ *
+ * <ul>
+ *   <li>Only a view extends a hold, to a lease after the sending of the heartbeat that it shows. The reply to a write never does, because
+ *       it says nothing about the other record (rule 3).
+ *   <li>A failed request ends no hold and extends none. So in an outage, the child goes on until its stop is due.
+ *   <li>A hold is taken back only if its life has vanished, or if its key is missing, newly created, or still names an earlier life of this
+ *       hold. An edited key, another term, or a life that another node has marked as over loses the hold at once. So does any missing
+ *       record with {@code stop-on-outage}, or if the key is shared with another library's leader election (rule 12).
+ *   <li>A take-back replaces exactly the version in the view. So it fails if another node has taken the key, however late it arrives (rule
+ *       13).
+ *   <li>A lost hold is never extended again. Until it is released, this node does not mark a life as over that the key may name, because
+ *       other nodes would then take the key at once (rules 4 and 14).
+ * </ul>
  *
  * <p>This class is not final, so that tests can drop each rule.
  */
@@ -47,7 +72,10 @@ class Holds {
         return all.values().stream().anyMatch(held -> held.isMissing && !held.isLost);
     }
 
-    /** Whether a child may still run whose key names this life, or will name it when a late write arrives. */
+    /**
+     * Whether an unreleased hold depends on this life: its key names the life, or will name it when a late write arrives. Its child may
+     * still run, so the life must not be marked as over (rule 14).
+     */
     boolean restOn(Life life) {
         return all.values().stream().anyMatch(held -> held.lives.contains(life.name));
     }
@@ -63,7 +91,7 @@ class Holds {
         }
     }
 
-    /** A request has failed that all holds depend on. They keep their deadlines. */
+    /** Notes that a request has failed on which all holds depend, such as a heartbeat. The holds keep their deadlines. */
     void interruptAll() {
         all.values().forEach(this::interrupt);
     }
@@ -76,12 +104,15 @@ class Holds {
         }
     }
 
-    /** The record of this node's life has vanished. */
+    /** Notes that the record of this node's life has vanished. Each hold must be taken back under a new life, or is lost. */
     void missAll(Moment now) {
         all.values().forEach(held -> miss(held, now));
     }
 
-    /** Another elector takes a missing key without a wait, so a shared key is never taken back. */
+    /**
+     * Marks a hold for a take-back, or loses it if none is allowed. A key that is shared with another library's leader election is never
+     * taken back, because that library takes a missing key without a wait.
+     */
     private void miss(Tenure held, Moment now) {
         if (rules.stopsOnOutage() || held.contest.isShared || !isInTime(held, now)) {
             lose(held, Loss.REVOKED);
@@ -91,7 +122,10 @@ class Holds {
         }
     }
 
-    /** Loses each hold whose key is not back when the stop of its child has to begin. */
+    /**
+     * Loses each hold whose key is still missing when the stop of its child has to begin. While an interrupted hold can still be saved,
+     * failed requests are repeated sooner.
+     */
     void expire(Moment now) {
         boolean canSaveAny = false;
         for (Tenure held : all.values()) {
@@ -104,6 +138,7 @@ class Holds {
         actions.hurry(canSaveAny);
     }
 
+    /** Whether the child's stop is not yet due. It is due 0.6 leases after the heartbeat on which the hold's trust rests. */
     boolean isInTime(Tenure held, Moment now) {
         return !actions.hasCome(rules.stopsAt(held.from, now), now.at());
     }
@@ -128,16 +163,24 @@ class Holds {
         }
     }
 
+    /** Whether the key is sealed, and names this life and the hold's token. {@link Reading#life} is empty for an unsealed key. */
     boolean shows(@Nullable Reading key, Tenure held, Life life) {
         return key != null && key.life().equals(life.name) && key.token() == held.token;
     }
 
-    /** Whether the key is new, or is this hold's in an earlier life. Anything else is an edit or a later term. */
+    /**
+     * Whether a take-back may replace this version of the key: it is newly created, or has the hold's token and a life that the hold was
+     * written to. Anything else is an edit or a later term.
+     */
     boolean mayReplace(Reading key, Tenure held) {
         return key.isNew() || (key.token() == held.token && held.lives.contains(key.life()));
     }
 
-    /** A missing key is first created unsealed. A creation names no version, so it could arrive after another node's term. */
+    /**
+     * Returns the next write of a take-back. A missing key takes two writes: it is created unsealed, and then replaced at the version that
+     * the view shows. A creation names no version, so it could arrive after another node's term has begun and its record was deleted too.
+     * If it were sealed, it would hide that term.
+     */
     Action.Write takeBack(Tenure held, @Nullable Reading key, Life life, Moment now) {
         if (key == null) {
             return writes.newKey(held.contest, now);
@@ -147,7 +190,8 @@ class Holds {
     }
 
     private void extend(Tenure held, @Nullable Reading key, Life life, Moment now) {
-        if (held.isMissing) { // earlier writes name older versions, so they can't succeed any more
+        if (held.isMissing) {
+            // The take-back has succeeded. Writes for earlier lives name older versions, so none can succeed any more.
             held.isMissing = false;
             held.lives.removeIf(name -> !name.equals(life.name));
         }
@@ -162,7 +206,11 @@ class Holds {
         }
     }
 
-    /** Another elector looks only at the key, so trust in a shared key counts from the older of both writes. */
+    /**
+     * Returns the moment from which the view lets a hold be trusted for a lease, or null if the view proves nothing. That is the sending of
+     * the latest heartbeat. Another library's leader election ignores lives and watches only the key. So the holder also renews a shared
+     * key, and trusts the older of the two writes.
+     */
     @Nullable
     Moment trustFrom(Contest contest, @Nullable Reading key, Life life, Moment now) {
         Moment beat = showsLatestHeartbeat(life) ? life.confirmed : null;
@@ -173,13 +221,16 @@ class Holds {
         return renewed == null ? null : renewed.at() < beat.at() ? rules.trustFrom(renewed, now) : beat;
     }
 
-    /** A new list may come from a deposed server. Its keys are then older than a heartbeat that an earlier view has shown. */
+    /**
+     * Whether the view shows the latest heartbeat that any view has confirmed. After a failover, a new view may come from the former
+     * primary and be older. Its keys then say nothing about the time of that heartbeat, so it must extend no hold (rule 3).
+     */
     boolean showsLatestHeartbeat(Life life) {
         Reading shown = view.get(life.name);
         return shown != null && shown.content().written() == life.confirmedWrite;
     }
 
-    /** A renewal is as urgent as a heartbeat, so it waits for no other write. */
+    /** Rewrites a shared key once per heartbeat interval. The hold depends on this write, so it does not queue behind others. */
     private void renew(Reading key, Moment now) {
         Moment renewed = writes.sent(key);
         long due = renewed == null ? 0 : renewed.at() + rules.lease().heartbeat();

@@ -1,8 +1,10 @@
 /**
  * The record protocol: decides who holds a key. It has no threads, no I/O and no clock.
  *
- * <p>It works on any store that can compare and set a record, and {@code proof/spec/record.md} specifies it.
- * {@code StoreProtocol}, {@code Keys} and {@code Holds} decide by the {@code StoreRules}. {@code StoreSession} calls them on its work
+ * <p>It works on any store that can compare and set a record, and {@code proof/spec/record.md} specifies it. Comments cite its
+ * rules by their numbers in that file.
+ *
+ * <p>{@code StoreProtocol}, {@code Keys} and {@code Holds} decide by the {@code StoreRules}. {@code StoreSession} calls them on its work
  * thread, and carries out each {@code Action}.
  *
  * <p>A key changes hands like this:
