@@ -79,7 +79,7 @@ import org.jspecify.annotations.Nullable;
  * <em>child</em>. One node's time as the holder is a {@linkplain Term term}.
  *
  * <p>The <em>lease</em> is how long a holder may go on without an answer from the lock service. The times on this page are for the default
- * of 10 s, which {@link LockSettings#lease(Lease)} changes.
+ * of 10 s, which {@link LockSettings#lease(Lease)} changes. A peer cluster has 5 s by default, so its tasks have half the time to stop.
  *
  * <h2>What your task must do</h2>
  *
@@ -303,9 +303,9 @@ public final class Highlander implements AutoCloseable {
      * is recorded before it begins, so it begins at most once among all nodes. The latest tick that was due while the key changed hands
      * runs late, if there is proof that it never began. {@link #jobs()} tells what has run.
      *
-     * <p>A run goes on through an outage of the lock service of up to three minutes. In return, <b>the key waits about four minutes if its
-     * node crashes during a run</b>, unless a restart of that process ends the wait: see {@link #outlast}. A run that fails or dies with
-     * its node is repeated only with {@link JobSpec#retries(int)}.
+     * <p>On most lock services, a run goes on through an outage of up to three minutes. In return, <b>the key waits about four minutes if
+     * its node crashes during a run</b>, unless a restart of that process ends the wait: see {@link #outlast}. A run that fails or dies
+     * with its node is repeated only with {@link JobSpec#retries(int)}.
      *
      * @throws IllegalArgumentException if the lease is too short for {@link WhenStuck#HALT}
      * @throws IllegalStateException if the lock service is closed
@@ -567,8 +567,8 @@ public final class Highlander implements AutoCloseable {
      * that the old one is dead. The key still waits after a reboot, or if the pod is replaced.
      *
      * <p>With zero, runs reserve nothing, but this node still waits for the reservations of others. Loops and services never reserve.
-     * Neither do runs whose lock service can't store a reservation, such as a peer cluster or a Redis that is not durable. Without a
-     * reservation, an outage of more than 3 s may stop the work.
+     * Neither do runs in a peer cluster, or on a node that can't store the records of jobs. A Redis that is not durable gets reservations
+     * only if you set this time yourself. Without a reservation, an outage of more than 3 s may stop the work.
      *
      * @throws IllegalArgumentException unless {@code outage} is zero, or between the lease and a day
      */

@@ -113,7 +113,7 @@ public final class JobSpec {
      * Returns a copy that stops a run after {@code limit}, and records it as timed out. There is no limit by default.
      *
      * <p>Highlander calls the run's {@linkplain dev.highlander.Term#onStop stop hooks}, and then interrupts it. A run that ignores this
-     * does not halt the JVM, because its node keeps the key. But no later tick of this job begins until that run has ended.
+     * does not halt the JVM as long as its node holds the key. But no later tick of this job begins until that run has ended.
      */
     @CheckReturnValue
     public JobSpec timeLimit(Duration limit) {

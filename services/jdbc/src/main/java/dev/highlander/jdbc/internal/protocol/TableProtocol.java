@@ -52,8 +52,8 @@ import org.jspecify.annotations.Nullable;
  * <p>They lead to this behaviour in other failures:
  *
  * <ul>
- *   <li><b>A connection fails.</b> The life is <em>interrupted</em>, and only tries to get a heartbeat through. Its children go on with the
- *       same tokens if that succeeds before their stop begins.
+ *   <li><b>A connection fails.</b> A life with holds is <em>interrupted</em>, and only tries to get a heartbeat through. Its children go on
+ *       with the same tokens if that succeeds before their stop begins.
  *   <li><b>The server restarts or fails over.</b> It then has a new <em>incarnation</em>, on which the life's heartbeat changes no row. A
  *       life with holds <em>moves</em> there while its lease lasts: it keeps each hold that the new server shows with its token, and loses
  *       the others at once. If the life's own row is lost, it loses all (rule 13).
@@ -539,7 +539,7 @@ public final class TableProtocol {
     /**
      * Chooses among the requests other than heartbeats and questions.
      *
-     * <p>Safety depends on the order in two places: nothing is sent before the first confirmed heartbeat, and neither a take nor
+     * <p>Safety depends on the order in two places: none of these is sent before the first confirmed heartbeat, and neither a take nor
      * {@code Settle} before the end of the first wait. The rest of the order only saves time. Announcements, releases and fences go early,
      * because a child or another node waits for them.
      */

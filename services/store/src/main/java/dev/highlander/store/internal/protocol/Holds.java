@@ -22,12 +22,16 @@ import org.jspecify.annotations.Nullable;
  * writes the key again, which is the <em>take-back</em>. If its view shows the key before 6 s, the child goes on with the same token.
  * Otherwise the hold is lost.
  *
+ * <p>If the life's record vanishes, other nodes create an unsealed stand-in for it, and wait in the same way. Meanwhile the holder begins a
+ * new life, and takes its keys back under that one.
+ *
  * <p>These invariants hold. The rules are numbered as in {@code proof/spec/record.md}.
  *
  * <ul>
  *   <li>Only a view extends a hold, to a lease after the sending of the heartbeat that it shows. The reply to a write never does, because
  *       it says nothing about the other record (rule 3).
- *   <li>A failed request ends no hold and extends none. So in an outage, the child goes on until its stop is due.
+ *   <li>A failed request ends no hold and extends none. So in an outage, the child goes on until its stop is due. If no view confirms the
+ *       life for a whole lease, as in a freeze, all holds are lost, whatever a later view shows (rule 4).
  *   <li>A hold is taken back only if its life has vanished, or if its key is missing, newly created, or still names an earlier life of this
  *       hold. An edited key, another term, or a life that another node has marked as over loses the hold at once. So does any missing
  *       record with {@code stop-on-outage}, or if the key is shared with another library's leader election (rule 12).
