@@ -3,7 +3,6 @@ package dev.highlander;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
-import dev.highlander.Handover.Outcome;
 import dev.highlander.Standstill.Kind;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Messages;
@@ -58,7 +57,7 @@ class DeprecatedRequestsTest extends NodesOfOneMachine {
     @Execution(CONCURRENT)
     void a_key_is_located_moved_and_given_up() throws Exception {
         Singleton second = relay("b");
-        Predicate<Handover> isDone = handover -> handover.outcome() == Outcome.DONE;
+        Predicate<Handover> isDone = handover -> handover.outcome() == Handover.Outcome.DONE;
 
         assertThat(Location.ask(messages, RELAY, PATIENCE).flatMap(Location::node))
                 .contains("a");

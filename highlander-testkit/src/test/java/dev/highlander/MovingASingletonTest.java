@@ -3,7 +3,6 @@ package dev.highlander;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
-import dev.highlander.Handover.Outcome;
 import dev.highlander.lock.Messages;
 import dev.highlander.lock.Subscription;
 import dev.highlander.supervisor.ChildSpec;
@@ -40,7 +39,7 @@ class MovingASingletonTest extends NodesOfOneMachine {
 
     @SuppressWarnings("deprecation") // the result of 0.2.0
     private static Handover done(Callable<Handover> request) throws Exception {
-        return ask(request, handover -> handover.outcome() == Outcome.DONE);
+        return ask(request, handover -> handover.outcome() == Handover.Outcome.DONE);
     }
 
     @SuppressWarnings("deprecation") // the result of 0.2.0
@@ -132,7 +131,7 @@ class MovingASingletonTest extends NodesOfOneMachine {
         Singleton a = relay("a");
         assertThat(a.awaitRunning(PATIENCE)).isTrue();
 
-        assertThat(node("b").move("relay", "b").outcome()).isEqualTo(Outcome.NOT_WAITING);
+        assertThat(node("b").move("relay", "b").outcome()).isEqualTo(Handover.Outcome.NOT_WAITING);
 
         assertThat(a.isRunning()).isTrue();
     }

@@ -3,7 +3,6 @@ package dev.highlander.internal.request;
 import static dev.highlander.time.Time.plus;
 
 import dev.highlander.Handover;
-import dev.highlander.Handover.Outcome;
 import dev.highlander.internal.request.MoveMessage.Contenders;
 import dev.highlander.internal.request.MoveMessage.Contends;
 import dev.highlander.internal.request.MoveMessage.Leave;
@@ -96,7 +95,7 @@ public final class MoveMachine implements RequestMachine<MoveMessage, Handover> 
             said.add(new Contenders(key));
         }
         if (refuser().isPresent()) {
-            over(Outcome.LATE, null);
+            over(Handover.Outcome.LATE, null);
         } else if (target == null) {
             stepDown(now);
         } else {
@@ -140,12 +139,12 @@ public final class MoveMachine implements RequestMachine<MoveMessage, Handover> 
                 askToLeave(holder.id(), STEP_DOWN_NANOS, "");
             });
             if (leaver == null && now >= silentAt) {
-                over(Outcome.NOT_HELD, null);
+                over(Handover.Outcome.NOT_HELD, null);
             }
         } else if (asked.share() != Share.HAS || isHeldByOtherThan(asked)) {
-            over(Outcome.DONE, asked.node());
+            over(Handover.Outcome.DONE, asked.node());
         } else if (now >= endAt) {
-            over(Outcome.LATE, null);
+            over(Handover.Outcome.LATE, null);
         } else {
             askToLeave(asked.id(), STEP_DOWN_NANOS, "");
         }
@@ -163,14 +162,14 @@ public final class MoveMachine implements RequestMachine<MoveMessage, Handover> 
     private void move(long now) {
         Optional<Contends> wanted = present().filter(this::isTarget).min(Comparator.comparing(Contends::share));
         if (wanted.filter(each -> each.share() == Share.HAS).isPresent()) {
-            over(Outcome.DONE, wanted.get().node());
+            over(Handover.Outcome.DONE, wanted.get().node());
         } else if (wanted.filter(each -> each.share() == Share.WAITS).isPresent()) {
             String id = wanted.get().id();
             silentAt = plus(Objects.requireNonNull(heardAt.get(id)), ANSWER_NANOS);
             if (now >= endAt) {
-                over(Outcome.LATE, null);
+                over(Handover.Outcome.LATE, null);
             } else if (now >= silentAt) {
-                over(Outcome.NOT_WAITING, null);
+                over(Handover.Outcome.NOT_WAITING, null);
             } else {
                 present()
                         .filter(each -> !each.id().equals(id))
@@ -178,7 +177,7 @@ public final class MoveMachine implements RequestMachine<MoveMessage, Handover> 
                                 each.id(), MAKE_WAY_NANOS, wanted.get().node()));
             }
         } else if (now >= silentAt || now >= endAt) {
-            over(Outcome.NOT_WAITING, null);
+            over(Handover.Outcome.NOT_WAITING, null);
         }
     }
 
@@ -193,8 +192,8 @@ public final class MoveMachine implements RequestMachine<MoveMessage, Handover> 
         }
     }
 
-    private void over(Outcome outcome, @Nullable String node) {
-        if (target != null && (outcome != Outcome.LATE || refuser().isPresent())) {
+    private void over(Handover.Outcome outcome, @Nullable String node) {
+        if (target != null && (outcome != Handover.Outcome.LATE || refuser().isPresent())) {
             leavers.forEach(each -> said.add(new Leave(each, key, 0, asker, ""))); // let the others claim again
         }
         result = new Handover(

@@ -3,7 +3,6 @@ package dev.highlander.internal.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.Handover;
-import dev.highlander.Handover.Outcome;
 import dev.highlander.internal.request.MoveMessage.Contenders;
 import dev.highlander.internal.request.MoveMessage.Contends;
 import dev.highlander.internal.request.MoveMessage.Leave;
@@ -46,7 +45,7 @@ class MoveMachineTest {
         return hear(machine, heard);
     }
 
-    private static Outcome outcome(MoveMachine machine) {
+    private static Handover.Outcome outcome(MoveMachine machine) {
         return machine.result().map(Handover::outcome).orElse(null);
     }
 
@@ -60,7 +59,7 @@ class MoveMachineTest {
         assertThat(machine.result()).isEmpty();
 
         assertThat(hear(machine, says("a", Share.LEAVES))).isEmpty();
-        assertThat(machine.result()).contains(new Handover(Outcome.DONE, Optional.of("a"), List.of("b", "a")));
+        assertThat(machine.result()).contains(new Handover(Handover.Outcome.DONE, Optional.of("a"), List.of("b", "a")));
     }
 
     @Test
@@ -86,7 +85,7 @@ class MoveMachineTest {
         assertThat(machine.result()).isEmpty();
         now++;
         hear(machine);
-        assertThat(machine.result()).contains(new Handover(Outcome.NOT_HELD, Optional.empty(), List.of("b")));
+        assertThat(machine.result()).contains(new Handover(Handover.Outcome.NOT_HELD, Optional.empty(), List.of("b")));
     }
 
     @Test
@@ -98,7 +97,7 @@ class MoveMachineTest {
         now += PATIENCE;
         assertThat(machine.wakeAt()).isLessThanOrEqualTo(now);
         hear(machine);
-        assertThat(outcome(machine)).isEqualTo(Outcome.LATE);
+        assertThat(outcome(machine)).isEqualTo(Handover.Outcome.LATE);
     }
 
     @Test
@@ -118,7 +117,7 @@ class MoveMachineTest {
                         leave("b", MoveMachine.MAKE_WAY_NANOS));
 
         assertThat(hear(machine, says("c", Share.HAS))).containsExactly(leave("a", 0), leave("b", 0));
-        assertThat(machine.result()).contains(new Handover(Outcome.DONE, Optional.of("c"), List.of("a", "b", "c")));
+        assertThat(machine.result()).contains(new Handover(Handover.Outcome.DONE, Optional.of("c"), List.of("a", "b", "c")));
     }
 
     @Test
@@ -133,7 +132,7 @@ class MoveMachineTest {
 
             now += MoveMachine.ANSWER_NANOS;
             assertThat(hear(machine)).containsExactly(new Contenders(KEY));
-            assertThat(outcome(machine)).as("%s", share).isEqualTo(Outcome.NOT_WAITING);
+            assertThat(outcome(machine)).as("%s", share).isEqualTo(Handover.Outcome.NOT_WAITING);
         }
     }
 
@@ -150,7 +149,7 @@ class MoveMachineTest {
             }
         }
 
-        assertThat(outcome(machine)).isEqualTo(Outcome.NOT_WAITING);
+        assertThat(outcome(machine)).isEqualTo(Handover.Outcome.NOT_WAITING);
         assertThat(last).isLessThan(7 + MoveMachine.ANSWER_NANOS);
     }
 
@@ -163,7 +162,7 @@ class MoveMachineTest {
             nextRound(machine, says("a", Share.LEAVES), says("c", Share.WAITS));
         }
 
-        assertThat(outcome(machine)).isEqualTo(Outcome.LATE);
+        assertThat(outcome(machine)).isEqualTo(Handover.Outcome.LATE);
         assertThat(now).isEqualTo(7 + PATIENCE);
     }
 
