@@ -117,7 +117,8 @@ class MoveMachineTest {
                         leave("b", MoveMachine.MAKE_WAY_NANOS));
 
         assertThat(hear(machine, says("c", Share.HAS))).containsExactly(leave("a", 0), leave("b", 0));
-        assertThat(machine.result()).contains(new Handover(Handover.Outcome.DONE, Optional.of("c"), List.of("a", "b", "c")));
+        assertThat(machine.result())
+                .contains(new Handover(Handover.Outcome.DONE, Optional.of("c"), List.of("a", "b", "c")));
     }
 
     @Test
