@@ -9,6 +9,7 @@ import java.util.Optional;
  *
  * @hidden
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type can be hidden
 public final class SpellingSuggestion {
     private SpellingSuggestion() {}
 

@@ -17,6 +17,7 @@ import java.util.function.Function;
  *
  * @hidden
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type can be hidden
 public final class TextFile {
     /** Some editors begin a file with this character. Its bytes also show whether the file is UTF-16. */
     private static final char BYTE_ORDER_MARK = '\ufeff';

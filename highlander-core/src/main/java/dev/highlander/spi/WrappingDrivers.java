@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
  *
  * @hidden
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type can be hidden
 public final class WrappingDrivers {
     private static final Pattern KNOWN =
             Pattern.compile("(?i)^jdbc:(?:(?:p6spy|otel|aws-wrapper|log4jdbc|tracing):(?=[a-z]))+");

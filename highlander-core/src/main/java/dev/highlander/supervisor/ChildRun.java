@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @hidden
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type can be hidden
 public final class ChildRun {
     private static final System.Logger LOG = LastingLog.named("dev.highlander.supervisor");
 
@@ -38,6 +39,7 @@ public final class ChildRun {
      *
      * @hidden
      */
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type can be hidden
     public interface Listener {
         /** The child has come up. */
         void started();

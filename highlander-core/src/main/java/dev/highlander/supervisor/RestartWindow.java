@@ -9,6 +9,7 @@ import java.util.Deque;
  *
  * @hidden
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type can be hidden
 public final class RestartWindow {
     private final int most;
     private final long lengthNanos;
