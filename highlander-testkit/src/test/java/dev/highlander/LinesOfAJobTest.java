@@ -107,4 +107,24 @@ class LinesOfAJobTest {
 
         assertThat(linesOfAMinute(Level.WARNING)).singleElement().asString().contains("may be overdue");
     }
+
+    @Test
+    void after_an_outage_a_standby_leaves_time_for_the_takeover() {
+        start();
+        locks.grant(KEY);
+        time.advance(ofMinutes(1));
+        stop();
+        start();
+        time.advance(ofMinutes(58));
+        locks.cutOff();
+        time.advance(ofSeconds(60));
+        while (!node.jobs().get(0).next().orElseThrow().plusSeconds(25).isBefore(time.instant())) {
+            time.advance(ofSeconds(1));
+        }
+        locks.reconnect();
+
+        assertThat(JobLines.in(Level.WARNING, () -> time.advance(ofSeconds(25))))
+                .isEmpty();
+        assertThat(linesOfAMinute(Level.WARNING)).hasSize(1);
+    }
 }

@@ -156,6 +156,7 @@ public final class NodeJobs {
             }
             if (connects) {
                 open().forEach(OpenJob::refresh);
+                open().forEach(OpenJob::excuseTakeover);
                 opened(open());
             }
         }

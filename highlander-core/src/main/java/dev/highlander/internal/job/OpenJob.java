@@ -121,7 +121,7 @@ public final class OpenJob {
         this.shown = JobRecord.blank(key, spec.name())
                 .by(0, JobRecord.Ending.OPEN, JobRecord.fitted(schedule.toString()))
                 .withDue(first);
-        excuse(Math.min(lateMillis(), NodeJobs.LONGEST_SLACK_MILLIS));
+        excuseTakeover();
     }
 
     public Key key() {
@@ -251,6 +251,13 @@ public final class OpenJob {
     /** Says whether this node has the key and waits before it starts. That wait has its own line in the log. */
     public void settles(boolean begins) {
         excuse(begins ? Long.MAX_VALUE : 2 * NodeJobs.WATCH_MILLIS);
+    }
+
+    /** After this node's start, and after an outage, some node has to get the key and to settle before a tick can begin. */
+    void excuseTakeover() {
+        if (excusedUntil != Long.MAX_VALUE) {
+            excuse(Math.min(lateMillis(), NodeJobs.LONGEST_SLACK_MILLIS));
+        }
     }
 
     private void excuse(long millis) {

@@ -280,6 +280,7 @@ final class FoundTable {
             throws SQLException {
         if (ledger == null) {
             kind.createOnly(connection, table.schema(), pool, lockMillis);
+            LOG.log(System.Logger.Level.INFO, "Created the table " + table + " for " + content() + ".");
         } else if (kind == SideTables.OUTPUTS) {
             kind.createWithoutGrants(connection, table.schema(), pool, lockMillis);
         } else {
