@@ -15,7 +15,7 @@
  * }</pre>
  *
  * <p>Run this in each of your processes, with the library for your lock service, here {@code highlander-postgres}. <b>If a process loses
- * its lock and its task ignores the interrupt for 3 s, Highlander halts that JVM,</b> because another one is about to start the task.
+ * its key and its task ignores the interrupt for 3 s, Highlander halts that JVM,</b> because another one is about to start the task.
  *
  * <h2>For applications</h2>
  *
@@ -23,7 +23,7 @@
  *
  * <ul>
  *   <li>{@link dev.highlander.Highlander} connects, and starts loops and jobs. Read its page first.
- *   <li>{@link dev.highlander.Term} tells a task whether its node still holds the lock.
+ *   <li>{@link dev.highlander.Term} tells a task whether its node still holds the key.
  *   <li>{@link dev.highlander.Singleton} lets you watch, await and close what you have started.
  *   <li>{@link dev.highlander.job.Schedule} says when a job is due.
  *   <li>{@link dev.highlander.job.JobSpec} gives a job a time limit or retries.

@@ -86,7 +86,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li><b>End within 3 s of an interrupt.</b> A node that loses its key interrupts the task. If the task still runs 3 s later, Highlander
  *       halts the JVM, because Java can't kill a thread. An outage of the lock service can cause this, and a read from a socket ignores
- *       interrupts: see {@link Term#onStop} and {@link #whenStuck}.
+ *       interrupts: see {@link Term#onStop} and {@link #whenStuck}. After a freeze that outlasts the lease, the task has only 50 ms.
  *   <li><b>Call {@link Term#ensureHeld()} right before each step that two nodes must not both take.</b> A frozen process can wake up after
  *       another node has taken over, and that call then throws.
  *   <li><b>Be safe to repeat.</b> A node can crash after it has sent a mail and before it has noted that.
@@ -569,6 +569,9 @@ public final class Highlander implements AutoCloseable {
      * <p>With zero, runs reserve nothing, but this node still waits for the reservations of others. Loops and services never reserve.
      * Neither do runs in a peer cluster, or on a node that can't store the records of jobs. A Redis that is not durable gets reservations
      * only if you set this time yourself. Without a reservation, an outage of more than 3 s may stop the work.
+     *
+     * <p>A run that is cut off can't learn that its reservation has ended. So a second copy can run if the lock service loses the
+     * reservation, if an operator ends it, or if a node of 0.4.0 or older joins during the outage.
      *
      * @throws IllegalArgumentException unless {@code outage} is zero, or between the lease and a day
      */

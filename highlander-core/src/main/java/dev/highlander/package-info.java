@@ -6,7 +6,7 @@
  * {@link dev.highlander.Singleton}. One node's time as the holder is a {@link dev.highlander.Term}.
  *
  * <p>A holder may go on for one <em>lease</em> without an answer from the lock service, 10 s by default. If the answers stop, it interrupts
- * its child 6 s after the last confirmed check. The next node waits for more than a lease before it starts its own copy, so it takes over
+ * its child 6 s after the last confirmed check. The next node waits 12.5 s before it starts its own copy, and takes over
  * within 14 s after a process is killed. A job's run {@linkplain dev.highlander.Highlander#outlast outlasts longer outages}, and in return
  * a crash during a run holds up its key for about four minutes.
  *

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *         .catchUp(Duration.ofHours(6)));
  * }</pre>
  *
- * <p><b>A run must end within 3 s of an interrupt.</b> If its node has lost the key, Highlander otherwise
+ * <p><b>A run must end within 3 s of an interrupt.</b> If its node has lost the key and the run goes on for longer, Highlander
  * {@linkplain dev.highlander.Highlander#whenStuck halts the JVM}.
  *
  * <p><b>If a node crashes during a run, the job waits about four minutes</b> before another node takes it over. On Linux, restarting the
@@ -256,7 +256,7 @@ public final class JobSpec {
         return settings.retryPause;
     }
 
-    /** The age up to which a missed tick runs; zero if it is not {@linkplain #hasCatchUp() set}. */
+    /** The value given to {@link #catchUp(Duration)}. Zero if {@linkplain #hasCatchUp() none was given}, so that the default applies. */
     public Duration catchUp() {
         return settings.catchUp.orElse(Duration.ZERO);
     }

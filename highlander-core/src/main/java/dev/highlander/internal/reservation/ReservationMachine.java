@@ -13,8 +13,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a run go on through an outage of the lock service, without a second copy on another node. Otherwise an outage of 6 s would stop the
- * run, and halt the JVM if the run ignored its interrupt.
+ * Lets a run go on through an outage of the lock service, without a second copy on another node. Otherwise the run would be stopped
+ * 6 s after the last confirmed check, and halt the JVM if it ignored its interrupt. A run that is cut off can't learn that its reservation
+ * was lost, ended by an operator, or ignored by an old node that has just joined, so a second copy can run in these three cases.
  *
  * <p>Before a run, the term stores a reservation: a record that makes each successor wait. Only after that write is confirmed does the
  * term <em>rely</em> on it, which means that it adds the reserved time to the deadline of its hold. This machine decides when one term
@@ -204,7 +205,7 @@ class ReservationMachine implements ReservationAction.Answers {
         retryAt = AT_ONCE;
     }
 
-    /** Gives up the reservation if the term has its lock. Otherwise a kill during the grace would block the key for minutes. */
+    /** Gives up the reservation if the term has its lock, so that a kill during the grace does not block the key for minutes. */
     void shutsDown() {
         shutsDown = true;
     }
@@ -412,7 +413,7 @@ class ReservationMachine implements ReservationAction.Answers {
         return !isLooking && (relies() || wants()) ? lookAt : NEVER;
     }
 
-    /** Leaves the usual time for the stop, because a deadline in the past would halt the JVM. */
+    /** Leaves the usual time for the stop, because a deadline in the past would halt the JVM. But it never moves the deadline later. */
     void stop(Loss why) {
         if (!isStopped()) {
             finalDeadline = Math.min(deadBy(), Math.max(lockEnd, now + stopNanos));
@@ -470,7 +471,7 @@ class ReservationMachine implements ReservationAction.Answers {
         return granted >= wanted || isRefused || !wants();
     }
 
-    /** Whether no reservation of this term is stored or under way, as far as this term knows. */
+    /** Whether no reservation of this term is stored or under way. One that a failover has revived does not count. */
     boolean isFreed() {
         return !mayBeReserved;
     }

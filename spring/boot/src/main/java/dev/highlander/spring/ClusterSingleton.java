@@ -54,7 +54,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <ul>
  *   <li><b>End within 3 s of an interrupt.</b> An instance that loses its key interrupts the method, and halts the JVM if the method still
  *       runs 3 s later. An outage of the lock service can cause this, and a read from a socket ignores interrupts: see
- *       {@link dev.highlander.Term#onStop}. With {@code highlander.when-stuck=report}, the JVM lives on, but two copies may run.
+ *       {@link dev.highlander.Term#onStop}. After a freeze that outlasts the lease, the method has only 50 ms. With
+ *       {@code highlander.when-stuck=report}, the JVM lives on, but two copies may run.
  *   <li><b>Call {@link dev.highlander.Term#ensureHeld()} right before each step that two instances must not both take.</b> A frozen process
  *       can wake up after another instance has taken over, and that call then throws.
  * </ul>
@@ -83,10 +84,12 @@ public @interface ClusterSingleton {
     Restart restart() default Restart.ALWAYS;
 
     /**
-     * How long an orderly stop may take, such as {@code 30s} or {@code 0s}. After that, the singleton is interrupted again and
-     * counts as stuck. The default is five seconds. A run of a {@code @Scheduled} method may finish within this time before it
-     * is interrupted. For such a method, the default is the time for which its scheduler awaits termination, or else {@code
-     * spring.lifecycle.timeout-per-shutdown-phase}. May have {@code ${placeholders}} and {@code #{expressions}}.
+     * How long an orderly stop may take, such as {@code 30s} or {@code 0s}. May have {@code ${placeholders}} and
+     * {@code #{expressions}}. A slow stop halts no JVM while the key is held.
+     *
+     * <p>A loop is interrupted at once, and again after this time, which is five seconds by default. A run of a {@code @Scheduled} method
+     * is first interrupted after this time. Its default is the time for which the scheduler awaits termination, or else
+     * {@code spring.lifecycle.timeout-per-shutdown-phase}.
      *
      * <p>The grace does not apply if the key is lost. The singleton then has 3 s, because another instance is about to start.
      */

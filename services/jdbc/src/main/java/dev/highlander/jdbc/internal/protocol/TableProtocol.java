@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * Decides about all keys of one node in SQL tables. Events and the time go in, actions come out. It has no threads, no I/O and no clock.
  *
  * <p>A row stays in its table when its writer dies, so other nodes must be able to free the keys of a silent node. But that node may only
- * be cut off, with its children still running. This class makes sure that they are down before anybody frees their keys, and it compares no
- * clocks of different machines for that.
+ * be cut off, with its children still running. So others free its keys only after these children were due to be down, and no
+ * clocks of different machines are compared for that. Only a frozen child or a reserved run can outlive that time.
  *
  * <p>A node has one row, its <em>life</em>, and all its keys name that row as their holder. Each heartbeat raises a counter in the row, the
  * <em>beat</em>. The node trusts its holds for a lease after it sent the last confirmed heartbeat. If another node sees the same beat for
@@ -65,7 +65,7 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Somebody deletes the life's row, or restores a dump.</b> The next heartbeat changes no row on the same incarnation, so the node
  *       loses all its holds. Its next life has a first wait, even on a settled server (rule 10). Nodes that have watched the deleted life
  *       wait up to 12.5 s before they take its keys (rule 16).
- *   <li><b>Somebody deletes a key's row.</b> The holder notices that at its next count, within a lease, and ends its life. Nodes that have
+ *   <li><b>Somebody deletes a key's row.</b> The holder notices that within about a lease, and loses all its keys. Nodes that have
  *       seen the key held wait for three times W, or 37.5 s. A node that has never seen it held can't know, and may start a second copy
  *       (rule 16).
  *   <li><b>A run has reserved its key.</b> Its child may outlast the life, so a fence does not prove that the child has stopped (rule 14).

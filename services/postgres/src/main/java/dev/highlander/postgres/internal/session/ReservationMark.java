@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>For example, with a lease of 10 s, A has a reserved run, and B loses its rights on the table. B notices that at 0 s, and gives up its
  * mark. A looks every 2 s, so by 2 s it stops relying on its reservation. If A has no lock, it also stops its run, which takes up to 4 s.
- * Meanwhile B must not take the key for free just because it can't read the record, so all its reads fail for one settle, until 12.5 s.
+ * Meanwhile B must not call the key unreserved just because it can't read the record, so all its reads fail for one settle, until 12.5 s.
  *
  * <p>These invariants hold:
  *

@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  *       record with {@code stop-on-outage}, or if the key is shared with another library's leader election (rule 12).
  *   <li>A take-back replaces exactly the version in the view. So it fails if another node has taken the key, however late it arrives (rule
  *       13).
- *   <li>A lost hold is never extended again. Until it is released, this node does not mark a life as over that the key may name, because
- *       other nodes would then take the key at once (rules 4 and 14).
+ *   <li>A lost hold is never extended again. Until it is released, this node marks none of the hold's lives as over. The key may still
+ *       name one, and other nodes would then take it at once (rules 4 and 14).
  * </ul>
  *
  * <p>This class is not final, so that tests can drop each rule.
