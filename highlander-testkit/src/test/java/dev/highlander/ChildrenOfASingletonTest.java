@@ -20,6 +20,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class ChildrenOfASingletonTest {
@@ -94,6 +96,7 @@ class ChildrenOfASingletonTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "The command needs a Unix shell.")
     void a_child_may_be_a_command_which_is_told_its_term(@TempDir Path directory) throws Exception {
         Path told = directory.resolve("told");
         Stage stage = Stage.threaded();

@@ -30,6 +30,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 class StoppingASingletonTest {
     private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
@@ -233,6 +235,7 @@ class StoppingASingletonTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "The command needs a Unix shell.")
     void a_command_has_ended_before_its_key_is_released() throws Exception {
         Stage stage = Stage.threaded();
         ProcessHandle self = ProcessHandle.current();

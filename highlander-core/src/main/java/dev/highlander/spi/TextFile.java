@@ -42,7 +42,7 @@ public final class TextFile {
         } catch (NoSuchFileException e) {
             throw unusable.apply("there is no such file");
         } catch (AccessDeniedException e) {
-            throw unusable.apply("this user may not read it");
+            throw unusable.apply(Files.isDirectory(path) ? "it is a directory" : "this user may not read it");
         } catch (CharacterCodingException e) {
             throw unusable.apply("it is not UTF-8");
         } catch (IOException e) {

@@ -63,9 +63,9 @@ class LocalLocksBuilderTest {
         for (String path : List.of("~", "~/target/locks", "~relay/locks")) {
             assertThatThrownBy(() -> LocalLocks.open(Path.of(path)))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("\"" + path + "\"")
+                    .hasMessageContaining("\"" + Path.of(path) + "\"")
                     .hasMessageContaining("absolute path")
-                    .hasMessageContaining("./" + path);
+                    .hasMessageContaining("./" + Path.of(path));
             assertThat(Path.of(path)).doesNotExist();
         }
     }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 public class LockServicesTest {
@@ -131,9 +132,15 @@ public class LockServicesTest {
 
     @Test
     void the_usual_forms_of_a_file_url_name_the_same_directory() {
+        String path = (OS.WINDOWS.isCurrentOs() ? System.getenv("SystemDrive") : "") + "/a b/c+d";
         for (String url : List.of(
-                "file:///a b/c+d", "file:/a%20b/c+d", "file://localhost/a b/c+d", " file:?directory=/a b/c+d\n")) {
-            assertThat(find(LockSettings.of(url))).hasToString("Lock files of this machine in " + Path.of("/a b/c+d"));
+                "file:///a b/c+d",
+                "file:/a%20b/c+d",
+                "file://localhost/a b/c+d",
+                "file://" + path,
+                Path.of(path).toUri().toString(),
+                " file:?directory=" + path + "\n")) {
+            assertThat(find(LockSettings.of(url))).hasToString("Lock files of this machine in " + Path.of(path));
         }
     }
 

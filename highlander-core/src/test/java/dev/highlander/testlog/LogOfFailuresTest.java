@@ -108,7 +108,8 @@ class LogOfFailuresTest {
         @Test
         void may_crash() throws IOException {
             out.println("last words");
-            assertThat(Files.readString(file)).endsWith("ReadsTheFile > may_crash()\nlast words\n");
+            assertThat(Files.readString(file))
+                    .endsWith("ReadsTheFile > may_crash()\nlast words" + System.lineSeparator());
         }
     }
 }

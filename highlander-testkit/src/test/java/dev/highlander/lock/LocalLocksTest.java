@@ -24,6 +24,8 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @SuppressWarnings("deprecation") // also covers the released list of holders
@@ -171,6 +173,7 @@ class LocalLocksTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no names that end in a blank.")
     void a_new_directory_whose_name_ends_in_a_blank_is_refused() throws Exception {
         assertThatThrownBy(() -> LocalLocks.open(directory.resolve("locks ")))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -239,6 +242,7 @@ class LocalLocksTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Only administrators may make links on Windows.")
     void a_symbolic_link_in_the_place_of_a_file_is_not_followed() throws Exception {
         Path target = Files.createFile(directory.resolve("target"));
         Files.createSymbolicLink(file(KEY), target);
@@ -374,6 +378,7 @@ class LocalLocksTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no Unix permissions.")
     void the_default_directory_is_this_users_alone() throws Exception {
         Path own = LockDirectory.ownBelow(directory, "Jane Doe");
 
@@ -385,6 +390,7 @@ class LocalLocksTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no Unix permissions.")
     void a_default_directory_that_someone_else_may_have_made_is_refused() throws Exception {
         Files.createSymbolicLink(directory.resolve("highlander-link"), directory);
         Files.createFile(directory.resolve("highlander-file"));
@@ -397,6 +403,7 @@ class LocalLocksTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no Unix permissions.")
     void a_default_directory_of_another_user_is_refused() throws Exception {
         Path foreign = Files.createDirectory(directory.resolve("highlander-foreign"));
         assumeTrue(isRoot(), "only root can give a directory to another user");
@@ -413,6 +420,7 @@ class LocalLocksTest {
                 .hasMessageContaining(file + ": there is something else than a directory in its place")
                 .hasMessageContaining("Give a directory");
 
+        assumeFalse(OS.WINDOWS.isCurrentOs(), "Windows has no Unix permissions.");
         assumeFalse(isRoot(), "root may write everywhere");
         Path sealed = Files.createDirectory(directory.resolve("sealed"));
         Files.setPosixFilePermissions(sealed, PosixFilePermissions.fromString("r-xr-xr-x"));

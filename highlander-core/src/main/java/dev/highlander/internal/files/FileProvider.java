@@ -4,8 +4,8 @@ import dev.highlander.lock.LockSettings;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.LockServiceProvider;
 import dev.highlander.spi.ServiceUrl;
-import java.io.File;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Set;
 
 /** Provides lock files: {@code file:///directory}, or {@code file:} for a directory of this user's own. */
@@ -50,17 +50,25 @@ public final class FileProvider implements LockServiceProvider {
         String path = location;
         if (location.startsWith("//")) {
             path = location.substring(location.startsWith("//localhost/") ? "//localhost".length() : 2);
-            if (!path.isEmpty() && !path.startsWith("/")) {
+            if (!path.isEmpty() && !path.startsWith("/") && !Path.of(path).isAbsolute()) {
                 throw new IllegalArgumentException(
                         "The URL of the lock files has two slashes, so it names a host. Write"
                                 + " three before an absolute path, as in " + EXAMPLE + ".");
             }
         }
-        path = File.separatorChar == '\\' ? path.replaceFirst("^/(?=[A-Za-z]:)", "") : path;
+        path = Windows.IS_HERE ? withDrive(path) : path;
         if (!path.isEmpty() && !Path.of(path).isAbsolute()) {
             throw new IllegalArgumentException("The URL of the lock files has the relative path " + path
                     + ". Write the whole path, as in " + EXAMPLE + ".");
         }
         return path;
+    }
+
+    /** A path without a drive is on the system's drive, because the current drive differs between processes. */
+    private static String withDrive(String path) {
+        if (path.matches("/[A-Za-z]:.*")) {
+            return path.substring(1);
+        }
+        return path.matches("/(?!/).*") ? Objects.requireNonNullElse(System.getenv("SystemDrive"), "C:") + path : path;
     }
 }

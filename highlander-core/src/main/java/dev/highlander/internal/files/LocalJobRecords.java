@@ -181,7 +181,7 @@ public final class LocalJobRecords implements JobRecords, KeyShelf {
                 "JOBS_DENIED",
                 "The user " + LocalNotes.user() + " can't use the records of jobs in " + folder.path() + ": " + why
                         + ".",
-                "Let this user read and write that folder and its files, as with \"chmod -R g+rwX,o-t\" for its group.");
+                "Let this user read and write that folder and its files" + Windows.endOfAdvice("-R g+rwX,o-t"));
     }
 
     private LocksUnavailableException unavailable(IOException e) {

@@ -117,7 +117,7 @@ public final class LocalNotes implements NoteBoard.Store {
             found.add(new Problem(
                     "NOTES_DENIED",
                     "The user " + user() + " can't read the drains and pauses in " + folder.path() + ": " + e + ".",
-                    "Let this user read that folder and its files, as with \"chmod -R g+rX\" for its group."));
+                    "Let this user read that folder and its files" + Windows.endOfAdvice("-R g+rX")));
         }
         Problem next = found.isEmpty() ? null : found.get(0);
         if (next != null && !next.equals(problem)) {
@@ -221,8 +221,8 @@ public final class LocalNotes implements NoteBoard.Store {
             String why = e instanceof LockFile.Unusable file ? file.problem().what() : e + ".";
             answer.completeExceptionally(new LocksUnavailableException(
                     "The user " + user() + " can't write the drains and pauses in " + folder.path() + ": " + why
-                            + " Ask as the owner of that folder, or let this user write there, as with"
-                            + " \"chmod -R g+rwX,o-t\" for its group.",
+                            + " Ask as the owner of that folder, or let this user write there"
+                            + Windows.endOfAdvice("-R g+rwX,o-t"),
                     e));
         } catch (RuntimeException e) {
             answer.completeExceptionally(e);

@@ -242,7 +242,11 @@ public final class LockFile {
      */
     public synchronized boolean isThere() throws IOException {
         try {
-            return channel != null && channel.isOpen() && Objects.equals(identity, identity(path));
+            FileChannel open = channel;
+            return open != null
+                    && open.isOpen()
+                    && Objects.equals(identity, identity(path))
+                    && !uninterrupted(() -> Windows.isReplaced(path, open));
         } catch (NoSuchFileException | Unusable e) {
             return false;
         }
@@ -261,7 +265,8 @@ public final class LockFile {
     }
 
     private @Nullable FileChannel open(boolean toLock) throws IOException {
-        if (isThere() && !(toLock && isReadOnly)) {
+        // A holder keeps its channel. If it opened a file that has replaced its own, it would never notice the loss.
+        if (lock != null || (isThere() && !(toLock && isReadOnly))) {
             return channel;
         }
         if (toLock && !Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
@@ -319,7 +324,7 @@ public final class LockFile {
         return opened;
     }
 
-    /** Returns the identity of a file; null on file systems that have none. */
+    /** Returns the identity of a file; null on Windows. */
     private static @Nullable Object identity(Path path) throws IOException {
         BasicFileAttributes attributes =
                 Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
@@ -382,7 +387,7 @@ public final class LockFile {
         return new Unusable(new Problem(
                 "LOCK_FILE_DENIED",
                 "The lock file " + path + " can't be opened for reading and writing.",
-                "Let the user " + LocalNotes.user() + " read and write it, as with \"chmod g+rw\" for its group."));
+                "Let the user " + LocalNotes.user() + " read and write it" + Windows.endOfAdvice("g+rw")));
     }
 
     interface Io<T extends @Nullable Object> {

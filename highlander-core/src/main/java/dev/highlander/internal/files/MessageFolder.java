@@ -48,7 +48,7 @@ public final class MessageFolder {
                 "MESSAGES_DENIED",
                 "The user " + LocalNotes.user() + " may not read and write in " + folder
                         + ", so it can't send or answer requests.",
-                "Let this user write there, as with \"chmod g+rwx\" for its group."));
+                "Let this user write there" + Windows.endOfAdvice("g+rwx")));
     }
 
     /** Skips the texts that exist now. */

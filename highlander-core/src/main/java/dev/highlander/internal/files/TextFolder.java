@@ -76,7 +76,7 @@ public final class TextFolder {
         Path unfinished = folder.resolve(run + "-" + name + ".part");
         Path file = folder.resolve(name + SUFFIX);
         if (text.isEmpty()) {
-            Files.deleteIfExists(file);
+            Windows.retrying(() -> Files.deleteIfExists(file));
             return;
         }
         create();
@@ -92,7 +92,7 @@ public final class TextFolder {
             if (durably) {
                 force(unfinished, StandardOpenOption.WRITE);
             }
-            Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+            Windows.retrying(() -> Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE));
         } catch (AtomicMoveNotSupportedException e) {
             Files.move(unfinished, file, StandardCopyOption.REPLACE_EXISTING);
         } finally {
@@ -164,11 +164,7 @@ public final class TextFolder {
         for (String name : names) {
             Path file = folder.resolve(name + SUFFIX);
             try {
-                BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
-                if (!found.isRegularFile() || found.size() == 0 || found.size() > Messages.MAX_LENGTH) {
-                    throw new IOException("The file is empty, too long or not a regular file");
-                }
-                texts.put(name, Files.readString(file, StandardCharsets.US_ASCII));
+                texts.put(name, Windows.retrying(() -> read(file)));
             } catch (NoSuchFileException e) {
                 // Another node has deleted it.
             } catch (IOException e) {
@@ -176,5 +172,13 @@ public final class TextFolder {
             }
         }
         return texts;
+    }
+
+    private static String read(Path file) throws IOException {
+        BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
+        if (!found.isRegularFile() || found.size() == 0 || found.size() > Messages.MAX_LENGTH) {
+            throw new IOException("The file is empty, too long or not a regular file");
+        }
+        return Files.readString(file, StandardCharsets.US_ASCII);
     }
 }

@@ -1,6 +1,7 @@
 package dev.highlander.internal.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import dev.highlander.lock.Namespace;
 import java.io.IOException;
@@ -12,6 +13,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,6 +66,27 @@ class TextFolderTest {
                 .singleElement()
                 .asString()
                 .matches("[0-9]{19}-[0-9a-f-]{36}");
+    }
+
+    /** Windows refuses to replace a file that is open. */
+    @Test
+    void a_busy_reader_fails_no_write_and_misses_no_text() throws Exception {
+        TextFolder notes = new TextFolder(directory, "notes", Namespace.DEFAULT, UUID.randomUUID());
+        notes.write("a", "first");
+        FutureTask<String> writer = new FutureTask<>(() -> {
+            for (int i = 0; i < 100; i++) {
+                notes.write("a", "text " + i);
+            }
+            return "written";
+        });
+        new Thread(writer).start();
+
+        while (!writer.isDone()) {
+            assertThat(notes.read(List.of("a"), (file, e) -> fail(e))).containsKey("a");
+            LockSupport.parkNanos(1_000_000); // a reader that never lets go would stop the writer
+        }
+
+        assertThat(writer.get()).isEqualTo("written");
     }
 
     private Path addUnreadable(String name) throws IOException {
