@@ -334,6 +334,7 @@
           <name>linux</name>
           <arch>amd64</arch>
         </os>
+        <property><name>postgres.absent</name><value>!true</value></property>
       </activation>
       <build>
         <plugins>

@@ -24,7 +24,7 @@
     <postgres17.version>17.11.0</postgres17.version>
     <postgres18.version>18.6.0</postgres18.version>
 
-    <!-- Set by the profiles below. Elsewhere nothing is downloaded and start() says what is missing. -->
+    <!-- Set by the profiles below. Elsewhere nothing is downloaded, and tests that start a server are skipped. -->
     <postgres.platform>none</postgres.platform>
     <postgres.absent>true</postgres.absent>
   </properties>
@@ -42,6 +42,11 @@
       <groupId>org.tukaani</groupId>
       <artifactId>xz</artifactId>
       <version>${xz.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.opentest4j</groupId>
+      <artifactId>opentest4j</artifactId>
+      <version>1.3.0</version>
     </dependency>
     <!-- For MongoServer. A module that uses it brings the driver, because Spring Boot would configure a client in all others. -->
     <dependency>
@@ -213,6 +218,17 @@
       <properties>
         <postgres.platform>darwin-arm64v8</postgres.platform>
         <postgres.absent>false</postgres.absent>
+      </properties>
+    </profile>
+
+    <!-- An install runs no test. This profile must follow those above, because the last value of a property wins. -->
+    <profile>
+      <id>published</id>
+      <activation>
+        <property><name>published</name></property>
+      </activation>
+      <properties>
+        <postgres.absent>true</postgres.absent>
       </properties>
     </profile>
 

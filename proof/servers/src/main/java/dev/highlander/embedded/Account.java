@@ -89,11 +89,4 @@ final class Account {
             Files.setAttribute(path, "unix:gid", owner.getAsInt());
         }
     }
-
-    /** Puts a program into a session of its own, out of reach of a signal to our process group, where setsid exists. */
-    static List<String> ownSession(List<String> command) {
-        List<String> longer = new ArrayList<>(command);
-        Programs.find("setsid").ifPresent(setsid -> longer.add(0, setsid.toString()));
-        return longer;
-    }
 }

@@ -135,7 +135,7 @@ final class DataDirectory {
     /** Starts the server's program here, in a session of its own, writing to the log. */
     Process launch() throws IOException {
         List<String> command = account.command(postgres.program("postgres"), "-D", path.toString());
-        return Programs.builder(Account.ownSession(command))
+        return Programs.builder(Programs.ownSession(command))
                 .redirectInput(Programs.NOTHING)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
                 .start();

@@ -69,7 +69,7 @@ final class Guard implements AutoCloseable {
     /** Guards the server of a run, and removes the folder of the run after its end. */
     static Guard over(Path folder) throws IOException {
         List<String> command = List.of("/bin/sh", "-c", SCRIPT, "postgres-guard", folder.toString());
-        return new Guard(Programs.builder(Account.ownSession(command))
+        return new Guard(Programs.builder(Programs.ownSession(command))
                 .redirectOutput(Redirect.DISCARD)
                 .start());
     }

@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.opentest4j.TestAbortedException;
 import org.tukaani.xz.XZInputStream;
 
 /** The programs of one version of Postgres, unpacked once per version and user. */
@@ -33,11 +35,22 @@ record Installation(int major, Path home) {
         return present;
     }
 
+    /** The reason why no major can be started here. */
+    static Optional<String> missing() {
+        return majors().isEmpty()
+                ? Optional.of(
+                        "There is no Postgres for " + PLATFORM + " in this build. It comes with builds on Linux and"
+                                + " macOS, on amd64 and arm64, unless postgres.absent is set.")
+                : Optional.empty();
+    }
+
     static void require(int major) {
+        missing().ifPresent(reason -> {
+            throw new TestAbortedException(reason);
+        });
         if (!majors().contains(major)) {
             throw new PostgresServerException("no Postgres " + major + " for " + PLATFORM + " on the class path, which"
-                    + " has the majors " + majors() + ". A build has 14 and 18, with -Pmajors also 15, 16 and"
-                    + " 17, on Linux and macOS, amd64 and arm64.");
+                    + " has the majors " + majors() + ". A build has 14 and 18, with -Pmajors also 15, 16 and 17.");
         }
     }
 

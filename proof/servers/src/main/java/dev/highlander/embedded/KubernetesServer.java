@@ -125,10 +125,7 @@ public final class KubernetesServer implements LocalServer {
 
     /** The reason why a test is skipped, if the server or one of the {@code further} programs is not installed. */
     public static Optional<String> missing(String... further) {
-        return Stream.concat(Stream.of("kube-apiserver", "etcd"), Stream.of(further))
-                .filter(program -> Programs.find(program).isEmpty())
-                .findFirst()
-                .map(program -> "There is no " + program + " on the PATH.");
+        return Programs.missing("kube-apiserver", "etcd", "setpriv").or(() -> Programs.missing(further));
     }
 
     /** Starts an empty one, which takes some seconds. */

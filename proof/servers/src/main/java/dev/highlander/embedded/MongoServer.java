@@ -70,12 +70,12 @@ public final class MongoServer implements LocalServer {
 
     /** Whether the program is on this machine. */
     public static boolean isInstalled() {
-        return Programs.find(PROGRAM).isPresent();
+        return missing().isEmpty();
     }
 
     /** The reason why a test without the program is skipped. */
     public static String missing() {
-        return "There is no " + PROGRAM + " on the PATH.";
+        return Programs.missing(PROGRAM, "setpriv").orElse("");
     }
 
     /** Starts an empty standalone server, with further options of {@code mongod}. */

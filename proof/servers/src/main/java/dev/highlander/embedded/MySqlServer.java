@@ -41,12 +41,12 @@ public final class MySqlServer implements LocalServer {
 
         /** Whether the program is on this machine. */
         public boolean isInstalled() {
-            return Programs.find(program).isPresent();
+            return missing().isEmpty();
         }
 
         /** The reason why a test without the program is skipped. */
         public String missing() {
-            return "There is no " + program + " on the PATH.";
+            return Programs.missing(program, "setpriv").orElse("");
         }
     }
 

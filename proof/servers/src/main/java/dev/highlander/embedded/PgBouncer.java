@@ -36,12 +36,12 @@ public final class PgBouncer implements AutoCloseable {
 
     /** Whether the program is on this machine. */
     public static boolean isInstalled() {
-        return Files.isExecutable(PROGRAM);
+        return missing().isEmpty();
     }
 
     /** The reason why a test without the program is skipped. */
     public static String missing() {
-        return "There is no " + PROGRAM + " here. On Debian: apt-get install pgbouncer.";
+        return Programs.missing("pgbouncer", "setpriv").orElse("");
     }
 
     /**

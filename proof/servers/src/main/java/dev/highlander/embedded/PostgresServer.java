@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,9 @@ import org.postgresql.ds.PGSimpleDataSource;
  * <p>Commits survive a crash of the server. Closing it stops the server and removes its data. If this
  * JVM ends first, in whatever way, the same happens a moment later. It works for root too. Methods may be called from any
  * thread; those that start and stop the server wait for each other.
+ *
+ * <p>If Postgres is {@linkplain #missing() missing}, a start skips the calling test, or its whole class from {@code @BeforeAll}. So a test
+ * needs no condition of its own.
  */
 public final class PostgresServer implements LocalServer {
     static final String USER = "postgres";
@@ -65,6 +69,11 @@ public final class PostgresServer implements LocalServer {
     /** Which majors can be started: those whose programs are on the class path. */
     public static SortedSet<Integer> majors() {
         return Installation.majors();
+    }
+
+    /** The reason why no server can be started here, as on Windows. */
+    public static Optional<String> missing() {
+        return Installation.missing();
     }
 
     public static Builder builder() {

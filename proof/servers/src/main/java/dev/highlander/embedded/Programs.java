@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** The few operating-system commands that are needed. */
-final class Programs {
+public final class Programs {
     static final File NOTHING = new File("/dev/null");
 
     private Programs() {}
@@ -33,6 +33,21 @@ final class Programs {
                 .map(each -> Path.of(each, name))
                 .filter(each -> Files.isExecutable(each) && isNamed(each, name))
                 .findFirst();
+    }
+
+    /** Names the first of the programs that is not installed, as the reason why a test is skipped. */
+    public static Optional<String> missing(String... names) {
+        return Stream.of(names)
+                .filter(name -> find(name).isEmpty())
+                .findFirst()
+                .map(name -> "There is no " + name + " on the PATH.");
+    }
+
+    /** Puts a program into a session of its own, out of reach of a signal to our process group. macOS has no setsid for that. */
+    public static List<String> ownSession(List<String> command) {
+        List<String> longer = new ArrayList<>(command);
+        find("setsid").ifPresent(setsid -> longer.add(0, setsid.toString()));
+        return longer;
     }
 
     private static boolean isNamed(Path program, String name) {

@@ -50,12 +50,12 @@ public final class RedisServer implements LocalServer {
 
     /** Whether the program is on this machine. */
     public static boolean isInstalled() {
-        return Programs.find(PROGRAM).isPresent();
+        return missing().isEmpty();
     }
 
     /** The reason why a test without the program is skipped. */
     public static String missing() {
-        return "There is no " + PROGRAM + " on the PATH.";
+        return Programs.missing(PROGRAM, "setpriv").orElse("");
     }
 
     /** Starts an empty server. {@code settings} are further lines of its configuration. */

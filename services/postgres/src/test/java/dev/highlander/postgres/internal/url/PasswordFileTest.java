@@ -1,6 +1,7 @@
 package dev.highlander.postgres.internal.url;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.postgres.Nodes;
 import java.nio.charset.Charset;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,9 +21,17 @@ class PasswordFileTest {
     @TempDir
     private Path directory;
 
+    private static void chmod(Path file, String mode) throws Exception {
+        if (OS.WINDOWS.isCurrentOs()) {
+            assumeTrue(mode.equals("rw-------"), "Windows has no Unix permissions.");
+        } else {
+            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));
+        }
+    }
+
     private String accountOf(String text, Charset charset, String mode) throws Exception {
         Path file = Files.writeString(directory.resolve("pgpass"), text, charset);
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));
+        chmod(file, mode);
         return new PasswordFile(file, List.of(List.of("db.example", "5432")))
                 .account("app", "u")
                 .replace(file.toString(), "FILE");
@@ -62,7 +72,7 @@ class PasswordFileTest {
     @CsvSource({"*:*:*:*:wrong, 'The password is from '", "other:*:*:*:x, 'The password file '"})
     void a_refused_log_in_tells_of_it(String line, String account) throws Exception {
         Path file = Files.writeString(directory.resolve("pgpass"), line + "\n", StandardCharsets.UTF_8);
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        chmod(file, "rw-------");
         try (Nodes nodes = new Nodes()) {
             String url = "postgres://postgres@127.0.0.1:" + nodes.server.port() + "/postgres?passfile=" + file;
 
