@@ -1,6 +1,8 @@
 package dev.highlander.demo;
 
 import dev.highlander.drills.fault.Fault;
+import dev.highlander.embedded.PostgresServer;
+import dev.highlander.embedded.Programs;
 import dev.highlander.lock.Lease;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -9,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
@@ -76,6 +79,12 @@ public final class Main {
                 default -> refuse("Unknown option " + arg + ".");
             }
         }
+        if (page || !cluster) {
+            hindrance(page).ifPresent(why -> {
+                System.err.println(why);
+                System.exit(Demo.NOT_CARRIED_OUT);
+            });
+        }
         Paper paper = new Paper(out, Terminal.wantsColours());
         if (page) {
             System.exit(PageDemo.run(paper));
@@ -85,6 +94,17 @@ public final class Main {
             System.exit(new ClusterDemo(paper).run());
         }
         System.exit(new Demo(paper, Lease.of(Duration.ofSeconds(2)), story, besideNaive).run());
+    }
+
+    /** The reason why this machine can't run a demo with Postgres. */
+    private static Optional<String> hindrance(boolean page) {
+        if (System.getProperty("os.name").startsWith("Windows")) {
+            return Optional.of("The demo needs Linux or macOS. On Windows, run it in WSL.");
+        }
+        if (page && Programs.missing("setsid").isPresent()) {
+            return Optional.of("--page needs Linux with util-linux. Leave it out to see the demo in this terminal.");
+        }
+        return PostgresServer.missing();
     }
 
     private static void refuse(String why) {

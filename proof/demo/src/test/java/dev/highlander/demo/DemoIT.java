@@ -61,8 +61,18 @@ class DemoIT {
     }
 
     @Test
-    void interrupted_it_leaves_nothing_behind() throws IOException, InterruptedException {
-        Process demo = start();
+    void on_windows_it_says_at_once_that_it_needs_wsl() throws IOException, InterruptedException {
+        Process demo = java("-Dos.name=Windows 11", Main.class).start();
+
+        assertThat(demo.inputReader(UTF_8).lines()).singleElement().asString().contains("WSL");
+        assertThat(demo.waitFor()).isEqualTo(Demo.NOT_CARRIED_OUT);
+    }
+
+    @Test
+    void it_needs_no_setsid_and_leaves_nothing_behind_when_interrupted() throws IOException, InterruptedException {
+        ProcessBuilder builder = java("-Djava.io.tmpdir=" + directory, FrozenStory.class);
+        builder.environment().put("PATH", programsWithoutSetsid().toString());
+        Process demo = builder.start();
         List<ProcessHandle> started;
         StringBuilder told = new StringBuilder();
         try (BufferedReader output = demo.inputReader(UTF_8)) {
@@ -104,17 +114,26 @@ class DemoIT {
         }
     }
 
-    private Process start() throws IOException {
+    /** macOS has no setsid. The first two programs are only for root, which Postgres refuses to be. */
+    private Path programsWithoutSetsid() throws IOException {
+        Path bin = Files.createDirectory(directory.resolve("bin"));
+        for (String name : List.of("unshare", "setpriv", "true", "tar", "grep", "ps", "sleep", "rm")) {
+            Path program = Path.of("/usr/bin", name);
+            Files.createSymbolicLink(bin.resolve(name), Files.exists(program) ? program : Path.of("/bin", name));
+        }
+        return bin;
+    }
+
+    private static ProcessBuilder java(String option, Class<?> main) {
         return new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
-                        "-Djava.io.tmpdir=" + directory,
+                        option,
                         "-cp",
                         System.getProperty("java.class.path"),
-                        FrozenStory.class.getName())
-                .redirectErrorStream(true)
-                .start();
+                        main.getName())
+                .redirectErrorStream(true);
     }
 
     /** A demo whose node is frozen soon: what is frozen hears no signal but SIGKILL. */

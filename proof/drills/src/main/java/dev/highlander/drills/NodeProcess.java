@@ -2,16 +2,16 @@ package dev.highlander.drills;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.highlander.embedded.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A node in a process of its own, which leads a process group of its own. */
+/** A node in a process of its own, which leads a process group of its own if the machine has {@code setsid}. */
 public final class NodeProcess implements AutoCloseable {
     private final String name;
     private final Path log;
@@ -34,18 +34,15 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     public static NodeProcess start(String name, Path log, List<String> command) {
-        List<String> words = new ArrayList<>(List.of("setsid"));
-        words.addAll(command);
         Path output = outputOf(name, log);
         try {
-            Process process = new ProcessBuilder(words)
+            Process process = new ProcessBuilder(Programs.ownSession(command))
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()))
                     .start();
             return new NodeProcess(name, log, process);
         } catch (IOException e) {
-            throw new UncheckedIOException(
-                    "No node was started. Processes are told apart by setsid (util-linux): is it installed?", e);
+            throw new UncheckedIOException("The node " + name + " could not be started: " + e.getMessage(), e);
         }
     }
 
@@ -93,7 +90,7 @@ public final class NodeProcess implements AutoCloseable {
         Signals.send(signal, process.pid());
     }
 
-    /** Sends a signal to the process and all that it has started. */
+    /** Sends a signal to the process and all that it has started. Fails without {@code setsid}. */
     void signalGroup(String signal) {
         Signals.send(signal, -process.pid());
     }

@@ -2,10 +2,12 @@ package dev.highlander.drills;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.highlander.embedded.Programs;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
@@ -17,7 +19,7 @@ import java.util.stream.LongStream;
  */
 public final class Signals {
     private static final String SCRIPT =
-            "while read -r signal targets; do kill -s \"$signal\" -- $targets 2>/dev/null; echo $?; done";
+            "trap '' HUP INT; while read -r signal targets; do kill -s \"$signal\" -- $targets 2>/dev/null; echo $?; done";
     private static final Signals SHELL = new Signals();
 
     private final Writer orders;
@@ -25,14 +27,13 @@ public final class Signals {
 
     private Signals() {
         try {
-            Process shell = new ProcessBuilder("setsid", "/bin/sh", "-c", SCRIPT)
+            Process shell = new ProcessBuilder(Programs.ownSession(List.of("/bin/sh", "-c", SCRIPT)))
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start();
             orders = shell.outputWriter(US_ASCII);
             answers = shell.inputReader(US_ASCII);
         } catch (IOException e) {
-            throw new UncheckedIOException(
-                    "No shell to send signals with. It is started by setsid (util-linux): is that installed?", e);
+            throw new UncheckedIOException("The shell that sends signals could not be started: " + e.getMessage(), e);
         }
     }
 
