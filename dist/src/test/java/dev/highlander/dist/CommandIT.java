@@ -1,6 +1,7 @@
 package dev.highlander.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.dist.Packaged.Ended;
 import java.io.IOException;
@@ -12,8 +13,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** The packaged launcher and jar work together. The tests of highlander-cli cover the behaviour of each command. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "The launcher needs a Unix shell.")
 class CommandIT {
 
     private Packaged packaged;
@@ -51,6 +55,7 @@ class CommandIT {
 
     @Test
     void what_forks_away_ends_with_the_command() throws Exception {
+        assumeTrue(packaged.works("command -v setsid"), "There is no setsid on the PATH.");
         Path pid = packaged.directory().resolve("pid");
         Ended ended = shell("setsid sh -c 'echo $$ >" + quoted(pid) + "; exec sleep 1000' & until [ -s " + quoted(pid)
                 + " ]; do sleep 0.01; done; exit 4");

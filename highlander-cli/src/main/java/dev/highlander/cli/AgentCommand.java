@@ -18,6 +18,7 @@ import dev.highlander.cli.page.PageOptions;
 import dev.highlander.cli.place.NodeOptions;
 import dev.highlander.cli.place.Place;
 import dev.highlander.cli.run.HttpOptions;
+import dev.highlander.cli.run.Program;
 import dev.highlander.lock.Lease;
 import dev.highlander.spi.Listen;
 import java.nio.charset.StandardCharsets;
@@ -108,6 +109,9 @@ final class AgentCommand extends PlaceCommand {
     public Integer call() throws InterruptedException {
         logging.configure();
         logging.leaveOutAdvice();
+        if (Program.ON_WINDOWS) {
+            throw new FailedException(ExitStatus.SYSTEM, "The agent needs Linux. On Windows, run it in WSL.");
+        }
         Path given = file;
         if (given == null) {
             throw FailedException.usage(

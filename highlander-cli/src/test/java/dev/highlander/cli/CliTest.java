@@ -29,6 +29,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
 /** Command lines that are over before anything is claimed. */
+@NeedsUnix
 class CliTest {
     private final Map<String, String> environment = new HashMap<>(Map.of("PATH", "/usr/bin:/bin"));
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The script at the root of a checkout, with stand-ins for Maven and Java. */
+@NeedsUnix
 class LauncherTest {
     private static final String LAUNCHER = "highlander";
     private static final String CLI = "highlander-cli/target/highlander.jar";
@@ -273,6 +274,20 @@ class LauncherTest {
         given.put("LC_ALL", "xx_YY.UTF-8");
 
         assertThat(launch("status").out).isEqualTo("UTF-8, xx_YY.UTF-8\n");
+    }
+
+    /** macOS has such a java in /usr/bin. */
+    @Test
+    void the_build_gets_the_jdk_behind_a_java_that_only_leads_to_it() throws Exception {
+        script(temp.resolve("usr/bin/java"), "echo '    java.home = " + jdk + "'; echo 'openjdk version \"17.0.1\"'");
+        script(temp.resolve("usr/bin/javac"), "");
+        script(checkout.resolve("mvnw"), "echo \"$JAVA_HOME\" >>mvn.log");
+        given.put("JAVA_HOME", "");
+        given.put("PATH", temp.resolve("usr/bin") + ":" + System.getenv("PATH"));
+
+        launch("status");
+
+        assertThat(builds()).containsExactly(jdk.toString());
     }
 
     @Test

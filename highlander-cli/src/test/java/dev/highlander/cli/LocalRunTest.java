@@ -20,6 +20,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** {@code highlander run} and {@code status} as processes, with lock files. */
+@NeedsUnix
 class LocalRunTest extends Commands {
     /** Says so, and runs until it is told to end. */
     private static final String UNTIL_TERM = "echo up; exec sleep 1000";

@@ -19,6 +19,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** What is written on standard error, and in which form. */
+@NeedsUnix
 class LoggingTest extends Commands {
     private static final Instant AT = Instant.parse("2026-01-02T03:04:05.678901Z");
 

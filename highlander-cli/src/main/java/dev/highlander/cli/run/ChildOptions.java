@@ -279,7 +279,7 @@ public final class ChildOptions implements Settings.Aware {
             Program.check(words.get(0), environment);
             return new Launch(
                     words.get(0),
-                    IgnoredSignals.find(environment).before(words, environment),
+                    IgnoredSignals.find(environment).before(Program.startable(words, environment), environment),
                     new Inherited(withheld),
                     lineAwaited());
         } catch (IllegalArgumentException e) {

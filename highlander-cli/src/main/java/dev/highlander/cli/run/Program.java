@@ -12,10 +12,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * The program of a command. It is checked before the key is claimed: a node that can't run the command must not take the key
@@ -30,6 +32,12 @@ public final class Program {
     private static final System.Logger LOG = System.getLogger("dev.highlander.cli");
     /** The most bytes that Linux reads of a script's first line. */
     public static final int LONGEST_FIRST_LINE = 256;
+
+    /** On Windows, commands run without a guard, and the agent does not run. */
+    public static final boolean ON_WINDOWS = File.separatorChar == '\\';
+
+    /** Windows starts only these kinds of files. The others of its {@code PATHEXT} need an interpreter. */
+    private static final List<String> WINDOWS_EXTENSIONS = List.of(".com", ".exe", ".bat", ".cmd", "");
 
     private Program() {}
 
@@ -105,6 +113,15 @@ public final class Program {
                 .findFirst();
     }
 
+    /** The words that start a command. Windows needs the program's file, because it would itself find only {@code name.exe}. */
+    static List<String> startable(List<String> words, Map<String, String> environment) {
+        List<String> found = new ArrayList<>(words);
+        if (ON_WINDOWS) {
+            find(words.get(0), environment).ifPresent(file -> found.set(0, file.toString()));
+        }
+        return found;
+    }
+
     /** Runs a tool without an environment, and discards its output. Returns whether it succeeded within {@code seconds}. */
     public static boolean succeeds(List<String> words, long seconds) {
         ProcessBuilder builder =
@@ -138,6 +155,9 @@ public final class Program {
     }
 
     private static List<String> places(String name, Map<String, String> environment) {
+        if (ON_WINDOWS) {
+            return placesOnWindows(name, environment);
+        }
         // Without a PATH, the system has a default.
         String path = environment.getOrDefault("PATH", ":/bin:/usr/bin");
         return name.indexOf('/') >= 0
@@ -145,6 +165,19 @@ public final class Program {
                 : List.of(path.split(File.pathSeparator, -1)).stream()
                         .map(place -> (place.isEmpty() ? "." : place) + "/" + name)
                         .toList();
+    }
+
+    private static List<String> placesOnWindows(String name, Map<String, String> environment) {
+        Stream<String> files = name.matches(".*[/\\\\:].*")
+                ? Stream.of(name)
+                : environment.entrySet().stream()
+                        .filter(variable -> variable.getKey().equalsIgnoreCase("PATH")) // usually "Path"
+                        .flatMap(path ->
+                                Stream.of(path.getValue().replace("\"", "").split(";")))
+                        .filter(place -> !place.isBlank())
+                        .map(place -> place.strip() + "\\" + name);
+        return files.flatMap(file -> WINDOWS_EXTENSIONS.stream().map(file::concat))
+                .toList();
     }
 
     private static Path path(String text) {
@@ -160,7 +193,7 @@ public final class Program {
                 ExitStatus.NOT_FOUND,
                 "The command " + PrintableText.of(name)
                         + " is not found. Give a program of the PATH or a path to one; for a shell's own"
-                        + " commands give sh -c '...'.");
+                        + " commands give " + (ON_WINDOWS ? "cmd /c ..." : "sh -c '...'."));
     }
 
     private static FailedException notExecutable(String name) {

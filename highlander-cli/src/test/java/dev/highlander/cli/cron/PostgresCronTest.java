@@ -3,6 +3,7 @@ package dev.highlander.cli.cron;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.cli.InProcess.Answer;
+import dev.highlander.cli.NeedsUnix;
 import dev.highlander.cli.Wrapper;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.postgres.PostgresLedger;
@@ -15,6 +16,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Lines of a crontab on Postgres, with and without a ledger. */
+@NeedsUnix
 class PostgresCronTest extends Crontab {
     private static final String LINE = "--ledger --once-per 12h --quiet";
 

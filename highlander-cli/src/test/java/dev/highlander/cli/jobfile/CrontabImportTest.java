@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.highlander.cli.NeedsUnix;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.jobfile.CrontabImport.Format;
 import dev.highlander.cli.jobfile.CrontabImport.Names;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@NeedsUnix
 class CrontabImportTest {
     private static final CronSurroundings WITHOUT_MAIL = machine(false, Set.of());
 

@@ -3,6 +3,7 @@ package dev.highlander.cli.jobfile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import dev.highlander.cli.NeedsUnix;
 import dev.highlander.job.JobSpec;
 import java.io.IOException;
 import java.net.URI;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@NeedsUnix
 class JobFileTest {
     /** The keys of this job begin in line 3. */
     private static final String JOB = "jobs:\n  a:\n";

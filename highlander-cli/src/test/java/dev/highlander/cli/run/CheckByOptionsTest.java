@@ -3,6 +3,7 @@ package dev.highlander.cli.run;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.cli.NeedsUnix;
 import dev.highlander.lock.LocalLocks;
 import dev.highlander.lock.Locks;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** HAProxy checks with the method OPTIONS by default. It got 405 from every node, so it sent requests to none. */
+@NeedsUnix
 class CheckByOptionsTest {
     @ParameterizedTest
     @CsvSource({"/ready, 503", "/health, 200", "/, 200", "/state, 200", "/metrics, 200", "/other, 404"})
