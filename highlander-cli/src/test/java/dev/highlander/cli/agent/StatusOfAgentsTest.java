@@ -51,8 +51,8 @@ class StatusOfAgentsTest extends Agents {
                         "nowhere unfit",
                         "once ended",
                         "b has refused its job file",
-                        "old: It is not in the file of b.",
-                        "backup: It has one version on a; another on b.",
+                        "old: It is missing from the job file of b.",
+                        "backup: The job files differ: it has one version on a; another on b.",
                         "nowhere: On a, b, it can't run, because its program is missing",
                         "once: On a, b, it has ended with status 3, and will not be restarted",
                         "-02-29T00:00:00Z"));
@@ -69,14 +69,14 @@ class StatusOfAgentsTest extends Agents {
         b.signal("KILL");
         awaitStatus(status -> assertThat(status)
                 .contains("backup idle a")
-                .doesNotContain("another on", "not in the file", "refused"));
+                .doesNotContain("another on", "missing from the job file", "refused"));
 
-        awaitStatus(status -> assertThat(status).contains("standby has died", "Drained: b"));
+        awaitStatus(status -> assertThat(status).contains("no standby is left", "Drained: b"));
         askHere(1, "forget", "--node", "typo");
         askHere(64, "forget", "stays", "--node", "b");
         InProcess.output(Map.of("HIGHLANDER_NODE", "b"), 64, "forget", "--locks", "file:" + directory.resolve("locks"));
         eventually(() -> askHere("forget", "--node", "b"));
-        assertThat(askHere("status")).doesNotContain("standby has died", "Drained");
+        assertThat(askHere("status")).doesNotContain("no standby is left", "Drained");
     }
 
     @Test
@@ -93,7 +93,7 @@ class StatusOfAgentsTest extends Agents {
         assertThat(get(a, "/metrics").lines().filter(line -> line.startsWith("highlander_job_overdue")))
                 .hasSize(2);
         eventually(() -> askHere(0, "status", "--check"));
-        assertThat(askHere(69, "status", "--check", "--key", "typo")).contains("Nothing is known");
+        assertThat(askHere(69, "status", "--check", "--key", "typo")).contains("No keys found");
         assertThat(askHere("history")).contains("stays").doesNotContain("goes", "turns");
         assertThat(askHere("history", "--key", "goes")).contains("goes - - - - removed");
 

@@ -25,7 +25,7 @@ import java.util.Set;
 final class JobRules {
     private static final Set<KeyState> AWAITS_NODE = Set.of(KeyState.HELD, KeyState.SILENT, KeyState.WANTED);
     private static final String AWAITS_START =
-            "The job can't begin until a node runs its key. The concern about that key, or the log of a waiting node, says why none does.";
+            "The job can't start until a node has taken its key. For the cause, see the other entries about this key, or the log of a waiting node.";
     private static final String RUNS_AGAIN = "A new run is under way, so wait for its outcome.";
     private static final String AT_REST = "The job is paused, so this can wait until it should run again.";
 
@@ -141,7 +141,7 @@ final class JobRules {
         Optional<Stall> stall = Stall.of(job, reading.at(), reading.keyRecords());
         String usual = job.running()
                 .map(run -> "Check the run on " + run.node() + ". If it hangs, use " + command("stop")
-                        + ". If it rightly takes this long, give the job a time limit.")
+                        + ". If this duration is normal, give the job a time limit.")
                 .orElse(
                         AWAITS_NODE.contains(ofKey)
                                 ? AWAITS_START
@@ -177,14 +177,16 @@ final class JobRules {
                     case TIMED_OUT ->
                         PROBLEM.of(
                                 last + " timed out.",
-                                KeyRules.readFailure(facts) + ". If it rightly takes this long, raise its time limit. "
+                                KeyRules.readFailure(facts) + ". If this duration is normal, raise its time limit. "
                                         + fix);
                     case MISSED -> PROBLEM.of("The last tick" + of + " was missed" + detail, ifNeeded);
                     case LOST -> WARNING.of(last + " was lost" + detail, ifNeeded);
                     case UNKNOWN ->
                         isNew()
-                                ? NOTE.of("A tick" + of + " was due before the job had started.", ifNeeded)
-                                : WARNING.of("Nothing shows whether the last tick" + of + " ran.", ifNeeded);
+                                ? NOTE.of(
+                                        "A tick" + of + " was due before the job's first start, and may not have run.",
+                                        ifNeeded)
+                                : WARNING.of("It is unknown whether the last tick" + of + " ran.", ifNeeded);
                 });
     }
 }

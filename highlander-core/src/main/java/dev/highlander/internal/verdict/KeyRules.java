@@ -49,8 +49,10 @@ final class KeyRules {
     private final List<String> successors;
     private final ReservationRules reservation;
     private final KeyState state;
+    private final Optional<Takeover> takeover;
     private final List<Concern> concerns = new ArrayList<>();
     private Optional<Instant> changingSince = Optional.empty();
+    private boolean isTakingOver;
 
     KeyRules(KeyFacts facts, Reading reading) {
         this.facts = facts;
@@ -60,6 +62,7 @@ final class KeyRules {
                 .filter(node -> reading.drainOf(node).isEmpty() && !isSilent(node))
                 .toList();
         state = facts.entries.stream().findFirst().map(this::stateOf).orElseGet(this::unheld);
+        takeover = Takeover.of(facts, state, reading, reservation.extraWait());
     }
 
     private boolean isSilent(String node) {
@@ -136,6 +139,7 @@ final class KeyRules {
                 facts.terms,
                 concerns,
                 changingSince,
+                takeover.filter(any -> isTakingOver),
                 seen,
                 facts.end()));
     }
@@ -160,8 +164,8 @@ final class KeyRules {
         if (isLeftOut()) {
             add(
                     PROBLEM,
-                    "It runs nowhere, because " + facts.holderWithoutJob().orElseThrow()
-                            + " holds its shared key and lacks the job.",
+                    "It runs nowhere, because its same-machine group is on "
+                            + facts.holderWithoutJob().orElseThrow() + ", which lacks the job.",
                     "Give that agent the same job file, and reload it. If the files come from different crontabs, import"
                             + " one again with a --same-machine of its own.");
             return;
@@ -178,7 +182,7 @@ final class KeyRules {
                             : Sentences.awaits(holder, Sentences.list(runs));
                     add(runs.isEmpty() && isLate() ? WARNING : NOTE, what, remedy);
                 } else if (state == KeyState.HELD && !facts.hasBrokenHolder()) {
-                    takeover(true, noCopy);
+                    judgeStart(true, noCopy);
                 }
             }
             case SILENT -> {
@@ -186,11 +190,15 @@ final class KeyRules {
                 // Lock services that store all terms have leases, but list a dead holder as held for a few seconds.
                 boolean expires = facts.entries.get(0).state() == KeyDirectory.State.SILENT
                         || reading.departures().scope() == Departures.Scope.ALL_KEYS;
-                boolean isTakeover = expires && !successors.isEmpty() && !isLate();
+                isTakingOver = expires && !successors.isEmpty() && !isLate();
                 add(
-                        isTakeover ? NOTE : PROBLEM,
-                        what,
-                        "It is frozen, cut off or very busy. If no standby takes over, restart it.");
+                        isTakingOver ? NOTE : PROBLEM,
+                        takeover.filter(any -> isTakingOver)
+                                .map(it -> it.describe(successors, reading, true))
+                                .orElse(what),
+                        isTakingOver
+                                ? "The holder is dead, frozen, cut off or very busy. It keeps the key if it recovers in time."
+                                : "It is frozen, cut off or very busy. If no standby takes over, restart it.");
             }
             case WANTED -> {
                 List<String> drained = facts.candidates().stream()
@@ -198,7 +206,7 @@ final class KeyRules {
                         .map(Standstill::name)
                         .toList();
 
-                takeover(
+                judgeStart(
                         !successors.isEmpty() || facts.candidates().isEmpty(),
                         drained.isEmpty()
                                 ? noCopy
@@ -208,7 +216,7 @@ final class KeyRules {
                                                 + Sentences.command("undrain " + Sentences.word(drained.get(0)))
                                                 + "."));
             }
-            case PAUSED -> add(NOTE, "Paused on all nodes.", "When the work on it is done, use " + resume() + ".");
+            case PAUSED -> add(NOTE, "Paused on all nodes.", "To start it again, use " + resume() + ".");
             case MISSING ->
                 add(PROBLEM, "Its last holder has died, and no node has taken over.", lastSign() + START_OR_FORGET);
             case GONE -> judgeGone();
@@ -245,8 +253,9 @@ final class KeyRules {
                         .orElse("");
     }
 
-    private void takeover(boolean isPossible, Concern otherwise) {
+    private void judgeStart(boolean isPossible, Concern otherwise) {
         if (isPossible && reservation.isAwaited()) {
+            isTakingOver = true;
             return;
         }
         if (!isPossible || isLate()) {
@@ -256,13 +265,19 @@ final class KeyRules {
                     NOTE,
                     "It has started, and is not ready yet.",
                     "If this lasts, read its output or the log of its node.");
+        } else if (takeover.isPresent()) {
+            isTakingOver = true;
+            add(
+                    NOTE,
+                    takeover.get().describe(state == KeyState.HELD ? facts.holders() : successors, reading, false),
+                    "The new node waits until the old copy must have stopped. You need not do anything.");
         } else {
             add(
                     NOTE,
                     "A node is about to start it.",
-                    "The node waits until no earlier copy can be running, even at a very first start."
+                    "The node first waits until any earlier copy must have stopped. It does so even at the very first start."
                             + (facts.shared.isPresent()
-                                    ? " It also waits for the end of all runs with the same shared key."
+                                    ? " It also waits for all runs of its same-machine group to end."
                                     : ""));
         }
     }
@@ -281,13 +296,13 @@ final class KeyRules {
         if (Endings.isFailure(reason) && !isAcknowledged(facts.terms.get(0))) {
             add(
                     PROBLEM,
-                    "Its last term ended with: " + reason + ". No node restarts it.",
+                    "It last ended with: " + reason + ". No node restarts it.",
                     readFailure(facts) + ", and fix the cause.");
         } else if (!Endings.isDone(reason)) {
             boolean isOrderly = facts.end() == LastTerm.End.STOPPED;
             add(
                     NOTE,
-                    isOrderly ? "Its last node has stopped in order." : "No node holds or wants the key any more.",
+                    isOrderly ? "Its last node has shut down cleanly." : "No node holds or wants the key any more.",
                     "If it should run, start a node that has it.");
         }
     }
@@ -311,8 +326,9 @@ final class KeyRules {
             boolean isLast = facts.candidates().isEmpty();
             add(
                     isLast ? WARNING : NOTE,
-                    isLast ? "Its last standby has died." : "One of its agents has died, but a standby is left.",
-                    "Restart " + Sentences.list(dead) + ", or accept the loss with "
+                    Sentences.list(dead) + (dead.size() == 1 ? " is" : " are") + " unreachable, "
+                            + (isLast ? "so no standby is left." : "but another standby is left."),
+                    "Restart " + Sentences.list(dead) + ". If a node is gone for good, use "
                             + Sentences.command("forget --node " + Sentences.word(dead.get(0)))
                             + Sentences.likewise(dead));
         }
@@ -361,13 +377,13 @@ final class KeyRules {
         if (!job.missingOn().isEmpty() && !isLeftOut()) {
             add(
                     NOTE,
-                    "It is not in the file of " + Sentences.list(job.missingOn()) + ".",
+                    "It is missing from the job file of " + Sentences.list(job.missingOn()) + ".",
                     "Only the other agents can run it.");
         }
         if (job.versions().size() > 1) {
             String what = job.versions().stream()
                     .map(version -> Sentences.list(version.nodes()))
-                    .collect(Collectors.joining("; another on ", "It has one version on ", "."));
+                    .collect(Collectors.joining("; another on ", "The job files differ: it has one version on ", "."));
             add(WARNING, what, "Unless a deployment is under way, make the job files equal, and reload the agents.");
         }
     }

@@ -22,6 +22,7 @@ import java.util.Optional;
  * @param standbys empty if they are unknown
  * @param terms the recorded terms, the latest first
  * @param changingSince since when the readings have shown a takeover, or a stop for a pause
+ * @param takeover present while the key waits for the successor of a lost node
  * @param lastSeen when a node last had the key, as far as that is known
  * @param end how the last term has ended, if the key has no holder
  */
@@ -35,6 +36,7 @@ public record KeyVerdict(
         List<Recorded> terms,
         List<Concern> concerns,
         Optional<Instant> changingSince,
+        Optional<Takeover> takeover,
         Instant lastSeen,
         LastTerm.End end) {
 

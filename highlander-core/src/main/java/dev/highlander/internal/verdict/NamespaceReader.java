@@ -1,5 +1,6 @@
 package dev.highlander.internal.verdict;
 
+import dev.highlander.internal.access.LeasedDirectory;
 import dev.highlander.internal.job.record.KeyRecords;
 import dev.highlander.internal.job.request.Departures;
 import dev.highlander.internal.job.request.History;
@@ -22,8 +23,10 @@ import dev.highlander.spi.Access;
 import dev.highlander.spi.TermHistory;
 import dev.highlander.spi.TermHistory.Recorded;
 import dev.highlander.time.Time;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -92,7 +95,7 @@ public final class NamespaceReader {
 
     private Reading reading(Instant at, Optional<Locks> own, List<JobStatus> ownJobs) throws InterruptedException {
         if (access.keys() instanceof TermHistory history) {
-            attempt(Gap.Part.TERMS, "The earlier terms can't be read.", () -> terms = history.terms(MOST_TERMS));
+            attempt(Gap.Part.TERMS, "The history of holders can't be read.", () -> terms = history.terms(MOST_TERMS));
         }
         try {
             jobs.readStore();
@@ -133,8 +136,26 @@ public final class NamespaceReader {
                 nodes,
                 ClaimsMessage.in(heard),
                 JobFiles.of(listings, held),
+                lease(keys),
                 own.map(Reading.Own::of),
                 gaps);
+    }
+
+    /** The lease only adds a time to a note, so a failed read is no gap. */
+    private Optional<Duration> lease(List<Entry> keys) throws InterruptedException {
+        boolean isCalm = nodes.silent().isEmpty()
+                && keys.stream()
+                        .allMatch(entry -> entry.state() != KeyDirectory.State.SILENT
+                                && entry.holder()
+                                        .filter(holder -> holder.token().isPresent())
+                                        .isPresent());
+        try {
+            return !isCalm && access.keys() instanceof LeasedDirectory directory
+                    ? directory.leases().stream().max(Comparator.naturalOrder())
+                    : Optional.empty();
+        } catch (LocksUnavailableException e) {
+            return Optional.empty();
+        }
     }
 
     private void readKeyRecords() throws InterruptedException {
@@ -174,7 +195,7 @@ public final class NamespaceReader {
         } else if (!answers.isWhole()) {
             add(
                     Gap.Part.NODES,
-                    List.of("The jobs of an agent have arrived only in part, and are left out. Ask again."));
+                    List.of("An agent's list of jobs arrived incomplete, so its jobs are not shown. Try again."));
         }
         listings = answers.listings();
         heard = poll.texts();

@@ -66,13 +66,13 @@ final class NodeRules {
         reading.own().filter(own -> !own.condition().isReached()).ifPresent(own -> all.addAll(ofOwn(own)));
         reading.nodes().hindered().forEach((node, why) -> {
             if (reading.own().filter(own -> own.node().equals(node)).isEmpty()) {
-                all.add(PROBLEM.of(node + " can get no key.", why));
+                all.add(PROBLEM.of(node + " can't take any key.", why));
             }
         });
         reading.files().agents().stream()
                 .filter(JobFiles.Agent::refused)
                 .forEach(agent -> all.add(PROBLEM.of(
-                        agent.node() + " has refused its job file, and runs the jobs of the file before.",
+                        agent.node() + " has refused its job file, and still runs the jobs of the previous one.",
                         "Its log has the errors. Fix them, and reload the agent.")));
         reading.files().agents().stream()
                 .filter(JobFiles.Agent::noticesFail)
@@ -85,7 +85,7 @@ final class NodeRules {
         for (Gap gap : reading.gaps()) {
             all.add(
                     gap.part() == Gap.Part.OBEDIENCE
-                            ? NOTE.of("A request has not had its effect yet.", gap.why())
+                            ? NOTE.of("A drain or pause has not taken effect yet.", gap.why())
                             : Concern.incomplete(gap.why()));
         }
         all.addAll(ReservationRules.ofNamespace(reading));
@@ -95,7 +95,7 @@ final class NodeRules {
             all.add(NOTE.of(
                     "Drained: " + Sentences.list(drained) + ".",
                     "A drained node takes no keys. Use " + Sentences.command("undrain " + first)
-                            + " when the work on it is done, or " + Sentences.command("forget --node " + first)
+                            + " when it should work again, or " + Sentences.command("forget --node " + first)
                             + " if it is gone for good" + Sentences.likewise(drained)));
         }
         keys.stream()

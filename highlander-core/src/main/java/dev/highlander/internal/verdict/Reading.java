@@ -14,6 +14,7 @@ import dev.highlander.lock.KeyDirectory.Entry;
 import dev.highlander.lock.KeyDirectory.State;
 import dev.highlander.lock.Locks;
 import dev.highlander.spi.TermHistory.Recorded;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,7 @@ import java.util.stream.Stream;
  * @param unoffered the ids of the records of the scheduled jobs that no answering node has
  * @param keyRecords the records about keys, among which are the acknowledgements
  * @param terms the recorded terms, the latest first; empty if the lock service has none
+ * @param lease the longest lease of any node. It is read only while a key may be changing hands
  * @param own the reading node. Other nodes can't see that the lock service refuses it
  */
 public record Reading(
@@ -54,6 +56,7 @@ public record Reading(
         LivingNodes nodes,
         List<ClaimsMessage> claims,
         JobFiles files,
+        Optional<Duration> lease,
         Optional<Own> own,
         List<Gap> gaps) {
 

@@ -72,6 +72,11 @@ final class ReservationRules {
         return successor.isPresent();
     }
 
+    /** How much longer a successor would wait, because a run has reserved the key. */
+    Duration extraWait() {
+        return record.isFree() ? Duration.ZERO : record.waitingTime();
+    }
+
     /** Whether the node with the lock has not started, even if an earlier process of the same name has left a run open. */
     boolean holdsUpStart() {
         return !hasTerm && (!record.isFree() || reports.stream().anyMatch(ReservationReport::isHeldUp));
@@ -80,7 +85,7 @@ final class ReservationRules {
     /** Replaces the remedy for a job that is {@code late} only because its key waits for a run that may be dead. */
     Concern explain(Concern late) {
         return withoutLock.isEmpty() && (isAwaited() || (!hasTerm && !record.isFree()))
-                ? late.level().of(late.what(), "The job waits until a reservation has ended." + ifDead())
+                ? late.level().of(late.what(), "The job waits, because an earlier run has reserved its key." + ifDead())
                 : late;
     }
 

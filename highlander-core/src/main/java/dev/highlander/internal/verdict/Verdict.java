@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -101,12 +102,14 @@ public record Verdict(
                 keys.stream().filter(key -> isWanted.test(key.key())).toList(), nodes, general, knowsDeaths, error);
     }
 
-    /** All concerns, the most urgent first. Keys with the same finding share one. */
+    /** All concerns, the most urgent first, and takeovers before the other notes of keys. Keys with the same finding share one. */
     public List<Concern> concerns() {
         Map<Concern, Set<String>> found = new LinkedHashMap<>();
         general.forEach(concern -> found.put(concern, new TreeSet<>()));
         error.ifPresent(why -> found.put(Concern.unread("The lock service can't be read.", why), Set.of()));
-        for (KeyVerdict key : keys) {
+        for (KeyVerdict key : keys.stream()
+                .sorted(Comparator.comparing(each -> each.takeover().isEmpty()))
+                .toList()) {
             key.concerns()
                     .forEach(concern -> found.computeIfAbsent(concern, any -> new TreeSet<>())
                             .add(key.key().toString()));
@@ -133,20 +136,27 @@ public record Verdict(
         return knowsNothing() || all.stream().anyMatch(Concern::unknown) ? Overall.UNKNOWN : Overall.WELL;
     }
 
-    /** Counts the rows of the page that need a person, which are singletons and jobs, and the concerns that have no row. */
+    /** Counts problems and warnings. A row of the page, which is a singleton or a job, counts once, by its worst concern. */
     public String headline() {
         Stream<List<Concern>> rows = keys.stream()
                 .flatMap(key -> key.jobs().isEmpty()
                         ? Stream.of(key.concerns())
                         : key.jobs().stream().map(KeyVerdict.Job::concerns));
-        long urgent = rows.filter(row -> row.stream().anyMatch(Verdict::needsPerson))
-                        .count()
-                + general.stream().distinct().filter(Verdict::needsPerson).count();
+        Map<Level, Long> counts = Stream.concat(
+                        rows, general.stream().distinct().map(List::of))
+                .flatMap(row ->
+                        Concern.worst(row.stream().filter(Verdict::needsPerson).toList()).stream())
+                .collect(Collectors.groupingBy(level -> level, TreeMap::new, Collectors.counting()));
+        boolean isTakingOver = keys.stream().anyMatch(key -> key.takeover().isPresent());
         return switch (overall()) {
-            case PROBLEM, WARNING -> urgent + (urgent == 1 ? " thing needs" : " things need") + " a person";
-            case UNKNOWN ->
-                keys.isEmpty() && error.isEmpty() ? "Nothing is known here" : "It is unknown whether all is well";
-            case WELL -> knowsDeaths ? "Nothing needs a person" : "Nothing that runs needs a person";
+            case PROBLEM, WARNING ->
+                counts.entrySet().stream()
+                        .map(each -> each.getValue()
+                                + (each.getKey() == Level.PROBLEM ? " problem" : " warning")
+                                + (each.getValue() == 1 ? "" : "s"))
+                        .collect(Collectors.joining(", ", isTakingOver ? "Takeover in progress, " : "", ""));
+            case UNKNOWN -> keys.isEmpty() && error.isEmpty() ? "No keys found in this namespace" : "Status unknown";
+            case WELL -> isTakingOver ? "Takeover in progress" : knowsDeaths ? "No problems" : "No problems found";
         };
     }
 

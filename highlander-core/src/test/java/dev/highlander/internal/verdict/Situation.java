@@ -119,6 +119,10 @@ final class Situation {
         return with(terms, new Recorded(RELAY, 1, "a", NOW, Optional.of(NOW), false, Optional.of(why)));
     }
 
+    Situation openTerm(String node) {
+        return with(terms, new Recorded(RELAY, 1, node, NOW, Optional.empty(), false, Optional.empty()));
+    }
+
     Situation says(String node, boolean isWhole, ClaimsMessage.Claim... all) {
         return with(claims, new ClaimsMessage(node, node, isWhole, List.of(all), List.of()));
     }
@@ -348,6 +352,7 @@ final class Situation {
                 new LivingNodes(living, silent, Map.of()),
                 claims,
                 JobFiles.of(listings, entries.isEmpty() ? Set.of() : Set.of(RELAY)),
+                Optional.of(Duration.ofSeconds(10)),
                 Optional.empty(),
                 gaps);
     }

@@ -221,6 +221,44 @@ class VerdictTest {
     }
 
     @Test
+    void a_takeover_names_the_lost_node_the_successor_and_the_remaining_wait() {
+        assertThat(whatOf(settling().openTerm("web-1").lasting(4).verdict()))
+                .isEqualTo("web-1 is unreachable. a takes over within about 9 s.");
+        assertThat(whatOf(expiring().standby("b").standby("c").silent("a").verdict()))
+                .isEqualTo("a is unreachable. b or c takes over within about 27 s.");
+        assertThat(whatOf(ended(OPEN, 0).standby("b").verdict()))
+                .isEqualTo("a is unreachable. b takes over within about 14 s.");
+        assertThat(whatOf(settling().openTerm("web-1").lasting(60).verdict()))
+                .isEqualTo("web-1 is unreachable. a is taking over.");
+    }
+
+    @Test
+    void without_a_ledger_the_earlier_reading_names_the_lost_node() {
+        Situation taken = nothing().listed("b", State.HELD, OptionalLong.empty());
+        Verdict during = next(taken, running().verdict());
+
+        assertThat(whatOf(during)).isEqualTo("a is unreachable. b takes over within about 13 s.");
+        assertThat(during.overall()).isEqualTo(Verdict.Overall.WELL);
+        assertThat(during.headline()).isEqualTo("Takeover in progress");
+        assertThat(whatOf(next(taken.standby("a"), during))).startsWith("a has lost the key.");
+    }
+
+    @Test
+    void a_handover_is_no_takeover_and_a_reserved_run_lengthens_the_wait() {
+        Situation moved =
+                nothing().listed("b", State.HELD, OptionalLong.empty()).standby("a");
+
+        assertThat(whatOf(next(moved, running().verdict()))).doesNotContain("unreachable", "lost");
+        assertThat(whatOf(ended(STOPPED, 0).standby("b").verdict())).doesNotContain("unreachable");
+        assertThat(whatOf(expiring().standby("b").reserved(RELAY, true, 1).verdict()))
+                .endsWith("4 min 12 s.");
+    }
+
+    private static String whatOf(Verdict verdict) {
+        return verdict.concerns().get(0).what();
+    }
+
+    @Test
     void a_timeout_names_the_commands_that_end_its_problem() {
         assertThat(running().job(TIMED_OUT).verdict().concerns().toString())
                 .contains("Read its output", "time limit", "highlander start", "highlander acknowledge");
@@ -407,8 +445,9 @@ class VerdictTest {
         Situation twoOfThreeJobs = running().job(FAILED).job(FAILED).job(SUCCEEDED);
         Situation twoFindings = running().deadAgent().trouble("a", HAS, true);
 
-        assertThat(twoOfThreeJobs.otherAgent(true).verdict().headline()).startsWith("3 ");
-        assertThat(twoFindings.verdict().headline()).startsWith("1 ");
+        assertThat(twoOfThreeJobs.otherAgent(true).verdict().headline()).isEqualTo("3 problems");
+        assertThat(twoFindings.verdict().headline()).isEqualTo("1 problem");
+        assertThat(running().job(FAILED).unsentNotice().verdict().headline()).isEqualTo("1 problem, 1 warning");
     }
 
     @Test

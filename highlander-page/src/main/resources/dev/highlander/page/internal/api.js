@@ -68,6 +68,6 @@ const isTokenRefused = (status, body) => status === 403 && !body.isForeign && Bo
 // Explains the answer of a proxy, or of an application's security.
 function foreign(status) {
   return [401, 403].includes(status)
-    ? 'The server refuses this viewer. Reload the page to log in, or ask for the right.'
+    ? 'Access is denied. Reload the page to log in, or ask an administrator for access.'
     : `The server answers with status ${status}.`;
 }

@@ -33,7 +33,7 @@ function groupsOf(all) {
   return [
     { id: 'all', label: 'All', rows },
     { id: 'selected', label: 'Selected', rows: rows.filter(row => state.selected?.has(row.key.key)) },
-    { id: 'urgent', label: 'Needs a person', rows: rows.filter(row => isUrgent(row.level)) },
+    { id: 'urgent', label: 'Needs attention', rows: rows.filter(row => isUrgent(row.level)) },
     ...Object.keys(STATES).map(id => ({ id, label: labelOf(id), rows: rows.filter(row => row.state === id) })),
   ].filter(group => group.rows.length || ['all', state.group].includes(group.id));
 }

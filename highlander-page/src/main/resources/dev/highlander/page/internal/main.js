@@ -45,10 +45,10 @@ function render() {
   show(byId('site'), picture && h('p', h('bdi.namespace', { title: 'The namespace' }, picture.site.namespace), h('bdi.faint', picture.site.source)),
     h('div.line',
       picture?.site.control === 'off' && h('span.faint', { title: picture.site.controlHint }, 'Read-only'),
-      token.value && h('button', { type: 'button', do: forgetToken }, 'Forget token'),
+      token.value && h('button', { type: 'button', do: forgetToken }, 'Sign out'),
       badge(liveness())));
   if (!picture || (!route.key && state.pictureOf)) {
-    show(byId('view'), h('h1.verdict.plain', trouble ? 'The present state is unknown' : 'Reading the lock service'));
+    show(byId('view'), h('h1.verdict.plain', trouble ? 'Status unknown' : 'Reading the lock service'));
     return;
   }
   picture.nodes.forEach(node => colorOf(node.name));

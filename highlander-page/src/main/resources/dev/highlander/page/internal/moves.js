@@ -6,7 +6,7 @@ const LONG_GAP = 5 * SECOND;
 function moves(keys) {
   const rows = latestOfEachCause(eventsOf(keys));
   return rows.length > 0 && [h('h3', 'Latest moves'),
-    table('list.moves', 'Latest moves', ['Time', 'Keys', 'From', 'To', 'Without a copy', 'Cause'], rows.map(rowOfEvent))];
+    table('list.moves', 'Latest moves', ['Time', 'Keys', 'From', 'To', 'Downtime', 'Cause'], rows.map(rowOfEvent))];
 }
 
 // An event is a list of moves that have left one node for one cause, each soon after the other. The latest come first.
@@ -33,13 +33,13 @@ const gapOf = ({ term, time }) => (term.precision === 'at_latest' ? Infinity : t
 // Without a ledger no cause is recorded. If the page has seen nothing either, only its longer gap tells a takeover from a handover.
 const causeOf = move => (move.term.lost ? 'lost' : move.term.reason ?? move.term.seen ?? (gapOf(move) > LONG_GAP ? 'long gap' : 'short gap'));
 
-// Each cause has its own share of the rows, so a frequent cause can't push out a rare one. Crashes come first.
+// Each cause has its own share of the rows, so a frequent cause can't push out a rare one.
 function latestOfEachCause(events) {
   const numbers = new Map();
   return events.filter(([move]) => {
     numbers.set(causeOf(move), (numbers.get(causeOf(move)) ?? 0) + 1);
     return numbers.get(causeOf(move)) <= (['lost', 'node_gone', 'outage', 'long gap'].includes(causeOf(move)) ? 8 : 3);
-  }).sort(([one], [other]) => other.term.lost - one.term.lost);
+  });
 }
 
 function rowOfEvent(event) {

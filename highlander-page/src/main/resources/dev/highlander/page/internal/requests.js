@@ -2,9 +2,9 @@
 
 // Each has a label, and says what will happen.
 const ACTIONS = {
-  start: ['Run now', 'The holder runs the job once. The run overlaps no other run, and replaces no tick.'],
-  stop: ['Stop run', 'The run that is under way is cut short, and is not retried. The schedule goes on.'],
-  acknowledge: ['Acknowledge', 'The last failure becomes a note. The next one is a problem again.'],
+  start: ['Run now', 'The job runs once, after any run in progress. Its schedule does not change.'],
+  stop: ['Stop run', 'The current run is stopped, and is not retried. Later runs happen as scheduled.'],
+  acknowledge: ['Acknowledge', 'The last failure is no longer reported as a problem. The next failure will be.'],
   pause: ['Pause', 'Everything under this key stops on all nodes, until somebody resumes it.'],
   resume: ['Resume', 'The nodes claim the key again.'],
   move: ['Move', 'The holder stops its copy or finishes its runs, and the chosen node starts one.'],
@@ -26,6 +26,14 @@ function actionButton(request, targets) {
     'aria-label': `${label}: ${subject}`,
     do: () => confirmRequest(request, subject, targets),
   }, label);
+}
+
+// Replaces the commands in a remedy by their buttons. A command whose name needs quotes stays text.
+function withButtons(remedy) {
+  return remedy.split(/("highlander [^"]*")/).map(part => {
+    const [, action, name, job] = part.match(/^"highlander (start|stop|acknowledge|pause|resume|undrain) ([\w.:@/-]+)(?: --job ([\w.:@/-]+))?"$/) ?? [];
+    return (action && actionButton({ action, name, job })) || part;
+  });
 }
 
 // A run may go on without its lock, so a stop needs no holder.
@@ -52,7 +60,7 @@ function confirmRequest(request, subject, targets, error) {
 }
 
 function askForToken(then, error) {
-  ask({ title: 'Enter the token', fields: [], needsToken: true, error, label: 'Show output', then });
+  ask({ title: 'Enter the password', fields: [], needsToken: true, error, label: 'Show output', then });
 }
 
 function ask({ title, fields, needsToken, error, label, then }) {
@@ -61,8 +69,8 @@ function ask({ title, fields, needsToken, error, label, then }) {
     h('h2', { id: 'question' }, title),
     fields,
     error && h('p.error', { role: 'alert' }, error),
-    needsToken && h('label', 'Token', h('input', { name: 'token', type: 'password', required: true, pattern: '[ -~]+', autocomplete: 'off' }),
-      below('It is in the file of --token-file. This tab remembers it.')),
+    needsToken && h('label', 'Password', h('input', { name: 'token', type: 'password', required: true, pattern: '[ -~]+', autocomplete: 'off' }),
+      below('It is in the file that --token-file names. This tab remembers it.')),
     h('div.buttons', h('button', { type: 'button', do: () => dialog.close() }, 'Cancel'), h('button.primary', { type: 'submit' }, label)));
   form.onsubmit = event => {
     event.preventDefault();
@@ -92,7 +100,7 @@ async function send(request, subject, targets) {
   } else if (status >= 400 && status < 500) {
     Object.assign(answer, { verdict: RECEIPTS.not_done, lines: [body.error] });
   } else {
-    Object.assign(answer, { verdict: RECEIPTS.late, lines: [body.error, 'Look at the state before you ask again.'] });
+    Object.assign(answer, { verdict: RECEIPTS.late, lines: [body.error, 'The request may have worked, so check the state before you repeat it.'] });
   }
   showAnswers();
   poll();

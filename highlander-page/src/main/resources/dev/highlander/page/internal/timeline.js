@@ -3,7 +3,7 @@
 // Each has a label, a length, and the distance between the marks of its axis.
 const SPANS = [['2 min', 2 * MINUTE, 30 * SECOND], ['10 min', 10 * MINUTE, 2 * MINUTE], ['1 h', HOUR, 10 * MINUTE], ['24 h', DAY, 4 * HOUR], ['7 days', 7 * DAY, DAY]];
 const MOST_DRAWN = 12;
-const NOT_SEEN = 'The page has not seen this time.';
+const NOT_SEEN = 'The page was not watching at this time.';
 
 function timeline(keys, isOneKey) {
   const drawn = keys.toSorted(byLevel).slice(0, MOST_DRAWN);
@@ -23,8 +23,8 @@ function timeline(keys, isOneKey) {
       h('div.lane', h('div.label'), axis(scale, step))),
     h('p.legend',
       [...new Set(drawn.flatMap(key => key.terms.filter(term => endTime(term) > scale.from).map(term => term.node)))].sort().slice(0, 8)
-        .map(node => h('span', h('i.term.' + colorOf(node)), 'term on ', h('bdi', node))),
-      h('span', h('i.gap'), 'no copy'), h('span', h('i.unknown'), 'not seen'),
+        .map(node => h('span', h('i.term.' + colorOf(node)), 'on ', h('bdi', node))),
+      h('span', h('i.gap'), 'downtime'), h('span', h('i.unknown'), 'unknown'),
       ['good', 'bad', 'warn', 'busy'].map((tone, at) => h('span', h('i.run.' + tone), ['run succeeded', 'failed', 'cut short or missed', 'running'][at])),
       keys.length > drawn.length && h('span', `${drawn.length} of ${count(keys.length, 'key')} are drawn, problems first. Use the filter to choose others.`)),
     limitsOfHistory(),
@@ -82,7 +82,7 @@ function gaps(key, scale) {
   if (key.jobs.some(isOfCron)) return [];
   return key.terms.flatMap((term, at) => {
     const next = key.terms[at - 1];
-    const title = `No copy of ${key.key}` + (next ? ` for ${gapBetween(term, next)}` : '');
+    const title = `${key.key} was down` + (next ? ` for ${gapBetween(term, next)}` : '');
     if (!term.ended || term.precision === 'at_latest') return [];
     const until = next ? Date.parse(next.began) : knownUntil();
     const knownFrom = term.precision === 'exact' ? endTime(term) : Math.min(until, Date.parse(term.missed));
@@ -121,7 +121,7 @@ function axis(scale, step) {
 function limitsOfHistory() {
   const { storesTerms, storesRuns, seenSince, shortened } = state.picture.history;
   const sentences = [
-    !storesTerms && `No history of terms is stored here; only Postgres with a ledger has one. The page shows the terms that it has seen since ${clock(seenSince)}, and may miss short ones.`,
+    !storesTerms && `Only Postgres with a ledger stores past holders. This page shows those that it has seen since ${clock(seenSince)}, and may miss brief ones.`,
     !storesRuns && state.picture.keys.some(key => key.jobs.length) && 'Runs are not stored: only the running nodes remember them.',
     shortened && 'Older terms and runs are left out here. Open a key to see more.',
   ].filter(Boolean);

@@ -3,7 +3,7 @@
 // The server's verdict counts only while it is current. A node of 0.3.0 sends none.
 function verdict() {
   const isCurrent = state.picture.verdict && (!alarm() || (state.picture.error && !state.failure));
-  return isCurrent ? state.picture : { verdict: 'unknown', headline: 'The present state is unknown' };
+  return isCurrent ? state.picture : { verdict: 'unknown', headline: 'Status unknown' };
 }
 
 function overview() {
@@ -29,7 +29,7 @@ function concernList(concerns) {
   return concerns.length > 0 && [
     h('ul.concerns', shown.map(({ level, what, remedy, keys, unknown }) => h('li', { 'data-id': what + remedy },
       badge([unknown ? 'Unknown' : capitalized(level), TONES[level]]),
-      h('div', h('p', keys.length > 0 && [someKeys(keys, 3), ': '], h('strong', what)), remedy && h('p.faint', remedy))))),
+      h('div', h('p', keys.length > 0 && [someKeys(keys, 3), ': '], h('strong', what)), remedy && h('p.faint', withButtons(remedy)))))),
     shown.length < concerns.length && more(`Show all ${concerns.length}`, () => { state.allConcerns = true; }),
   ];
 }
@@ -48,7 +48,7 @@ function nodeCard(nodes, keys) {
         h('div.line', h('strong', nodeName(name)), badge(drain && presence === 'up' ? ['Drained', 'warn'] : PRESENCES[presence])),
         h('div.line', h('p', held.length ? someKeys(held, 5) : faint(presence === 'gone' ? 'It is not connected.' : 'It holds no key.')),
           drain ? actionButton({ action: 'undrain', name: drain.name }) : presence !== 'gone' && actionButton({ action: 'drain', name })),
-        drain && h('p.faint', standstill('Drained', drain, 'This is not stored, so a restart may end it.')));
+        drain && h('p.faint', standstill('Drained', drain, 'The drain is not stored, so a restart may end it.')));
     })));
 }
 
@@ -66,7 +66,7 @@ function keyView() {
     ['Address', key.holder?.address && h('bdi', key.holder.address)],
     ['Fencing token', key.holder?.token],
     ['Pause', key.pause && standstill('Paused', key.pause,
-      'This outlasts a restart of all nodes only if they store the records of scheduled jobs.')],
+      'The pause survives a restart of all nodes only if they store job records.')],
   ];
   return [
     back,
@@ -78,7 +78,7 @@ function keyView() {
     !key.jobs.length && !isSharedKey(key) && h('section.card', { 'data-id': 'output' }, h('div.heading', h('h2', 'Output')), h('div.opened', outputOf(key))),
     timeline([key], true),
     key.terms.length > 0 && h('section.card', { 'data-id': 'terms' }, h('div.heading', h('h2', 'Terms')),
-      table('list', 'Terms', ['Node', 'Began', 'Ended', 'Then without a copy', 'End'], key.terms.map((term, at) => ({
+      table('list', 'Terms', ['Node', 'Began', 'Ended', 'Downtime after it', 'Cause of the end'], key.terms.map((term, at) => ({
         id: term.began,
         cells: [
           nodeName(term.node),
@@ -120,7 +120,7 @@ function jobCard(key, job) {
             ['Took', run.began && run.ended && duration(Date.parse(run.ended) - Date.parse(run.began))],
             ['Fencing token', run.began && run.token],
           ]),
-          run.began ? outputOf(key, job, run) : h('p.faint', 'Nothing began, so there is no output.')));
+          run.began ? outputOf(key, job, run) : h('p.faint', 'This run never started, so it has no output.')));
     })));
 }
 
@@ -139,7 +139,7 @@ function outputOf(key, job, run) {
   const { output } = state;
   const load = label => h('button', { type: 'button', 'data-id': 'load', do: () => loadOutput(true) }, label);
   if (site.output === 'off') return h('p.faint', 'Output is switched off. ', site.outputHint);
-  if (!output) return h('div.line', load('Show output'), site.output === 'token' && faint('Output needs the token.'));
+  if (!output) return h('div.line', load('Show output'), site.output === 'token' && faint('Output needs the password.'));
   if (output.isLoading) return h('div.line', load('Refresh'), faint('Reading the output.'));
   if (output.error) return h('div.line', load('Refresh'), faint(output.error));
   const { failure } = output;

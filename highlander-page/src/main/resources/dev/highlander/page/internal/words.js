@@ -10,12 +10,12 @@ const byLevel = (one, other) => LEVELS.indexOf(one.level) - LEVELS.indexOf(other
 const STATES = {
   failed: ['Its last run has failed.'],
   failing: ['It has failed, and waits for its restart.'],
-  ended: ['No agent restarts the daemon.'],
+  ended: ['The daemon has ended, and no agent restarts it.'],
   unfit: ['No machine can run the job.'],
   missing: ['Its last holder has died, and no node has taken over.'],
   running: ['It runs on its holder.', 'good'],
   idle: ['It waits for its next run.'],
-  held: ['The holder is about to start it, or is stopping it.', 'busy'],
+  held: ['A node has the key, and its copy is not running yet.', 'busy'],
   silent: ['The holder does not answer.', 'busy'],
   paused: ['Nothing runs until somebody resumes the key.'],
   wanted: ['No node holds the key.', 'busy'],
@@ -23,7 +23,7 @@ const STATES = {
 };
 
 // "highlander status" also prints "held" for a healthy holder, so the page avoids that word.
-const labelOf = state => (state === 'held' ? 'Starting or stopping' : capitalized(state));
+const labelOf = state => (state === 'held' ? 'Starting' : capitalized(state));
 
 function stateBadge({ state, level }) {
   const [meaning, tone = 'plain'] = STATES[state] ?? [];
@@ -135,15 +135,19 @@ const CIRCUMSTANCES = {
   drain: 'Its node was drained.',
   outage: 'The page could not read the lock service at that time.',
   node_gone: 'Its node had stopped, or did not answer.',
-  node_up: 'Its node was still up, as in a move, a step-down or the beginning of a shutdown.',
+  node_up: 'Its node was still up, so this was probably a planned handover.',
 };
 
 function endOf(term) {
-  if (!term.ended) return 'It has not ended.';
+  if (!term.ended) return 'It is still running.';
   if (term.lost) return 'Its node crashed, hung or lost its connection.';
+  // The ledger has the same stored words for the balance as for a request.
+  if (term.reason === 'stepped down') {
+    return ['pause', 'drain'].includes(term.seen) ? CIRCUMSTANCES[term.seen] : 'Planned handover, by automatic balancing or on request.';
+  }
   if (term.reason) return `Its node released the key: ${term.reason}.`;
   if (CIRCUMSTANCES[term.seen]) return CIRCUMSTANCES[term.seen];
-  return term.precision === 'exact' ? 'Its node released the key.' : 'The cause of its end is not recorded.';
+  return term.precision === 'exact' ? 'Its node released the key.' : 'The cause is not recorded.';
 }
 
 // The time without a copy between two terms.

@@ -131,6 +131,7 @@ class MemoryTest {
                 new LivingNodes(living, List.of(), Map.of()),
                 List.of(),
                 files,
+                Optional.empty(),
                 own,
                 List.of()));
     }

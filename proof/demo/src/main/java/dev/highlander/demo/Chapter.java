@@ -16,7 +16,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The story, told once: three nodes of one kind, one job, one fault after the other, and what the judge says.
+ * The story, told once: three nodes of one kind, one loop, one fault after the other, and what the judge says.
  *
  * @param server where they get their lock
  * @param lease after which a silent node is given up

@@ -66,7 +66,7 @@ final class ClusterDemo {
         }
     }
 
-    /** A node that wants the job. */
+    /** A node that wants the loop. */
     private record Member(Place at, ClusterLocks locks, Singleton job, AtomicInteger receipts) {
         String name() {
             return at.name;
@@ -89,12 +89,16 @@ final class ClusterDemo {
             }
             boolean split = withoutQuorum();
             boolean good = withQuorum() && split;
-            paper.text(good ? Ink.GOOD : Ink.BAD, good ? "\nAs promised." : "\nNot as promised.");
+            paper.text(
+                    good ? Ink.GOOD : Ink.BAD,
+                    good
+                            ? "\nWithout a quorum, the split ran two loops until it healed. With a quorum, two never ran at once."
+                            : "\nThe demo has failed: the nodes did not behave as described above.");
             return good ? Demo.GOOD : Demo.BAD;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (Exception e) {
-            paper.text(Ink.BAD, "The demo could not be carried out: " + e.getMessage());
+            paper.text(Ink.BAD, "The demo could not run: " + e.getMessage());
         } finally {
             places.forEach(place -> place.channel.close());
         }
@@ -103,8 +107,8 @@ final class ClusterDemo {
 
     private boolean withoutQuorum() throws InterruptedException {
         paper.text(Ink.PLAIN, """
-                Four nodes without any server, and one job. First without a quorum: when the network splits, each side runs one;
-                when it heals the older one goes on, the other is stopped, and both sides are told for how long two ran.
+                Four nodes want to run one loop, and have no database. First without a quorum: if the network splits, each
+                side runs the loop. When it heals, the older loop goes on, the newer one stops, and both nodes report the overlap.
                 """);
         start("without-a-quorum", 0);
         Member oldest = await(1).get(0);
@@ -123,7 +127,7 @@ final class ClusterDemo {
     private boolean withQuorum() throws InterruptedException {
         paper.text(Ink.PLAIN, """
 
-                Now with a quorum of three of the four: the one that is cut off stops before another one may start.
+                Now with a quorum: a node may run the loop only while it sees three of the four nodes, itself included.
                 """);
         start("with-a-quorum", QUORUM);
         Member first = await(1).get(0);
@@ -163,12 +167,12 @@ final class ClusterDemo {
         if (transition.to() == State.RUNNING) {
             paper.line(
                     Ink.LOUD,
-                    transition.node() + " RUNS the job, term "
+                    transition.node() + " starts the loop with token "
                             + transition.token().orElse(0));
         } else if (transition.from().hasChild() && !transition.to().hasChild()) {
-            paper.line(Ink.PLAIN, transition.node() + " has stopped the job");
+            paper.line(Ink.PLAIN, transition.node() + " has stopped the loop");
         } else if (transition.to() == State.STOPPING) {
-            paper.line(Ink.FAINT, transition.node() + " stops the job: " + transition.reason());
+            paper.line(Ink.FAINT, transition.node() + " is stopping the loop, with the reason " + transition.reason());
         }
         news.add(transition);
     }
@@ -176,7 +180,7 @@ final class ClusterDemo {
     private void receipt(String name, AtomicInteger receipts, Overlap overlap) {
         paper.line(
                 Ink.FAINT,
-                name + " is told: " + overlap.winner().node() + " goes on, "
+                name + " reports the overlap: " + overlap.winner().node() + " goes on, "
                         + overlap.loser().node() + " was stopped, both ran for "
                         + overlap.length().toMillis() + " ms");
         receipts.incrementAndGet();
@@ -208,7 +212,7 @@ final class ClusterDemo {
         return members.stream().filter(member -> !member.equals(than)).toList();
     }
 
-    /** Those that run the job, once there are so many of them. */
+    /** Those that run the loop, once there are so many of them. */
     private List<Member> await(int count) throws InterruptedException {
         boolean unused = awaitThat(() -> members.stream().filter(Member::runs).count() == count);
         return members.stream().filter(Member::runs).toList();
@@ -218,7 +222,7 @@ final class ClusterDemo {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
         while (!what.getAsBoolean()) {
             if (System.nanoTime() > end) {
-                paper.line(Ink.BAD, "nothing of that within " + PATIENCE_SECONDS + " s");
+                paper.line(Ink.BAD, "timed out: the next step did not happen within " + PATIENCE_SECONDS + " s");
                 return false;
             }
             Object unused = news.poll(200, TimeUnit.MILLISECONDS);

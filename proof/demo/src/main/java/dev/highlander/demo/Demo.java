@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The demo: a Postgres, the story on it, perhaps twice, the verdict. */
@@ -46,7 +47,7 @@ final class Demo {
                 () -> {
                     if (!over.get()) {
                         interrupted.set(true);
-                        paper.text(Ink.PLAIN, "Interrupted: everything that was started is stopped.");
+                        paper.text(Ink.PLAIN, "Interrupted. Stopping all processes of the demo.");
                         belongings.close();
                     }
                 },
@@ -65,41 +66,45 @@ final class Demo {
             over.set(true);
         }
         if (!interrupted.get()) { // else that is why
-            paper.text(Ink.BAD, "The demo could not be carried out: " + problem);
+            paper.text(Ink.BAD, "The demo could not run: " + problem);
         }
         return NOT_CARRIED_OUT;
     }
 
     private int tell() throws IOException, InterruptedException {
         paper.text(Ink.PLAIN, """
-                One job, three nodes that all want to run it, a real Postgres 18, and a lease of %d s.
-                There must never be two at work, and there must always be one again. The job takes a step every 5 ms,
-                and makes sure of its term before each, as a job should that may not be done twice.
-                """.formatted(lease.length().toSeconds()));
-        paper.line(Ink.PLAIN, "Postgres starts");
+                Three nodes want to run one loop, and share a real Postgres. We cause %d %s, and check that two
+                nodes never run the loop at once. The loop takes a step every 5 ms, and calls ensureHeld() before each.
+
+                A node may keep working for one lease without an answer from the database. The lease here is %d s, to keep
+                the demo short. The default is %d s, so your takeovers will take longer. Each new start gets a higher token.
+                """.formatted(
+                        story.size(),
+                        story.size() == 1 ? "fault" : "faults",
+                        lease.length().toSeconds(),
+                        Lease.DEFAULT.length().toSeconds()));
+        paper.line(Ink.PLAIN, "Starting Postgres");
         PostgresServer server = belongings.keep(PostgresServer.start(18));
         Path logs = belongings.keep(Files.createTempDirectory("highlander-demo-"));
-        paper.line(Ink.PLAIN, server + " is up; three nodes start, each in a JVM of its own");
-        return besideNaive ? contrast(server, logs) : verdict(tell(Kind.HIGHLANDER, server, logs));
+        paper.line(Ink.PLAIN, server + " is up. Starting three nodes, each in its own JVM");
+        return besideNaive ? contrast(server, logs) : conclude(tell(Kind.HIGHLANDER, server, logs), Optional.empty());
     }
 
     private int contrast(PostgresServer server, Path logs) throws InterruptedException {
         paper.text(Ink.LOUD, """
 
-                First by hand: each node waits in pg_advisory_lock, keeps its connection alive, and works.
-                After each fault the old one is killed, or the two would work on side by side for good.
+                First without Highlander: each node waits in pg_advisory_lock, and then runs the loop.
+                If the old node goes on after a fault, the demo kills it, because nothing else would stop it.
                 """);
-        Verdict byHand = tell(Kind.BY_HAND, server, logs);
-        paper.text(Ink.PLAIN, Report.of("What the judge found in the logs of the nodes with a lock by hand", byHand));
+        Verdict naive = tell(Kind.BY_HAND, server, logs);
         paper.text(Ink.LOUD, """
 
-                Now the same job and the same faults, with Highlander.
+                Now the same loop and the same faults, with Highlander.
                 """);
-        Verdict highlander = tell(Kind.HIGHLANDER, server, logs);
-        int status = verdict(highlander);
-        paper.text(Ink.PLAIN, Contrast.of(story, byHand, highlander));
-        if (byHand.overlaps().isEmpty()) {
-            paper.text(Ink.BAD, "The judge saw no two at once by hand either, so that its silence proves nothing.");
+        int status = conclude(tell(Kind.HIGHLANDER, server, logs), Optional.of(naive));
+        if (naive.overlaps().isEmpty()) {
+            paper.text(
+                    Ink.BAD, "The plain lock never ran two loops at once either, so this comparison proves nothing.");
             return BAD;
         }
         return status;
@@ -110,17 +115,27 @@ final class Demo {
         return chapter.tell(kind, logs.resolve(kind.name().toLowerCase(Locale.ROOT)), belongings);
     }
 
-    private int verdict(Verdict verdict) {
+    private int conclude(Verdict verdict, Optional<Verdict> naive) {
         boolean allTakenOver =
                 verdict.takeovers().stream().filter(Takeover::hit).count() == story.size()
                         && verdict.takeovers().stream()
                                 .allMatch(t -> t.took().isPresent() || t.fault().mayBeSurvived());
-        paper.text(Ink.PLAIN, Report.of("What the judge found in the logs of all processes", verdict));
+        paper.text(Ink.PLAIN, Summary.of(verdict, naive));
+        if (!verdict.strays().isEmpty()) {
+            paper.text(
+                    Ink.PLAIN,
+                    "A frozen node finished one step after it woke up. A database can reject such a step by its old token.");
+        }
         if (verdict.good() && allTakenOver) {
-            paper.text(Ink.LOUD, "There was never more than one, and there was always one again.");
+            paper.text(
+                    Ink.LOUD, "The loop never ran on two nodes at once, and it was running again after every fault.");
             return GOOD;
         }
-        paper.text(Ink.BAD, verdict.good() ? "Somebody did not take over." : "There were two at once.");
+        paper.text(
+                Ink.BAD,
+                verdict.good()
+                        ? "The demo has failed: a fault missed the active node, or no node took over."
+                        : "The demo has failed: an old loop ran beside a new one. " + Report.sentence(verdict));
         return BAD;
     }
 }

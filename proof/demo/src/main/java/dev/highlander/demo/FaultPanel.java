@@ -38,6 +38,7 @@ final class FaultPanel implements AutoCloseable {
             List.of("Accept", "Highlander-Token", "Content-Type", "Sec-Fetch-Site");
 
     private final Stage stage;
+    private final String notice;
     private final Duration healsAfter;
     private final Consumer<String> news;
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -47,9 +48,10 @@ final class FaultPanel implements AutoCloseable {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final Map<String, Mishap> struck = new ConcurrentHashMap<>();
 
-    /** {@code news} is told each fault and each recovery. */
-    FaultPanel(Stage stage, Duration healsAfter, Consumer<String> news) throws IOException {
+    /** {@code notice} stands below the buttons. {@code news} is told each fault and each recovery. */
+    FaultPanel(Stage stage, String notice, Duration healsAfter, Consumer<String> news) throws IOException {
         this.stage = stage;
+        this.notice = notice;
         this.healsAfter = healsAfter;
         this.news = news;
         server.setExecutor(exchanges);
@@ -98,7 +100,10 @@ final class FaultPanel implements AutoCloseable {
                     .map(node -> URLEncoder.encode(node, UTF_8))
                     .collect(Collectors.joining("&node=", "node=", ""));
             return new String(in.readAllBytes(), UTF_8)
-                    .replace("@SETTINGS@", nodes + "&token=" + stage.token() + "&seconds=" + healsAfter.toSeconds());
+                    .replace(
+                            "@SETTINGS@",
+                            nodes + "&token=" + stage.token() + "&seconds=" + healsAfter.toSeconds() + "&notice="
+                                    + URLEncoder.encode(notice, UTF_8));
         }
     }
 

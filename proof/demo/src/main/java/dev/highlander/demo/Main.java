@@ -16,8 +16,8 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /**
- * Shows, in about a minute, one job on three nodes with a real Postgres, while nodes are stopped, killed, frozen and cut
- * off and the database is restarted; then what the judge found in the logs. Exits with 0 only when that is good.
+ * Runs one loop on three nodes with a real Postgres, and breaks the nodes and the database. Exits with 0 only if the logs show that two
+ * nodes never ran the loop at once.
  */
 public final class Main {
     /** What it shows, unless told otherwise. */
@@ -32,22 +32,22 @@ public final class Main {
     private static final String HELP = """
             usage: highlander demo [--short] [--beside naive] [--cluster] [--page] [--help]
 
-            Starts a Postgres and three node processes that all want to run one job, and shows who runs it while
-            its node is stopped, killed, frozen and cut off, and while the database is restarted. At the end a judge
-            reads what every process wrote and says whether there were ever two. Takes about a minute; what it starts
-            and writes is gone when it ends, also when it is interrupted.
+            Starts Postgres and three nodes that all want to run one loop. The demo shuts down, kills, freezes and cuts
+            off the active node, and restarts the database. Then it checks in the logs that two nodes never ran the loop
+            at once. It takes about a minute, and removes its processes and files at the end, even after Ctrl-C.
 
-              --short         kills one node and restarts the database, no more; about 20 seconds
-              --beside naive  does the same before to nodes that hold a pg_advisory_lock by hand, and shows for how
-                              long two of them work at once; takes twice as long
-              --cluster       instead: four nodes without any server, in one process, whose network splits and heals,
-                              without a quorum and with one; about 30 seconds
-              --page          instead: three agents with daemons and jobs, and their page in your browser, with buttons
-                              that kill, freeze and cut off a node; until Ctrl-C
-              --help          this text
+              --short         only kill a node and restart the database (about 20 seconds)
+              --beside naive  first run the same faults with a plain pg_advisory_lock, for comparison (twice as long)
+              --cluster       show a network split among four nodes without a database (about 30 seconds)
+              --page          show three agents in your browser, with buttons that kill, freeze and cut off a node
+                              (until Ctrl-C)
+              --help          print this text
 
-            Exit status: 0 if there was never more than one with Highlander and the job always went on, 1 if not, or if
-            the judge did not see two by hand either; 2 if the demo itself could not be carried out, 64 for a wrong option.
+            Exit status:
+              0   two nodes never ran the loop at once, and it was running again after every fault
+              1   that check failed, or the plain lock of --beside naive never ran two loops at once
+              2   the demo could not run
+              64  an option is wrong
             """;
 
     private Main() {}
@@ -71,7 +71,7 @@ public final class Main {
                 case "--short" -> story = List.of(Fault.SIGKILL, Fault.RESTART_IMMEDIATE);
                 case "--beside" -> {
                     if (!words.hasNext() || !words.next().equals("naive")) {
-                        refuse("--beside takes one word, naive.");
+                        refuse("--beside needs a value. Write --beside naive.");
                     }
                     besideNaive = true;
                 }

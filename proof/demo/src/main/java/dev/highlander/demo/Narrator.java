@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Tells what happens while it happens: who runs the job, what is done to whom, how long nobody ran it. */
+/** Tells what happens while it happens: who runs the loop, what is done to whom, how long nobody ran it. */
 final class Narrator implements Listener {
     private final Paper paper;
     private final Map<String, Integer> steps = new TreeMap<>();
@@ -29,12 +29,12 @@ final class Narrator implements Listener {
         switch (line.kind()) {
             case READY -> {
                 if (contending.add(process)) {
-                    paper.line(line.at(), Ink.FAINT, process + " is connected and contends");
+                    paper.line(line.at(), Ink.FAINT, process + " is connected");
                 }
             }
             case UNREADY -> {
                 if (contending.remove(process)) {
-                    paper.line(line.at(), Ink.FAINT, process + " has lost its connection");
+                    paper.line(line.at(), Ink.FAINT, process + " has lost its connection to the database");
                 }
             }
             case START -> started(process, line);
@@ -43,7 +43,7 @@ final class Narrator implements Listener {
             case RELEASED, GRANTED, STARTING, STOPPING -> {}
             case STOP -> {
                 running.remove(process);
-                paper.line(line.at(), Ink.PLAIN, process + " has stopped the job");
+                paper.line(line.at(), Ink.PLAIN, process + " has stopped the loop");
             }
         }
     }
@@ -52,7 +52,7 @@ final class Narrator implements Listener {
         running.add(process);
         String after = faultAt.isPresent() ? ", " + seconds(line.at() - faultAt.getAsLong()) + " after the fault" : "";
         faultAt = OptionalLong.empty();
-        paper.line(line.at(), Ink.LOUD, process + " RUNS the job, term " + line.token() + after);
+        paper.line(line.at(), Ink.LOUD, process + " starts the loop with token " + line.token() + after);
     }
 
     @Override
@@ -65,30 +65,29 @@ final class Narrator implements Listener {
                 paper.line(marker.at(), Ink.BAD, "! " + told(marker.fault(), process));
             }
             case FROZEN -> {}
-            case RESUMED ->
-                paper.line(marker.at(), Ink.BAD, "! " + process + " is thawed, and believes it still runs the job");
-            case HEALED -> paper.line(marker.at(), Ink.BAD, "! the connection of " + process + " passes again");
+            case RESUMED -> paper.line(marker.at(), Ink.BAD, "! " + process + " wakes up from its freeze");
+            case HEALED -> paper.line(marker.at(), Ink.BAD, "! the network of " + process + " works again");
             case DEAD -> {
                 running.remove(process);
                 contending.remove(process);
-                paper.line(marker.at(), Ink.FAINT, process + " is dead; another is started in its place");
+                paper.line(marker.at(), Ink.FAINT, process + " has ended. The demo starts a new node in its place");
             }
         }
     }
 
     private static String told(Fault fault, String process) {
         return switch (fault) {
-            case SIGTERM -> process + " is asked to end (SIGTERM): a handover in good order";
-            case SIGKILL, SIGKILL_GROUP -> process + " is killed (SIGKILL): gone without a word";
+            case SIGTERM -> process + " is shut down (SIGTERM), as in a deployment";
+            case SIGKILL, SIGKILL_GROUP -> process + " is killed (SIGKILL), as in a crash";
             case FREEZE_AND_SIGKILL -> process + " is frozen (SIGSTOP), then killed";
             case FORGED_DEATH -> process + " is cut off, and looks dead to the others";
-            case FREEZE_NODE, FREEZE_GROUP, FREEZE_SHORT -> process + " is frozen (SIGSTOP): alive, but out of time";
+            case FREEZE_NODE, FREEZE_GROUP, FREEZE_SHORT ->
+                process + " is frozen (SIGSTOP), as in a long garbage collection";
             case SILENCE, SILENCE_TO_SERVER, SILENCE_FROM_SERVER ->
-                "the connection of " + process + " goes silent, with no reset: cut off from the database";
-            case TERMINATE_BACKEND -> "the database throws " + process + " out (pg_terminate_backend)";
+                process + " is cut off from the database: the network drops its packets";
+            case TERMINATE_BACKEND -> "the database closes the connection of " + process + " (pg_terminate_backend)";
             case RESTART_FAST -> "the database is restarted";
-            case RESTART_IMMEDIATE ->
-                "the database is restarted without a shutdown (immediate): everybody is thrown out";
+            case RESTART_IMMEDIATE -> "the database goes down and restarts, so all nodes lose their connections";
             case CRASH -> "the database crashes (SIGKILL)";
             case PROMOTION, PROMOTION_LOST_TAIL -> "a standby takes the database's place";
             default -> fault.toString();
@@ -98,7 +97,7 @@ final class Narrator implements Listener {
     /** The last second's work. */
     synchronized void tick() {
         if (steps.isEmpty()) {
-            paper.line(Ink.FAINT, "  ..........  nobody runs the job" + why());
+            paper.line(Ink.FAINT, "  ..........  no node runs the loop" + why());
         } else {
             boolean two = steps.keySet().stream().filter(running::contains).count() > 1;
             steps.forEach((process, count) -> paper.line(
@@ -112,11 +111,11 @@ final class Narrator implements Listener {
 
     private String why() {
         return contending.isEmpty()
-                ? ": no node has a connection"
-                : ": whoever is next waits until any other has surely stopped";
+                ? ": none is connected to the database"
+                : ": the next one waits until any old loop must have stopped";
     }
 
-    private static String seconds(long nanos) {
+    static String seconds(long nanos) {
         return nanos < 1_000_000_000L ? nanos / 1_000_000 + " ms" : String.format(Locale.ROOT, "%.1f s", nanos / 1e9);
     }
 }

@@ -2,6 +2,7 @@ package dev.highlander.demo;
 
 import dev.highlander.demo.Paper.Ink;
 import dev.highlander.embedded.PostgresServerException;
+import dev.highlander.lock.Lease;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -12,6 +13,13 @@ final class PageDemo {
     private static final List<String> NODES = List.of("web-1", "web-2", "web-3");
     private static final List<String> RUN_AT_ONCE = List.of("backup", "invoices");
     private static final int KEYS = 6;
+
+    /** With a shorter lease, the takeover after a freeze is over before the page has timed out on the node. */
+    private static final Duration LEASE = Duration.ofSeconds(8);
+
+    private static final String NOTICE =
+            "The lease here is %d s instead of the default %d s, so takeovers are faster. The job invoices fails once on purpose: run it again to fix it."
+                    .formatted(LEASE.toSeconds(), Lease.DEFAULT.length().toSeconds());
 
     /** The job invoices fails until somebody has tried again, so that there is a failure to look at and to fix. */
     private static final String JOBS = """
@@ -32,7 +40,7 @@ final class PageDemo {
             invoices:
               shell: |
                 echo "42 invoices are due"; sleep 2
-                [ -e tried ] || { touch tried; echo "The tax service has timed out. Try again." >&2; exit 3; }
+                [ -e tried ] || { touch tried; echo "This failure is part of the demo. Run the job again." >&2; exit 3; }
                 echo "42 invoices were sent"
               schedule: "0 6 * * *"
             nightly-report:
@@ -48,11 +56,12 @@ final class PageDemo {
         Runtime.getRuntime().addShutdownHook(new Thread(belongings::close, "demo-interrupted"));
         try {
             List<String> launcher = List.of(System.getProperty("highlander.launcher", "highlander"));
-            Stage stage = belongings.keep(new Stage(launcher, NODES, Duration.ofSeconds(5)));
-            paper.line(Ink.PLAIN, "Postgres, three agents and the page start");
+            Stage stage = belongings.keep(new Stage(launcher, NODES, LEASE));
+            paper.line(Ink.PLAIN, "Starting Postgres, three agents and the page");
             stage.open(JOBS);
-            FaultPanel panel =
-                    belongings.keep(new FaultPanel(stage, Duration.ofSeconds(20), text -> paper.line(Ink.PLAIN, text)));
+            FaultPanel panel = belongings.keep(
+                    new FaultPanel(stage, NOTICE, Duration.ofSeconds(20), text -> paper.line(Ink.PLAIN, text)));
+            paper.text(Ink.PLAIN, "\n" + NOTICE);
             paper.text(Ink.LOUD, "\nOpen " + panel.address() + " in a browser. Ctrl-C ends the demo.\n");
             stage.awaitCalm(KEYS);
             for (String job : RUN_AT_ONCE) {
@@ -60,7 +69,7 @@ final class PageDemo {
             }
             Thread.currentThread().join();
         } catch (PostgresServerException | IOException | UncheckedIOException | InterruptedException e) {
-            paper.text(Ink.BAD, "The demo could not be carried out: " + e.getMessage());
+            paper.text(Ink.BAD, "The demo could not run: " + e.getMessage());
         }
         return Demo.NOT_CARRIED_OUT;
     }

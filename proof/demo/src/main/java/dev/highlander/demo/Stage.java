@@ -199,7 +199,7 @@ final class Stage implements AutoCloseable {
             }
             TimeUnit.MILLISECONDS.sleep(200);
         }
-        throw new IOException("Waited in vain for " + what + ".\n" + Files.readString(file("page.log"))
+        throw new IOException("Timed out while waiting for " + what + ".\n" + Files.readString(file("page.log"))
                 + Files.readString(file("agent-0.log")));
     }
 

@@ -35,8 +35,9 @@ class DemoIT {
         int status = new ClusterDemo(paper).run();
 
         assertThat(told.toString(UTF_8))
-                .contains("! the network splits", "! the network heals", "As promised.")
-                .containsPattern("node-\\w is told: node-\\w goes on, node-\\w was stopped, both ran for \\d+ ms");
+                .contains("! the network splits", "! the network heals", "two never ran at once.")
+                .containsPattern(
+                        "node-\\w reports the overlap: node-\\w goes on, node-\\w was stopped, both ran for \\d+ ms");
         assertThat(status).isEqualTo(Demo.GOOD);
     }
 
@@ -47,16 +48,16 @@ class DemoIT {
 
         int status = new Demo(paper, LEASE, List.of(Fault.TERMINATE_BACKEND), true).run();
 
-        String[] chapters = told.toString(UTF_8).split("Now the same job and the same faults", -1);
+        String[] chapters = told.toString(UTF_8).split("Now the same loop and the same faults", -1);
         assertThat(chapters).as("%s", told.toString(UTF_8)).hasSize(2);
         assertThat(chapters[0]).contains("<-- TWO AT ONCE");
         assertThat(chapters[1])
-                .doesNotContain("TWO AT ONCE", "\033")
+                .doesNotContain("<-- TWO AT ONCE", "\033")
                 .containsPattern("node-\\d is connected")
-                .containsPattern("node-\\d RUNS the job, term \\d+\n")
+                .containsPattern("node-\\d starts the loop with token \\d+\n")
                 .containsPattern("node-\\d works: \\d+ steps")
-                .containsPattern("1 fault .* overlap 0 ms")
-                .containsPattern("\\| pg_terminate_backend \\| \\d+\\.\\d s, until it was killed \\| never \\|");
+                .containsPattern("\nconnection closed .* never +for \\d+\\.\\d s\n");
+        assertThat(chapters[0]).contains("The lease here is 8 s", "The default is 10 s");
         assertThat(status).isEqualTo(Demo.GOOD);
     }
 

@@ -52,7 +52,7 @@ class PageIT {
     void start() throws Exception {
         browser = belongings.keep(new Browser());
         stage.open(JOBS);
-        panel = belongings.keep(new FaultPanel(stage, Duration.ofHours(1), news -> {}));
+        panel = belongings.keep(new FaultPanel(stage, "", Duration.ofHours(1), news -> {}));
         stage.awaitCalm(5);
         await().atMost(Duration.ofMinutes(2))
                 .until(() -> stage.request("start", "invoices").statusCode() == 200);
@@ -103,18 +103,19 @@ class PageIT {
     @Test
     void a_failed_run_comes_first_and_opens_to_its_output() throws Exception {
         open();
-        browser.awaitText(".summary", "a person", "invoices: The last run failed: exit status 3.", "run the job now");
+        browser.awaitText(".summary", "1 problem", "invoices: The last run failed: exit status 3.", "run the job now");
         browser.awaitText(row("invoices") + ":first-child .badge.bad", "Failed");
         browser.awaitText(row("invoices"), "At 00:00 on the 1st of January", "@yearly");
+        browser.awaitText(".concerns .faint button", "Run now", "Acknowledge");
         browser.screenshot("overview");
         browser.click("button[data-id=urgent]");
         browser.awaitNone(row("relay"));
 
         browser.click(row("invoices") + " a.outcome");
-        browser.awaitText(".runs", "Failed", "exit status 3", "Output needs the token.");
+        browser.awaitText(".runs", "Failed", "exit status 3", "Output needs the password.");
         browser.click(".opened button");
         enterToken("a wrong token");
-        browser.awaitText("dialog[open]", "The token is wrong.");
+        browser.awaitText("dialog[open]", "The password is wrong.");
         browser.screenshot("wrong-token");
         enterToken(stage.token());
 
@@ -187,7 +188,7 @@ class PageIT {
         assertThat(browser.text("h1.good")).isEqualTo("The headline of the server");
         assertThat(browser.count(":is(.summary, .columns, .chart) :is(.bad, .warn)"))
                 .isZero();
-        assertThat(browser.text(".moves tbody tr:first-child")).contains("148 more", "crashed");
+        assertThat(browser.text(".moves tbody tr:last-child")).contains("148 more", "crashed");
         assertThat(browser.count(".moves tbody tr")).isEqualTo(4);
 
         browser.run("picture.keys.forEach(key => Object.assign(key.terms[1], {lost: false, reason: undefined}))"); // no
@@ -271,7 +272,7 @@ class PageIT {
         open();
         choose(label);
         enterToken("a wrong token");
-        browser.awaitText("dialog[open]", "The token is wrong.");
+        browser.awaitText("dialog[open]", "The password is wrong.");
         assertThat(browser.count(".answer")).isZero();
         enterToken(stage.token());
         String answer = browser.awaitText(".answer", label, "Close");
@@ -300,7 +301,7 @@ class PageIT {
         String holder = holderOf("poller");
         assertThat(pressTwice("Move: poller")).startsWith("Done");
         browser.type("#filter", "poller");
-        browser.awaitText(".moves", "poller " + holder, "Its node released the key");
+        browser.awaitText(".moves", "poller " + holder, "Planned handover");
 
         assertThat(pressTwice("Drain: b")).startsWith("Done");
         browser.awaitText(".nodes [data-id=b]", "Drained", "It holds no key.");
@@ -407,7 +408,7 @@ class PageIT {
         open();
 
         stage.killPage();
-        browser.awaitText("body", "No connection.", "Not live", "The present state is unknown", "relay");
+        browser.awaitText("body", "No connection.", "Not live", "Status unknown", "relay");
         browser.screenshot("no-connection");
         stage.startPage();
 
@@ -429,6 +430,7 @@ class PageIT {
         browser.click("fieldset:nth-of-type(" + (stage.nodes().indexOf(holder) + 1) + ") [value=FREEZE]");
         browser.enterFrame();
 
+        browser.awaitText(".summary", holder + " is unreachable");
         browser.type("#filter", "relay");
         browser.awaitText(".moves", "relay " + holder, "up to ", "Its node crashed, hung or lost its connection.");
         browser.awaitText(row("relay"), "Running");
