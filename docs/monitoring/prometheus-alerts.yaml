@@ -92,8 +92,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "The child of {{ $labels.key }} on {{ $labels.instance }} ignores its stop."
-          description: "Its key is kept until it ends, so no other node runs it. For a Java child, take a thread dump, restart that process, and make the child end when it is interrupted. A command is stuck in the kernel: check its disks and mounts."
+          summary: "The singleton {{ $labels.key }} on {{ $labels.instance }} ignores its stop."
+          description: "Its key is kept until it ends, so no other node runs it. For Java code, take a thread dump, restart that process, and make the task end when it is interrupted. A command is stuck in the kernel: check its disks and mounts."
       # min() takes the node that knows the most. The second line is for nodes of 0.3.0, which do not judge their jobs.
       # A pause may cut a run short, so a job has a new hour after its resume.
       - alert: HighlanderJobNotSucceeded
@@ -125,8 +125,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The child of {{ $labels.key }} keeps ending on {{ $labels.instance }}."
-          description: "The log of that node says how the child ended. The alert ends within 15 minutes of the last end."
+          summary: "The singleton {{ $labels.key }} keeps ending on {{ $labels.instance }}."
+          description: "The log of that node says how it ended. The alert ends within 15 minutes of the last end."
       - alert: HighlanderKeyGone
         expr: max by (namespace, job, key) (
             highlander:wanted:timestamp > time() - 86400 unless on (namespace, job) up
@@ -137,7 +137,7 @@ groups:
           severity: warning
         annotations:
           summary: "No node of {{ $labels.job }} wants {{ $labels.key }} any more."
-          description: "Its child has failed and is not restarted, or the whole application has left the targets of Prometheus. If it should run, start or restart a node. Otherwise the alert ends after a day."
+          description: "The singleton has failed and is not restarted, or the whole application has left the targets of Prometheus. If it should run, start or restart a node. Otherwise the alert ends after a day."
       - alert: HighlanderNodeProblem
         expr: highlander:node_problem
         for: 1m

@@ -405,7 +405,7 @@ public final class Highlander implements AutoCloseable {
             throw new IllegalArgumentException("A lease of " + lease.length().toMillis()
                     + " ms is too short for whenStuck(HALT), because halting a JVM can take seconds. Use a lease of at least "
                     + SHORTEST_LEASE_TO_HALT.toSeconds()
-                    + " s, or whenStuck(REPORT) if every child surely ends when it is interrupted.");
+                    + " s, or whenStuck(REPORT) if every task is sure to end when it is interrupted.");
         }
         var hints = new SingletonHints.Settings(
                 settings.address,
@@ -517,7 +517,7 @@ public final class Highlander implements AutoCloseable {
         Objects.requireNonNull(window, "window");
         if (maxRestarts < 0 || window.isNegative() || window.isZero() || window.compareTo(LONGEST) > 0) {
             throw new IllegalArgumentException(maxRestarts + " restarts in place in " + DurationText.of(window)
-                    + " are out of range. Use zero or more, in more than zero and at most a day.");
+                    + " are out of range. Use zero or more restarts, within a positive time of at most a day.");
         }
         return with(changed -> changed.intensity =
                 new Intensity(maxRestarts, window.toNanos(), true, changed.intensity.standAsideNanos()));

@@ -8,7 +8,7 @@ public final class NoProgressException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     NoProgressException(long silence) {
-        super("The child reported no progress for " + DurationText.of(Duration.ofNanos(silence))
+        super("The task reported no progress for " + DurationText.of(Duration.ofNanos(silence))
                 + ". Fix what it waits for, call Term.progress() more often, or expect progress less often.");
     }
 }

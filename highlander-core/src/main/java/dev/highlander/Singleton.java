@@ -137,7 +137,7 @@ public interface Singleton extends AutoCloseable {
         try {
             return closed().toCompletableFuture().get();
         } catch (ExecutionException e) {
-            throw new IllegalStateException("The end of the singleton " + key() + " is unknown.", e.getCause());
+            throw new IllegalStateException("It is unknown how the singleton " + key() + " has ended.", e.getCause());
         }
     }
 

@@ -256,7 +256,7 @@ class ChildrenOfASingletonTest {
         term.ensureHeld(Duration.ofSeconds(6));
         assertThatThrownBy(() -> term.ensureHeld(Duration.ofMillis(6001)))
                 .isInstanceOf(NotHeldException.class)
-                .hasMessageContaining("certain for 6000 ms more, not 6001");
+                .hasMessageContaining("for only 6000 ms more, but 6001 ms are needed");
 
         stage.hold().confirm();
         term.ensureHeld(Duration.ofSeconds(10));

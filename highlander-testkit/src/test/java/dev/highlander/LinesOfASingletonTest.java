@@ -109,7 +109,7 @@ class LinesOfASingletonTest {
                 .singleElement()
                 .asString()
                 .startsWith("INFO child: standing by: " + name + " holds the key. ")
-                .contains("another application context", "a node with an equal name", "before an outage");
+                .contains("another application context", "another node with the same name", "before an outage");
     }
 
     @Test

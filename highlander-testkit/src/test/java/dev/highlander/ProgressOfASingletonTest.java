@@ -240,7 +240,7 @@ class ProgressOfASingletonTest {
                 List.of(Duration.ZERO, Duration.ofMillis(99), Duration.ofDays(1).plusNanos(1))) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> reporting().expectProgress(bad))
-                    .withMessage("A silence of " + DurationText.of(bad)
+                    .withMessage("A progress timeout of " + DurationText.of(bad)
                             + " is out of range. Use 100 milliseconds to a day.");
         }
     }

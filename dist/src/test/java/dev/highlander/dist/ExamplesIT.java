@@ -90,7 +90,7 @@ class ExamplesIT {
 
         assertThat(new Load(LoadSettings.builder().build()).loadFromString(file))
                 .isInstanceOf(Map.class);
-        assertThat(packaged.run("explain", "--locks", url).out()).contains("Never two");
+        assertThat(packaged.run("explain", "--locks", url).out()).contains("never run at once");
         assertEnoughTimeToStop("10s", find(file, "stop_grace_period: ([0-9]+)s"));
     }
 

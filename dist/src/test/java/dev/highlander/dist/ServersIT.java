@@ -79,7 +79,7 @@ class ServersIT {
                 own.stop(Shutdown.IMMEDIATE);
                 await(lines, "[");
                 own.startAgain();
-                await(lines, "asked again");
+                await(lines, "reachable again");
                 await(lines, "job running on web-1");
                 watch.toHandle().destroy();
                 assertThat(watch.waitFor()).isEqualTo(143);

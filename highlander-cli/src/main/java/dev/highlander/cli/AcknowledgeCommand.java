@@ -6,9 +6,9 @@ import picocli.CommandLine.Command;
 @Command(
         name = "acknowledge",
         customSynopsis = "highlander acknowledge KEY [--job NAME] [--locks URL] [OPTIONS]%n",
-        header = "Turns the last failure of a job into a note.",
+        header = "Stops reporting the last failure of a job as a problem.",
         description = {
-            "The failure then needs no person in status and on the page, and raises no alert. This also works for a lost run or a"
+            "The failure becomes a note in status and on the page, and raises no alert. This also works for a lost run or a"
                     + " missed tick. The next failure, an overdue tick and a run that hangs are still problems.",
             "",
             "You need the right to write the records of jobs, even for a job that anybody may start.%n",
@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
             "0:the failure is acknowledged",
             "1:the job is unknown, or its last run has not failed",
             "64:the command line, a variable or the configuration file is wrong",
-            "69:the lock service can't be asked or stores no records, or you may not write them",
+            "69:the lock service is unreachable or stores no job records, or you may not write them",
             "70:a bug in highlander",
         },
         footer = {"  highlander acknowledge report", "  highlander acknowledge billing --job invoices"})

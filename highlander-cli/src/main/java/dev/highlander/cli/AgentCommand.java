@@ -102,7 +102,7 @@ final class AgentCommand extends PlaceCommand {
     @Mixin
     private final PageOptions page = new PageOptions();
 
-    @Option(names = "--quiet", order = 89, description = "Write only warnings, failures and the output of the jobs.")
+    @Option(names = "--quiet", order = 89, description = "Log only warnings, failures and the output of the jobs.")
     private boolean quiet;
 
     @Override
@@ -115,7 +115,7 @@ final class AgentCommand extends PlaceCommand {
         Path given = file;
         if (given == null) {
             throw FailedException.usage(
-                    "There is no file. Give the path of " + (imports ? "a crontab." : "a job file."));
+                    "The file argument is missing. Give the path of " + (imports ? "a crontab." : "a job file."));
         }
         if (checks && imports) {
             throw FailedException.usage("--check reads a job file, and --import writes one. Give one of them.");

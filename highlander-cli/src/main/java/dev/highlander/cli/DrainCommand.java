@@ -12,14 +12,14 @@ import picocli.CommandLine.Option;
             "Other nodes take over. The drain outlasts a restart if the lock service stores it, as SQL tables,"
                     + " Kubernetes, Redis, MongoDB, lock files and a Postgres with a ledger do.",
             "",
-            "A node that was given no name by --node goes by the name of its machine. If a drained node never returns,"
+            "If a node was started without --node, give the name of its machine. If a drained node never returns,"
                     + " such as a pod that is replaced, end its drain with 'highlander forget --node NODE'.%n",
         },
         exitCodeList = {
-            "0:the node runs nothing any more",
+            "0:the node has stopped all its commands",
             "1:the name is unknown, or the node may still run something",
             "64:the command line, a variable or the configuration file is wrong",
-            "69:the lock service can't be asked, or this user may not store the request",
+            "69:the lock service is unreachable, or this user may not store the request",
             "70:a bug in highlander",
         },
         footer = "  highlander drain web-1")
@@ -27,7 +27,7 @@ final class DrainCommand extends StandstillCommand.OfNode {
     @Option(
             names = "--now",
             order = 2,
-            description = "Stop the scheduled runs of an agent, instead of letting them finish.")
+            description = "Stop an agent's running jobs at once, instead of letting them finish.")
     private boolean now;
 
     DrainCommand() {

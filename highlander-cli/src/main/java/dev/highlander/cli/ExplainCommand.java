@@ -7,6 +7,8 @@ import dev.highlander.cli.place.NodeOptions;
 import dev.highlander.cli.place.Place;
 import dev.highlander.cli.report.ExplainReport;
 import dev.highlander.cli.run.ChildOptions;
+import dev.highlander.cli.run.HttpOptions;
+import dev.highlander.cli.run.JobOptions;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Phase;
 import dev.highlander.lock.Condition.Problem;
@@ -33,12 +35,11 @@ import picocli.CommandLine.Option;
         customSynopsis = "highlander explain [--locks URL] [--lease TIME] [--grace TIME] [OPTIONS]%n",
         header = "Prints what a configuration guarantees and costs.",
         description = {
-            "Takes the options of run, and the agent's --outlast. Shows what happens to the command when its node is stopped,"
+            "Takes all options of run, and the agent's --outlast. Shows what happens to the command when its node is stopped,"
                     + " killed, frozen or cut off, and how long a takeover can take. The figures are computed"
                     + " without a database. --connect also tries the connection.",
             "",
-            "--takeover-within and --stop-within set limits. If the configuration exceeds one, the"
-                    + " command fails and shows the calculation.%n",
+            "--takeover-within and --stop-within set limits. If the configuration exceeds one, the command fails and says what to change.%n",
         },
         exitCodeList = {
             "0:the explanation is on standard output",
@@ -56,6 +57,9 @@ final class ExplainCommand extends PlaceCommand {
     private static final int QUESTIONS = 5;
     /** A key that no node claims, for measuring a round trip. */
     private static final Key PROBE = Key.of("highlander explain");
+
+    @Mixin(name = HelpOptions.RARE)
+    private final OfRun ofRun = new OfRun();
 
     @Mixin
     private final NodeOptions how = new NodeOptions();
@@ -81,16 +85,28 @@ final class ExplainCommand extends PlaceCommand {
             paramLabel = "TIME",
             order = 51,
             description =
-                    "Fail unless a node ends within this time after a SIGTERM, such as terminationGracePeriodSeconds.")
+                    "Fail if a shutdown after SIGTERM can take longer than this time, such as your terminationGracePeriodSeconds.")
     private @Nullable Duration stopWithin;
 
-    @Option(names = "--connect", order = 52, description = "Also connect as a node does, and say what was found.")
+    @Option(names = "--connect", order = 52, description = "Also test the connection to the lock service.")
     private boolean connect;
 
     @Option(names = "--json", order = 53, description = "Write JSON instead of text.")
     private boolean json;
 
     private Listen listenInUrl = Listen.OFF;
+
+    /** The options of {@code run} that do not change the guarantee. */
+    static final class OfRun {
+        @Mixin
+        final RunOptions run = new RunOptions();
+
+        @Mixin
+        final JobOptions job = new JobOptions();
+
+        @Mixin
+        final HttpOptions http = new HttpOptions();
+    }
 
     @Override
     public Integer call() throws InterruptedException {
@@ -102,13 +118,13 @@ final class ExplainCommand extends PlaceCommand {
                 : where.anyPostgres(how);
         if (place.isPeerToPeer() && connect) {
             throw FailedException.usage(
-                    "With --connect this would be one more node of the cluster, which counts for its"
-                            + " quorum. Leave it out.");
+                    "--connect can't be used with a peer cluster, because this process would join it and count for its quorum. Leave it out.");
         }
+        ofRun.job.check(child, place.isPeerToPeer());
         Node node = how.node();
         Lease lease = place.lease(how);
         Optional<Duration> outage = outlast.checked(lease);
-        String name = isGiven ? place.toString() : "A Postgres that is not given yet";
+        String name = isGiven ? place.toString() : "Postgres (no URL given)";
         ExplainReport explanation = report(name, place, node, Optional.empty());
         refuse(explanation);
         if (connect) {

@@ -24,15 +24,14 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "forget",
         customSynopsis = "highlander forget (KEY [--job NAME] | --node NAME) [--locks URL] [OPTIONS]%n",
-        header = "Retires a missing key, a machine, or a job that was renamed or removed.",
+        header = "Removes a dead key, a dead node, or a renamed or removed job from the status.",
         description = {
             "A key is missing if its last holder died and nobody took over. Without --job, status and the page stop reporting the key"
                     + " and its dead agents. No lock changes, so a node may claim the key again at any time.",
             "",
-            "A job's history and output are lost, and it counts as new if it comes back. The record of a job that a running node has is"
-                    + " never removed, and a reserved key stays reserved.",
+            "A job's history and output are lost, and it counts as new if it comes back. The command never removes a job that a running node still has, and a reserved key stays reserved.",
             "",
-            "--node retires a node that is gone. It is no longer missed as a standby or as the last holder of a key, and its drain ends."
+            "With --node, a dead node is no longer reported as a lost standby or holder, and its drain ends."
                     + " Its locks, its reservations and the records of its jobs stay.",
             "",
             "You need the right to write the records of jobs.%n",
@@ -41,7 +40,7 @@ import picocli.CommandLine.Parameters;
             "0:the key or node is retired, or the record is removed",
             "1:there is nothing to forget, the node is alive, a running node has the job, or a node of the key does not answer",
             "64:the command line, a variable or the configuration file is wrong",
-            "69:the lock service can't be asked, or you may not write the records",
+            "69:the lock service is unreachable, or you may not write the records",
             "70:a bug in highlander",
         },
         footer = {
@@ -64,7 +63,7 @@ final class ForgetCommand extends RequestCommand implements Settings.Aware {
             names = "--node",
             paramLabel = "NAME",
             order = 2,
-            description = "The node or machine to retire. Counts only on the command line.")
+            description = "The node or machine to retire. Can't be set by a variable or a file.")
     private @Nullable Node node;
 
     @Mixin

@@ -14,6 +14,12 @@ final class HelpOptions {
     private static final String COMMON =
             "--(locks|namespace|secret-file|node|lease|ledger|once-per|time-limit|grace|restart|http|token-file|control|user|names-from)";
 
+    /** Names a mixin whose options are all in the short help. */
+    static final String OWN = "own";
+
+    /** Names a mixin whose options are only in the long help. */
+    static final String RARE = "rare";
+
     private HelpOptions() {}
 
     /** Both helps are one option, because picocli warns of a second one. */
@@ -29,7 +35,7 @@ final class HelpOptions {
             String name = option.longestName();
             boolean isOwn = command.mixins().values().stream().allMatch(mixin -> mixin.findOption(name) == null);
             command.remove(option);
-            if (isOwn || name.matches(COMMON)) {
+            if (isOwn || isIn(command, OWN, name) || (name.matches(COMMON) && !isIn(command, RARE, name))) {
                 String[] brief = first(option.description(), "");
                 command.add(option.toBuilder().description(brief).build());
             }
@@ -38,6 +44,11 @@ final class HelpOptions {
         usage.description(first(usage.description(), "%n")).optionListHeading("");
         String more = "%n'" + command.qualifiedName() + " " + ALL + "' shows all options, details and exit statuses.%n";
         usage.exitCodeList(Map.of()).exitCodeListHeading(more);
+    }
+
+    private static boolean isIn(CommandSpec command, String mixin, String option) {
+        return command.mixins().containsKey(mixin)
+                && command.mixins().get(mixin).findOption(option) != null;
     }
 
     private static String[] first(String[] paragraphs, String end) {

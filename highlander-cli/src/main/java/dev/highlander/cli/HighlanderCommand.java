@@ -20,10 +20,10 @@ import picocli.CommandLine.Help;
         },
         footer = {
             "  highlander run --key mail-relay --locks postgres://user@db.example/app -- ./relay.sh",
-            "  highlander run --key mail-relay -- ./relay.sh              (DATABASE_URL says where)",
+            "  highlander run --key mail-relay -- ./relay.sh              (on the Postgres of DATABASE_URL)",
             "  highlander run --key backup --locks file: -- ./backup.sh   (once on this machine)",
             "  highlander status",
-            "  highlander explain --lease 5s                              (what that guarantees, and costs)",
+            "  highlander explain --lease 5s                              (shows guarantees and costs)",
             "",
             "'highlander COMMAND --help' shows the examples and common options of a command.",
         })

@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
             "0:the history is on standard output",
             "1:--succeeded-within is given, and a job has not succeeded in that time, or no job is known",
             "64:the command line, a variable or the configuration file is wrong",
-            "69:the lock service can't be asked, lets this role read no history, or is a Postgres that keeps no history of this namespace",
+            "69:the lock service is unreachable, this role may not read the history, or Postgres keeps none for this namespace",
             "70:a bug in highlander",
         },
         footer = {
@@ -48,7 +48,11 @@ final class HistoryCommand extends PlaceCommand {
     @Parameters(arity = "0..1", paramLabel = "KEY", description = "Show this key only.")
     private @Nullable Key key;
 
-    @Option(names = "--key", paramLabel = "KEY", order = 1, description = "The key, if none follows the command.")
+    @Option(
+            names = "--key",
+            paramLabel = "KEY",
+            order = 1,
+            description = "The key, as an alternative to the KEY argument.")
     private @Nullable Key keyOfOption;
 
     @Option(names = "--job", paramLabel = "NAME", order = 2, description = "Show only jobs with this name.")
@@ -112,7 +116,7 @@ final class HistoryCommand extends PlaceCommand {
                 tellIfUnstored(history);
                 throw e;
             } else if (!isAbsent) {
-                tell("WARN", "The terms can't be read. " + e.getMessage());
+                tell("WARN", "The history of holders can't be read. " + e.getMessage());
             }
         }
         print(terms, place.withCheckedRuns(history.jobs(), gap -> tell("WARN", gap)), history.gaps());
@@ -141,7 +145,7 @@ final class HistoryCommand extends PlaceCommand {
     }
 
     private void tellIfUnstored(History history) {
-        history.unasked().ifPresent(why -> tell("INFO", "Only the jobs of running nodes are known. " + why));
+        history.unasked().ifPresent(why -> tell("INFO", "Only the jobs of running nodes are shown. " + why));
     }
 
     private int check(Place place, Duration recently) {

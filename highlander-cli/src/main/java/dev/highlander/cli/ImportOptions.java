@@ -28,7 +28,7 @@ final class ImportOptions {
             converter = CrontabImport.OfFormat.class,
             completionCandidates = CrontabImport.OfFormat.class,
             description =
-                    "With --import: system if a user follows each schedule, as in /etc/cron.d, or else user. Default: guessed"
+                    "With --import: the format of the crontab. Write system if each line names a user, as in /etc/cron.d, and otherwise user. Default: guessed"
                             + " from the path and the text.")
     private CrontabImport.@Nullable Format format;
 
@@ -46,8 +46,7 @@ final class ImportOptions {
             order = 6,
             converter = CrontabImport.OfSharedKey.class,
             description =
-                    "With --import: the key that the jobs share. Default: that of --names-from, or else one made from"
-                            + " the crontab's user and file name.")
+                    "With --import: the key that the jobs share. Default: the key in the file of --names-from, or a name built from the crontab's user and file name.")
     private @Nullable Key sameMachine;
 
     /** {@code report} gets the errors of the earlier job file. */

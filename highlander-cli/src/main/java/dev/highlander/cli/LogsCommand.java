@@ -37,15 +37,14 @@ import picocli.CommandLine.Parameters;
         customSynopsis = "highlander logs KEY [--failed] [--locks URL] [OPTIONS]%n",
         header = "Prints the end of the output of an agent's job.",
         description = {
-            "An agent keeps the last 64 kB of each job's last start and last failure. Postgres, SQL tables, Redis and MongoDB store it for all"
-                    + " machines, under a right of its own. It is also in a file on the job's machine, which only the"
+            "An agent keeps the last 64 kB of each job's last start and last failure. Postgres, SQL tables, Redis and MongoDB store it for all machines, and reading it needs a separate permission. It is also in a file on the job's machine, which only the"
                     + " agent's user and root can read. If neither has the output, this command names that machine.%n",
         },
         exitCodeList = {
             "0:the output is on standard output",
             "1:the output is on another machine, or was not kept",
             "64:the command line, a variable or the configuration file is wrong",
-            "69:the lock service can't be asked, or does not let this role read output",
+            "69:the lock service is unreachable, or does not let this role read output",
             "70:a bug in highlander",
         },
         footer = {"  highlander logs backup", "  highlander logs backup --failed"})
@@ -85,7 +84,7 @@ final class LogsCommand extends PlaceCommand {
     public Integer call() {
         Key wanted = key;
         if (wanted == null) {
-            throw FailedException.usage("There is no key. Give the key of a job.");
+            throw FailedException.usage("The key is missing. Give the key of a job.");
         }
         Place place = place();
         OutputFolder folder = outputs.folderOf(wanted, where.namespace(), environment);
@@ -127,7 +126,7 @@ final class LogsCommand extends PlaceCommand {
             return failures.isEmpty() ? ExitStatus.NOT_HELD : failures.get(0).status();
         }
         if (mayBeOutdated) {
-            tell("WARN", "Another machine may have a later output.");
+            tell("WARN", "Another machine may have newer output.");
         }
         print(wanted, last.get());
         return ExitStatus.OK;

@@ -13,14 +13,13 @@ import picocli.CommandLine.Parameters;
         customSynopsis = "highlander move KEY --to NODE [--locks URL] [OPTIONS]%n",
         header = "Moves a command to a node that waits for its key.",
         description = {
-            "The node that runs the command stops it, and all other nodes leave the key to the one that is named."
-                    + " 'highlander status' shows the names of those that wait.%n",
+            "The holder stops the command, and the node in --to starts it. 'highlander status' lists the nodes that wait for the key.%n",
         },
         exitCodeList = {
             "0:the node has the key",
             "1:the node can't take the key or did not get it within a minute, or the holder refuses",
             "64:the command line, a variable or the configuration file is wrong",
-            "69:the lock service can't be asked",
+            "69:the lock service is unreachable",
             "70:a bug in highlander",
         },
         footer = "  highlander move mail-relay --to node-b")
@@ -28,13 +27,13 @@ final class MoveCommand extends RequestCommand {
     @Parameters(arity = "0..1", paramLabel = "KEY", description = "The key.")
     private @Nullable Key key;
 
-    @Option(names = "--to", paramLabel = "NODE", order = 1, description = "The node that is to have the key.")
+    @Option(names = "--to", paramLabel = "NODE", order = 1, description = "The node that should take the key.")
     private @Nullable String to;
 
     @Override
     Request request() {
         if (to == null || to.isBlank()) {
-            throw FailedException.usage("There is no node to move to. Give one by --to, as in --to node-b.");
+            throw FailedException.usage("The option --to is missing. Name the target node, as in --to node-b.");
         }
         return Request.move(given(key), to);
     }

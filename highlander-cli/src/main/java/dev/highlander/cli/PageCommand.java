@@ -26,15 +26,15 @@ import picocli.CommandLine.Option;
         customSynopsis = "highlander page [--locks URL] [--http [HOST:]PORT] [OPTIONS]%n",
         header = "Serves a page that shows what runs where, and whether jobs have run.",
         description = {
-            "The page shows what needs a person, all keys, jobs and nodes, and a timeline. This command claims no key, and runs"
+            "The page shows problems, all keys, jobs and nodes, and a timeline. This command claims no key, and runs"
                     + " until it is interrupted. An agent serves the same page at its --http.",
             "",
-            "Everybody who reaches the port can look. Output needs --token-file, and the buttons also need --control.%n",
+            "Anybody who can reach the port can see the page. It shows the output of jobs only with --token-file, and buttons only with --control too.%n",
         },
         exitCodeList = {
             "0:a signal has stopped the page",
             "64:the command line, a variable or the configuration file is wrong",
-            "69:the lock service can't be asked at the start",
+            "69:the lock service is unreachable at the start",
             "70:a bug in highlander",
             "71:the port is not available",
         },

@@ -8,14 +8,14 @@ import picocli.CommandLine.Command;
         customSynopsis = "highlander pause KEY [--locks URL] [OPTIONS]%n",
         header = "Stops the command of a key on all nodes, until 'resume'.",
         description = {
-            "Nodes that start later obey too. The pause outlasts a restart of all nodes with SQL tables, Kubernetes,"
+            "The pause also applies to nodes that start later. The pause outlasts a restart of all nodes with SQL tables, Kubernetes,"
                     + " Redis, MongoDB, lock files, and a Postgres that has a ledger or the records of scheduled jobs.%n",
         },
         exitCodeList = {
-            "0:the command runs nowhere any more",
+            "0:the command has stopped on all nodes",
             "1:the key is unknown, or the command may still run",
             "64:the command line, a variable or the configuration file is wrong",
-            "69:the lock service can't be asked, or this user may not store the request",
+            "69:the lock service is unreachable, or this user may not store the request",
             "70:a bug in highlander",
         },
         footer = "  highlander pause mail-relay")

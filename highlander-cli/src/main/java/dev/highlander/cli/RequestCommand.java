@@ -22,7 +22,7 @@ abstract class RequestCommand extends PlaceCommand {
 
     static Key given(@Nullable Key key) {
         if (key == null) {
-            throw FailedException.usage("There is no key. Give one, such as mail-relay.");
+            throw FailedException.usage("The key is missing. Give one, such as mail-relay.");
         }
         return key;
     }
@@ -52,7 +52,7 @@ abstract class RequestCommand extends PlaceCommand {
         if (receipt.succeeded()) {
             out.println(PrintableText.escaped(receipt.message()));
         } else if (receipt.outcome() == Receipt.Outcome.UNKNOWN_NAME) {
-            String hint = takesForce ? " Give --force if the name and the place are right." : "";
+            String hint = takesForce ? " If the name and the lock service are right, repeat this with --force." : "";
             tell(
                     "ERROR",
                     receipt.message() + hint + " Asked: " + place + ", in the namespace "

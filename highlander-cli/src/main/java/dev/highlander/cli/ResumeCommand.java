@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
             "0:nodes may run the command again",
             "1:the key is unknown, or stays paused",
             "64:the command line, a variable or the configuration file is wrong",
-            "69:the lock service can't be asked, or this user may not store the request",
+            "69:the lock service is unreachable, or this user may not store the request",
             "70:a bug in highlander",
         },
         footer = "  highlander resume mail-relay")

@@ -25,15 +25,12 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Node;
-import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -50,8 +47,7 @@ import picocli.CommandLine.Parameters;
                     + " with the command's status (--restart runs it again, on any node). If other nodes stand by,"
                     + " the next one runs the command, unless --once-per finds that it has already succeeded.",
             "",
-            "The command has highlander's standard streams, and HIGHLANDER_KEY, HIGHLANDER_TOKEN (a"
-                    + " number that grows with each term, for resources that can refuse an older one) and"
+            "The command has highlander's standard streams, and HIGHLANDER_KEY, HIGHLANDER_TOKEN (a fencing number that grows with each new holder) and"
                     + " HIGHLANDER_NODE in its environment.",
             "",
             "SIGTERM and SIGINT stop the command: it gets the same signal, and SIGKILL after the grace. A"
@@ -75,48 +71,29 @@ import picocli.CommandLine.Parameters;
             "71:the system refused a resource that highlander needs, such as a guard for the command or"
                     + " the port of --http or --bind",
             "75:with --if-free or --once-per: another node holds or has reserved the key, or the key is paused or this node drained",
-            "78:the lock service refused this node when it first connected, and retrying won't help; or --once-per has no place for records",
+            "78:the lock service refused this node when it first connected, and retrying won't help; or --once-per can't store its records",
             "124:the command was not ready within --ready-timeout, or has reached --time-limit",
             "126:the command is not executable",
             "127:the command is not found",
         },
         footer = {
             "  highlander run --key mail-relay --locks postgres://user@db.example/app -- ./relay.sh",
-            "  highlander run --key mail-relay --restart always -- ./relay.sh      (DATABASE_URL says where)",
+            "  highlander run --key mail-relay --restart always -- ./relay.sh      (uses DATABASE_URL)",
             "  highlander run --key backup --once-per 1h --time-limit 4h --quiet -- ./backup.sh    (by cron)",
             "  highlander run --key backup --locks file: -- ./backup.sh               (once on this machine)",
         })
 final class RunCommand extends PlaceCommand {
-    @Option(
-            names = "--key",
-            paramLabel = "KEY",
-            order = 1,
-            description = "The key to claim: a text, #N for a 64-bit number, or #N:M for a pair of 32-bit numbers.")
-    private @Nullable Key key;
+    @Mixin(name = HelpOptions.OWN)
+    private final RunOptions own = new RunOptions();
 
     @Mixin
     private final NodeOptions how = new NodeOptions();
-
-    @Option(
-            names = "--address",
-            paramLabel = "URL",
-            order = 24,
-            description = "The address at which others can call the command while it runs here, such as"
-                    + " http://10.0.0.5:8080. 'highlander where' shows it.")
-    private @Nullable URI address;
 
     @Mixin
     private final ChildOptions child = new ChildOptions();
 
     @Mixin
     private final JobOptions job = new JobOptions();
-
-    @Option(
-            names = "--quiet",
-            order = 89,
-            description = "Write only warnings and failures, so that cron sends no mail after a success or a skip. The"
-                    + " command's own output stays.")
-    private boolean quiet;
 
     @Mixin
     private final HttpOptions http = new HttpOptions();
@@ -131,13 +108,13 @@ final class RunCommand extends PlaceCommand {
     public Integer call() {
         logging.configure();
         // Checked here, because picocli would report a missing option before a misspelt one.
-        if (key == null) {
+        Key wanted = own.key;
+        if (wanted == null) {
             throw FailedException.usage("There is no --key. Give --key KEY, the same on all nodes.");
         }
         if (words.isEmpty()) {
             throw FailedException.usage("There is no command to run. Give one after the options, or after --.");
         }
-        Key wanted = key;
         UnaryOperator<Highlander> podLabel = child.podLabel(environment);
         where.refuseLedger(how);
         if (job.oncePer().isPresent()) {
@@ -156,7 +133,7 @@ final class RunCommand extends PlaceCommand {
                 Terminal.isStandardError(environment),
                 logging.format(),
                 Map.of("key", wanted.toString(), "node", node.name()),
-                quiet);
+                own.quiet);
         StatusServer server = http.open(narrator);
         // The locks open first, so that they connect while the guard tries its tools.
         Locks locks = place.open(node, lease);
@@ -189,7 +166,7 @@ final class RunCommand extends PlaceCommand {
                         hook,
                         recorder,
                         new ServiceManager(environment, narrator),
-                        address,
+                        own.address,
                         podLabel,
                         how.storedRequestsOnly()),
                 launch,

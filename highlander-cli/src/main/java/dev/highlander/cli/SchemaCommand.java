@@ -78,23 +78,22 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
             paramLabel = "ROLE",
             order = 4,
             split = ",",
-            description = "The roles of nodes that do not own the tables. Each gets only what it needs. In Kubernetes,"
-                    + " the service accounts of the pods. Default there: default. In Redis, the ACL users. Default there:"
-                    + " highlander.")
+            description =
+                    "The roles of nodes that do not own the tables. Each gets only the rights that it needs. For Kubernetes, name service accounts (default: default). For Redis, name ACL users (default: highlander).")
     private List<String> roles = List.of();
 
     @Option(
             names = "--job-records",
             order = 4,
             description =
-                    "Print only the table highlander_jobs, for nodes without a ledger. This counts only on the command line.")
+                    "Print only the table highlander_jobs, for nodes without a ledger. Can't be set by a variable or a file.")
     private boolean jobRecords;
 
     @Option(
             names = "--job-output",
             order = 4,
             description = "Print only the table for the output of an agent's jobs, or with --database redis the rights"
-                    + " for it. Other nodes don't need it. This counts only on the command line.")
+                    + " for it. Other nodes don't need it. Can't be set by a variable or a file.")
     private boolean jobOutput;
 
     @Option(
@@ -152,7 +151,7 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
             throw FailedException.usage("--schema is empty. Give the name of one, or leave it out for public.");
         }
         if (roles.stream().anyMatch(String::isBlank)) {
-            throw FailedException.usage("--grant-to has an empty role. Give names, with a comma between two.");
+            throw FailedException.usage("--grant-to has an empty role. Separate the names with single commas.");
         }
         (jobOutput ? PostgresLedger.jobOutput(schema, roles) : ledger()).forEach(each -> out.println(each + ";"));
         return ExitStatus.OK;
@@ -210,8 +209,8 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
         }
         for (String option : List.of("namespace", "schema", "grant-to")) {
             if (settings.origin(option) == Origin.COMMAND_LINE) {
-                throw FailedException.usage("--" + option + " is about the ledger, and --database about the tables that"
-                        + " keep keys. Give one of them.");
+                throw FailedException.usage("--" + option
+                        + " applies to the Postgres ledger, so it can't be used with --database. Give one of them.");
             }
         }
         try {

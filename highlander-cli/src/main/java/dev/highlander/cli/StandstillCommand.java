@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 
 /** Begins or ends a drain or a pause. */
 abstract class StandstillCommand extends RequestCommand {
-    @Option(names = "--force", order = 1, description = "Also take a name that no node, term or earlier request has.")
+    @Option(names = "--force", order = 1, description = "Accept a name even if Highlander has never seen it.")
     private boolean force;
 
     abstract Request unforced();
@@ -34,7 +34,7 @@ abstract class StandstillCommand extends RequestCommand {
         @Override
         final Request unforced() {
             if (node.isBlank()) {
-                throw FailedException.usage("There is no node. Give one, such as web-1.");
+                throw FailedException.usage("The node is missing. Give its name, such as web-1.");
             }
             return make.apply(node);
         }

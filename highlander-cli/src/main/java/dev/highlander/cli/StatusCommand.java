@@ -24,12 +24,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "status",
         customSynopsis = "highlander status [KEY] [--locks URL] [OPTIONS]%n",
-        header = "Shows which node holds which key, and what needs a person.",
+        header = "Shows which node holds which key, and any problems.",
         description = {
             "STATE is running, idle, held, silent, wanted, paused, failing, missing, ended or unfit."
-                    + " Held: the holder settles or stops; lock files and tables can't tell more."
+                    + " Held: the holder waits to start or is stopping; lock files and SQL tables also show a running copy as held."
                     + " Silent: the holder has not answered within some seconds, so it is frozen, cut off or very busy."
-                    + " Wanted: no node holds the key. TOKEN is the number of the term. A - stands for an unknown value.",
+                    + " Wanted: no node holds the key. TOKEN is the holder's fencing token. A - stands for an unknown value.",
             "",
             "Any key may be paused, failing (it waits for its restart) or missing (its last holder has died). A job of an agent"
                     + " may be idle (between its runs), ended (no agent restarts it) or unfit (no machine can run it).",
@@ -37,14 +37,13 @@ import picocli.CommandLine.Parameters;
             "Below the table are the problems, warnings and notes, in the same words as on the page. A line there also says if"
                     + " the status is incomplete, and why. A second table shows the last and next runs of jobs.",
             "",
-            "With --watch, a terminal shows the table in its place; elsewhere each change is a line, or, with --json, each"
-                    + " look. An outage does not end it.%n",
+            "With --watch, the table is redrawn in a terminal. In a pipe, each change prints a line, or with --json each refresh. The watch goes on through an outage.%n",
         },
         exitCodeList = {
-            "0:the answer is on standard output; with --check, nothing needs a person",
-            "1:with --check, something needs a person; otherwise a key is given, and nobody holds it",
+            "0:the answer is on standard output; with --check, there is no problem or warning",
+            "1:with --check, there is a problem or a warning; without it, no node holds the given key",
             "64:the command line, a variable or the configuration file is wrong",
-            "69:the lock service can't be asked, or --check can't tell whether all is well",
+            "69:the lock service is unreachable, or --check can't tell whether all is well",
             "70:a bug in highlander",
         },
         footer = {
@@ -60,27 +59,31 @@ final class StatusCommand extends PlaceCommand {
     @Parameters(arity = "0..1", paramLabel = "KEY", description = "Show this key only.")
     private @Nullable Key key;
 
-    @Option(names = "--key", paramLabel = "KEY", order = 1, description = "The key, if none follows the command.")
+    @Option(
+            names = "--key",
+            paramLabel = "KEY",
+            order = 1,
+            description = "The key, as an alternative to the KEY argument.")
     private @Nullable Key keyOfOption;
 
     @Option(names = "--json", order = 20, description = "Write JSON instead of a table.")
     private boolean json;
 
-    @Option(names = "--watch", order = 21, description = "Go on until interrupted.")
+    @Option(names = "--watch", order = 21, description = "Keep refreshing until interrupted.")
     private boolean watch;
 
     @Option(
             names = "--interval",
             paramLabel = "TIME",
             order = 22,
-            description = "With --watch: the time from one look to the next. Default: 2s.")
+            description = "With --watch: the time between refreshes. Default: 2s.")
     private @Nullable Duration interval;
 
     @Option(
             names = "--check",
             order = 23,
             description =
-                    "Show only the concerns. End with 1 if something needs a person, or with 69 if that is unknown.")
+                    "Show only problems, warnings and notes. Exit with 1 if there is a problem or a warning, or with 69 if the status is unknown.")
     private boolean check;
 
     private record Answer(Look look, String similar) {}
@@ -92,8 +95,7 @@ final class StatusCommand extends PlaceCommand {
             throw FailedException.usage("--check ends with a verdict, but --watch never ends. Give only one of them.");
         }
         if (interval != null && !watch) {
-            throw FailedException.usage("--interval is the time between the looks of --watch, but --watch is not given."
-                    + " Give both or neither.");
+            throw FailedException.usage("--interval needs --watch. Give both or neither.");
         }
         Place place = place();
         if (watch) {

@@ -9,16 +9,16 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "step-down",
         customSynopsis = "highlander step-down KEY [--locks URL] [OPTIONS]%n",
-        header = "Asks the node that runs a command to leave it to other nodes.",
+        header = "Asks the node that runs a command to hand it over to another node.",
         description = {
-            "The command has its grace to stop. Then another node starts it. Without another one, the same node starts it"
+            "The command is stopped within its grace, and another node starts it. If there is no other node, the same node starts it"
                     + " again after a minute.%n",
         },
         exitCodeList = {
             "0:the node has stopped the command",
-            "1:no node that answers holds the key, or the holder refuses or did not stop within a minute",
+            "1:no reachable node holds the key, or the holder refuses or did not stop within a minute",
             "64:the command line, a variable or the configuration file is wrong",
-            "69:the lock service can't be asked",
+            "69:the lock service is unreachable",
             "70:a bug in highlander",
         },
         footer = "  highlander step-down mail-relay")

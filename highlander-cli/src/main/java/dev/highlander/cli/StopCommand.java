@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
         customSynopsis = "highlander stop KEY [--job NAME] [--locks URL] [OPTIONS]%n",
         header = "Stops the present run of a job, and waits for its end.",
         description = {
-            "The run is stopped as at its time limit: Java code is interrupted, and all processes of a command get TERM, and KILL"
+            "Java code is interrupted, and all processes of a command get TERM, and KILL"
                     + " after the grace or at a second stop. Its tick is not retried, and the schedule goes on.",
             "",
             "You need the right to write the records of jobs, even for a job that anybody may start.%n",
@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
             "0:the run has ended",
             "1:the job is unknown or not running, its node refuses or does not answer, or the run has not ended within a minute",
             "64:the command line, a variable or the configuration file is wrong",
-            "69:the lock service can't be asked",
+            "69:the lock service is unreachable",
             "70:a bug in highlander",
         },
         footer = {"  highlander stop backup", "  highlander stop billing --job invoices"})

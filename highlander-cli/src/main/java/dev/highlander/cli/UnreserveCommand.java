@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "unreserve",
         customSynopsis = "highlander unreserve KEY --force [--locks URL] [OPTIONS]%n",
-        header = "Ends the wait for a run whose node you know to be dead.",
+        header = "Frees a key that a dead node had reserved, so that the next node need not wait.",
         description = {
             "A run reserves its key, so after a crash the next holder waits for up to four minutes. This command watches the"
                     + " reservation for 1.25 leases, and then frees the key. It refuses if the node renews the reservation or has the lock.",
@@ -26,13 +26,13 @@ import picocli.CommandLine.Parameters;
             "A node that is only cut off looks dead too, and its run would go on beside the next one. So first make sure that the"
                     + " node and its commands have ended.",
             "",
-            "With same-machine, it frees the shared key and all its jobs. You need the right to write the records of jobs.%n",
+            "For jobs with same-machine, it frees the key that they share. You need the right to write the records of jobs.%n",
         },
         exitCodeList = {
             "0:the key is freed",
             "1:the key is not reserved, or its run may be alive",
             "64:--force is missing, or the command line, a variable or the configuration file is wrong",
-            "69:the lock service can't be asked, or you may not write the records",
+            "69:the lock service is unreachable, or you may not write the records",
             "70:a bug in highlander",
         },
         footer = "  highlander unreserve backup --force")
@@ -43,7 +43,7 @@ final class UnreserveCommand extends PlaceCommand implements Settings.Aware {
     @Option(
             names = "--force",
             order = 1,
-            description = "Confirm that the node and its commands are dead. Counts only on the command line.")
+            description = "Confirm that the node and its commands are dead. Can't be set by a variable or a file.")
     private boolean force;
 
     private Settings settings = Settings.none();

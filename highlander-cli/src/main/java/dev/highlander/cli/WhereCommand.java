@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
             "0:the answer is on standard output",
             "1:nobody holds the key, or, with --only-address, no published address is known",
             "64:the command line, a variable or the configuration file is wrong",
-            "69:the lock service can't be asked",
+            "69:the lock service is unreachable",
             "70:a bug in highlander",
         },
         footer = {
@@ -43,7 +43,10 @@ final class WhereCommand extends PlaceCommand {
     @Parameters(arity = "0..1", paramLabel = "KEY", description = "The key to look for.")
     private @Nullable Key key;
 
-    @Option(names = "--only-address", order = 20, description = "Write the published address and nothing else.")
+    @Option(
+            names = "--only-address",
+            order = 20,
+            description = "Print only the address that the holder has set with --address.")
     private boolean onlyAddress;
 
     @Option(names = "--json", order = 21, description = "Write JSON instead of a table.")
@@ -53,7 +56,7 @@ final class WhereCommand extends PlaceCommand {
     public Integer call() throws InterruptedException {
         Key wanted = key;
         if (wanted == null) {
-            throw FailedException.usage("There is no key. Give one, as in 'highlander where mail-relay'.");
+            throw FailedException.usage("The key is missing. Give one, as in 'highlander where mail-relay'.");
         }
         if (onlyAddress && json) {
             throw FailedException.usage("Both --only-address and --json are given. Give one of them.");

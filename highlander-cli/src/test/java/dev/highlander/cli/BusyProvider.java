@@ -15,7 +15,7 @@ public final class BusyProvider extends LogbackServiceProvider {
         try {
             other.join();
         } catch (InterruptedException e) {
-            throw new IllegalStateException("Nobody interrupts this thread.", e);
+            throw new IllegalStateException("This thread was interrupted unexpectedly.", e);
         }
         super.initialize();
     }

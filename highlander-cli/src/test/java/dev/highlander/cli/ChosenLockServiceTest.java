@@ -83,9 +83,9 @@ class ChosenLockServiceTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            PGHOST=a                                             | Nothing says where
-            HIGHLANDER_URL=postgres://a/x                        | Nothing says where
-            HIGHLANDER_LOCKS=cluster                             | Nothing says where
+            PGHOST=a                                             | No lock service is configured
+            HIGHLANDER_URL=postgres://a/x                        | No lock service is configured
+            HIGHLANDER_LOCKS=cluster                             | No lock service is configured
             DATABASE_URL=jdbc:mysql://b/y                        | DATABASE_URL
             DATABASE_URL=postgres://a/x --locks=                 | is empty
             DATABASE_URL=postgres://a/x HIGHLANDER_LOCKS=redis   | has no scheme
@@ -102,8 +102,8 @@ class ChosenLockServiceTest {
             --cluster=c --job-records                            | --job-records has no meaning
             --locks=file:///d directory=/e                       | a setting names /e
             --local --directory=                                 | is empty
-            --local --jdbc-schema=s                              | about SQL tables
-            --local --drivers=/e                                 | about SQL tables
+            --local --jdbc-schema=s                              | only to SQL tables
+            --local --drivers=/e                                 | only to SQL tables
             --local --quorum=2                                   | --locks cluster:
             --jdbc=jdbc:postgresql://b/y --synchronous-heartbeats | --synchronous-heartbeats has no meaning
             --local --stop-on-outage                             | --stop-on-outage has no meaning

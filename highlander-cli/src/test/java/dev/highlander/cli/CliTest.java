@@ -98,8 +98,8 @@ class CliTest {
             run --key k --local --backoff 1s -- x    | --backoff has no meaning without --restart, since the command is never run again. Give --restart too, or leave it out.
             run --key k --local --ready-timeout 1s -- x | --ready-timeout has no meaning without --ready-when. Give both, or leave it out.
             run --key k --ready-timeout soon -- x    | Invalid value for option '--ready-timeout': "soon" is not a duration.
-            run --key k --ready-when 8080 -- x       | Invalid value for option '--ready-when': "8080" is not a sign of readiness. Write line:TEXT for a line of standard output with that text, port:8080
-            run --key k --ready-when http://h/ -- x  | Invalid value for option '--ready-when': "http://..." is not a sign of readiness.
+            run --key k --ready-when 8080 -- x       | Invalid value for option '--ready-when': "8080" is not a valid readiness check. Write line:TEXT for a line of standard output with that text, port:8080
+            run --key k --ready-when http://h/ -- x  | Invalid value for option '--ready-when': "http://..." is not a valid readiness check.
             run --key k --ready-when line: -- x      | Invalid value for option '--ready-when': After line: there is nothing. Write the text of a line after it.
             run --key k --ready-when line:a<nl>b -- x | Invalid value for option '--ready-when': After line: there is a character that can't be in it
             run --key k --ready-when port:0 -- x     | Invalid value for option '--ready-when': "0" has no port from 1 to 65535. Write port:8080 or port:HOST:8080.
@@ -119,16 +119,16 @@ class CliTest {
             run --key k --listen 0.0.0.0:7000 -- x   | Invalid value for option '--listen': Other nodes can't connect to 0.0.0.0, which stands for all addresses of a machine. Give the one at which other nodes reach this machine.
             run --key k --listen 10.0.0.5:7000 --local -- true | --listen has no meaning with --local: nodes on other machines don't share its lock files. Leave it out.
             run --key k --local --grace 25h -- x     | Invalid value for option '--grace': "25h" is too long. Write at most 1d.
-            run --key k -- x                         | Nothing says where keys are kept. Give --locks URL, set DATABASE_URL in the environment, or give --locks file: for this machine alone.
+            run --key k -- x                         | No lock service is configured. Give --locks URL, set DATABASE_URL in the environment, or give --locks file: for this machine alone.
             run --key k --local --postgres u -- x    | Both --local and --postgres are given. Give one of them.
             run --key k --jdbc mysql://u:p@h/d -- x  | Invalid value of --jdbc: Tables need a JDBC URL. Write one such as jdbc:mysql://host/database,
             run --key k --local --address 10.0.0.5:80 -- x | Invalid value for option '--address': The address is not a URL
-            where                                        | There is no key. Give one, as in 'highlander where mail-relay'.
-            step-down                                    | There is no key. Give one, such as mail-relay.
-            move k --local                               | There is no node to move to. Give one by --to
+            where                                        | The key is missing. Give one, as in 'highlander where mail-relay'.
+            step-down                                    | The key is missing. Give one, such as mail-relay.
+            move k --local                               | The option --to is missing. Name the target node
             move k web-1                                 | There is no place for web-1. Did you mean --to web-1?
-            drain                                        | There is no node. Give one, such as web-1.
-            resume --local                               | There is no key. Give one, such as mail-relay.
+            drain                                        | The node is missing. Give its name, such as web-1.
+            resume --local                               | The key is missing. Give one, such as mail-relay.
             where k --only-address --json                         | Both --only-address and --json are given. Give one of them.
             run --key k --jdbc jdbc:mysql://u:p@h/d -- x | The URL of --jdbc has a password, and every user of this machine can read the command line. Put the URL into HIGHLANDER_JDBC
             run --key k --jdbc jdbc:mysql://h/d?user=u&password=p -- x | The URL of --jdbc has a password
@@ -142,20 +142,20 @@ class CliTest {
             run --key k --jdbc jdbc:sqlserver://h:1433;user=u@h --drivers /no -- sh | The folder /no does not exist. It is for the JDBC driver of jdbc:sqlserver.
             run --key k --jdbc jdbc:mysql://h:3306/d?user=u --drivers /no -- sh | The folder /no does not exist. It is for the JDBC driver of jdbc:mysql. Put the driver's jar there
             run --key k --jdbc jdbc:h2:x --local -- x | Both --local and --jdbc are given. Give one of them.
-            run --key k --jdbc jdbc:h2:x --ledger -- x | --ledger has no meaning with --jdbc: the ledger is a table for advisory locks. Leave it out.
-            run --key k --cluster c --listen auto -- true | --listen has no meaning with --cluster: no other node asks there.
-            run --key k --local --drivers /a -- x    | --drivers is about SQL tables.
+            run --key k --jdbc jdbc:h2:x --ledger -- x | --ledger has no meaning with --jdbc: only Postgres with advisory locks has a ledger. Leave it out.
+            run --key k --cluster c --listen auto -- true | --listen has no meaning with --cluster: this lock service does not support fast takeover.
+            run --key k --local --drivers /a -- x    | --drivers applies only to SQL tables.
             schema --database mongodb                | There is no schema for the database "mongodb". Use one of
-            schema --database mysql --schema ops     | --schema is about the ledger, and --database about the tables that keep keys. Give one of them.
-            run --key k --directory d -- x           | --directory says where lock files are.
+            schema --database mysql --schema ops     | --schema applies to the Postgres ledger, so it can't be used with --database. Give one of them.
+            run --key k --directory d -- x           | --directory applies only to lock files.
             run --key k --local --lease 9s -- x      | --lease has no meaning with --local, where a key can't be lost while its process lives. Leave it out.
             run --key k --postgres mysql://h/d -- x  | Invalid value of --postgres: The database URL has the scheme "mysql", which is not a Postgres scheme. Write
-            run --key k --local --directory /dev/null -- sh | The lock files can't be in the directory /dev/null: there is something else than a directory in its place. Give
+            run --key k --local --directory /dev/null -- sh | The lock files can't be in the directory /dev/null: that path exists, but is not a directory. Give
             status --local --interval 1s             | --interval
             run --key k --cluster c --once-per 1h -- x | --once-per
             status key x                                 | There is no place for x. 'highlander status --help-all' shows all options.
             status --key=                            | Invalid value for option '--key': The key is empty.
-            status                                   | Nothing says where keys are kept.
+            status                                   | No lock service is configured.
             """)
     void badUsageIsOneParagraphAndStatus64(String line, String expected) {
         int status = runLine(line);
@@ -218,7 +218,7 @@ class CliTest {
         assertThat(run("run", "--key", "k", "--", "sh")).isEqualTo(ExitStatus.USAGE);
 
         assertThat(err())
-                .contains("Nothing says where keys are kept.")
+                .contains("No lock service is configured.")
                 .contains("For the database that PGHOST leads to, set HIGHLANDER_POSTGRES=postgres://.");
     }
 
@@ -368,8 +368,8 @@ class CliTest {
     @CsvSource(delimiter = '|', textBlock = """
             explain --local --directory= | --directory is empty. Give the directory of the lock files, or leave it out
             schema --schema=             | --schema is empty. Give the name of one, or leave it out for public.
-            schema --grant-to=           | --grant-to has an empty role. Give names, with a comma between two.
-            schema --grant-to=a,,b       | --grant-to has an empty role. Give names, with a comma between two.
+            schema --grant-to=           | --grant-to has an empty role. Separate the names with single commas.
+            schema --grant-to=a,,b       | --grant-to has an empty role. Separate the names with single commas.
             """)
     void what_an_unset_variable_leaves_is_refused(String line, String expected) {
 

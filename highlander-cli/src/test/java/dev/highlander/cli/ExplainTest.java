@@ -26,6 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine.Model.CommandSpec;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -76,27 +78,56 @@ class ExplainTest {
         assertThat(err()).isEmpty();
         assertThat(out())
                 .startsWith("Postgres at jdbc:postgresql://db.example:5432/app, namespace shop, node web-1")
-                .contains("\nLease 3 s, grace 2 s.\n")
+                .contains("\nThe lease is 3 s.", "\nThe grace is 2 s.")
                 .doesNotContain("s3cret")
-                .contains("Never two; worst overlap 0 s.")
-                .contains("It is stopped\n      its copy: told to stop; killed after 2 s\n      the next one: at once")
-                .contains("Its process is killed\n      its copy: killed by the guard\n      the next one: 5.3 s")
+                .contains("Two copies never run at once, except for a moment after a freeze.")
+                .contains("killed if it still runs after 2 s.\n      Takeover: as soon as")
+                .contains("is killed.\n      Old copy: killed by the guard at once.\n      Takeover: 5.3 s.")
                 .contains("""
-                        its copy: killed by the guard within 2.7 s of the last check
-                              the next one: 5.4 s after the last check, if that was announced; else 9.2 s
+                        Old copy: killed by the guard within 2.7 s of the last heartbeat.
+                              Takeover: 9.2 s after the last heartbeat, but usually within 5.4 s.
                         """)
-                .contains(
-                        "It is cut off from the database\n      its copy: told to stop within 1.8 s of the last check,"
-                                + " killed after 900 ms, dead within 3 s\n      the next one: 5.4 s after the last check")
+                .contains("Old copy: told to stop within 1.8 s of the last heartbeat, and killed 900 ms later.")
                 .contains(
                         "An outage of up to 900 ms",
-                        "its copy: goes on if that is over within 900 ms; else told to stop",
-                        "the next one: 5.3 s after the database can be reached again")
-                .contains("1 connection for each 'highlander run'")
-                .contains("1.7 statements a second of the node that runs it, 1.7 of one that stands by")
-                .contains("A notification that announces each check", "at most 10 nodes")
-                .contains("Up to 5 s from SIGTERM")
-                .contains("Clock rates within 10 %");
+                        "Old copy: keeps running if the outage ends within 900 ms. Otherwise it is told to stop",
+                        "Takeover: 5.3 s after the database is reachable again")
+                .contains("opens 1 connection", "1.7 statements a second, and each standby 1.7", "at most 10 nodes")
+                .contains("A shutdown can take 5 s", "within 10 %");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--listen=auto",
+                "--local",
+                "--cluster=c",
+                "--cluster=c --quorum=2",
+                "--jdbc=jdbc:h2:x --listen=auto",
+                "--locks=redis://127.0.0.1:1",
+                "--takeover-within=5s --stop-within=5s"
+            })
+    void the_text_is_ascii_without_formulas(String options) {
+        run(options.split(" "));
+
+        assertThat(out() + err())
+                .contains("akeover")
+                .matches("\\p{ASCII}+")
+                .doesNotContain("; else", " + ", "not hold");
+    }
+
+    @Test
+    void takes_all_options_of_run() {
+        assertThat(CommandSpec.forAnnotatedObject(new ExplainCommand())
+                        .optionsMap()
+                        .keySet())
+                .containsAll(CommandSpec.forAnnotatedObject(new RunCommand())
+                        .optionsMap()
+                        .keySet());
+        assertThat(run("--key=a", "--once-per=1h", "--time-limit=1m", "--quiet", "--address=http://a:1"))
+                .as(err())
+                .isZero();
+        assertThat(run("--once-per=1h", "--restart=always")).isEqualTo(64);
     }
 
     @Test
@@ -104,7 +135,7 @@ class ExplainTest {
         assertThat(run("--local", "--directory", directory.toString(), "--connect"))
                 .isZero();
 
-        assertThat(out()).containsPattern("A question was answered after [0-9.]+ ms\\.\n");
+        assertThat(out()).containsPattern("It answered in [0-9.]+ ms\\.\n");
     }
 
     @Test
@@ -131,7 +162,7 @@ class ExplainTest {
     @Test
     void quiet_heartbeats_leave_only_the_longer_takeover_and_are_refused_elsewhere() {
         assertThat(run("--quiet-heartbeats")).isZero();
-        assertThat(out()).contains("the next one: 27 s after the last check\n").doesNotContain("announce");
+        assertThat(out()).contains("Takeover: 27 s after the last heartbeat.\n").doesNotContain("usually");
 
         assertThat(run("--quiet-heartbeats", "--local")).isEqualTo(64);
         assertThat(err()).contains("--quiet-heartbeats has no meaning with --local");
@@ -145,12 +176,11 @@ class ExplainTest {
                 .isZero();
 
         assertThat(out())
-                .contains("its copy: killed within 1.8 s of the last check, dead within 3 s\n")
-                .contains("its copy: killed at once\n")
-                .contains(
-                        "the next one: at once when that is dead (a few round trips), if it listens too; else 5.3 s\n")
-                .contains("  Nobody refuses connections to 10.0.0.5:7000 on behalf of a guard that lives: ")
-                .contains("A guard that is a small JVM, and answers other nodes at 10.0.0.5:7000.\n");
+                .contains("Old copy: killed within 1.8 s of the last heartbeat.\n")
+                .contains("Old copy: killed at once.\n")
+                .contains("Takeover: at once if the next node has --listen too, and otherwise 5.3 s.\n")
+                .contains("No firewall or proxy may refuse connections to 10.0.0.5:7000")
+                .contains("The guard is a small JVM, which answers other nodes at 10.0.0.5:7000.\n");
         out.reset();
         assertThat(run("--json", "--listen", "127.0.0.1:7000")).isZero();
         JsonNode root = JsonMapper.shared().readTree(out());
@@ -168,9 +198,8 @@ class ExplainTest {
 
         assertThat(out())
                 .startsWith("Lock files of this machine, namespace default, node ")
-                .contains(
-                        "Its process is frozen\n      its copy: goes on, and holds the key\n      the next one: never")
-                .doesNotContain("Lease");
+                .contains("is frozen.\n      Old copy: keeps running, and keeps the key.\n      Takeover: none")
+                .doesNotContain("lease");
         out.reset();
         assertThat(run("--local", "--json")).isZero();
         JsonNode root = JsonMapper.shared().readTree(out());
@@ -187,39 +216,39 @@ class ExplainTest {
                 .isZero();
         assertThat(out())
                 .startsWith("The peer cluster c, namespace default, node ")
-                .contains("all is well, none where too few nodes see each other.\n  Never two; worst overlap 0 s.\n")
-                .contains("resumes with the old command: its guard kills it at once, and then finds and kills")
-                .contains("It is cut off from the others\n      its copy: dead before the next one starts\n");
+                .contains("fewer nodes than the quorum.\n  Two copies never run at once")
+                .contains("then kills it at once, followed by")
+                .contains("cut off from the others.\n      Old copy: stopped before the next copy starts.\n");
         out.reset();
         assertThat(run("--cluster", "c")).isZero();
         assertThat(out())
-                .contains("Two copies are possible; worst overlap without bound: until a split heals. --quorum")
-                .contains("its copy: goes on, until the split heals\n");
+                .contains("Two copies can run at once for an unlimited time, until a split heals. Set --quorum")
+                .contains("Old copy: keeps running until the split heals.\n");
         out.reset();
         assertThat(run("--cluster", "c", "--json")).isZero();
         assertThat(JsonMapper.shared().readTree(out()).get("neverTwo").asBoolean())
                 .isFalse();
         assertThat(run("--cluster", "c", "--takeover-within", "1s")).isEqualTo(64);
-        assertThat(err()).startsWith("highlander: --takeover-within: ").contains("give a quicker --detection");
+        assertThat(err()).startsWith("highlander: --takeover-within: ").contains("set a quicker --detection");
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             --takeover-within 27s                       | ''
-            --takeover-within 24s                       | --takeover-within: 2.55 × lease 10 s + poll 1.5 s ≤ 24 s does not hold, since the left side is 27 s. Give a --lease of at most 8823ms, the same on all nodes.
-            --takeover-within 24s --lease 8823ms        | ''
-            --takeover-within 1s                        | --takeover-within: 2.55 × lease 10 s + poll 1.5 s ≤ 1 s does not hold, since the left side is 27 s. Give more time: the shortest lease, 500 ms, takes over within 1.7 s, the same on all nodes.
-            --takeover-within 1s --local                | --takeover-within: here nobody takes over from a process that is frozen, however long. Leave it out, or keep the key in a database.
+            --takeover-within 24s                       | --takeover-within: A takeover can take 27 s, but you allow 24 s. Set --lease 8s on all nodes.
+            --takeover-within 24s --lease 8s            | ''
+            --takeover-within 1s                        | --takeover-within: A takeover can take 27 s, but you allow 1 s. Allow more time, because even the shortest lease, 500 ms, needs 1.7 s.
+            --takeover-within 1s --local                | --takeover-within: With this lock service, no node ever takes over from a frozen process.
             --stop-within 15s                           | ''
-            --stop-within 14s                           | --stop-within: grace 5 s + lease 10 s ≤ 14 s does not hold, since the left side is 15 s. Allow more time for a stop, or give a shorter --grace or --lease.
-            --stop-within 24s --on-change x             | --stop-within: grace 5 s + scripts of --on-change 10 s + lease 10 s ≤ 24 s does not hold, since the left side is 25 s. Allow more time for a stop, or give a shorter --grace or --lease.
-            --takeover-within 1s --jdbc jdbc:h2:x       | --takeover-within: 15.5 s until a silent node is given up ≤ 1 s does not hold. Allow more time, or give a shorter --lease.
-            --stop-within 4s --local                    | --stop-within: grace 5 s ≤ 4 s does not hold, since the left side is 5 s. Allow more time for a stop, or give a shorter --grace.
+            --stop-within 14s                           | --stop-within: A shutdown can take 15 s, but you allow 14 s. Allow more time, or shorten --grace or --lease.
+            --stop-within 24s --on-change x             | --stop-within: A shutdown can take 25 s, but you allow 24 s. Allow more time, or shorten --grace or --lease. The scripts of --on-change can take 10 s
+            --takeover-within 1s --jdbc jdbc:h2:x       | --takeover-within: A takeover can take 15.5 s, but you allow 1 s. Allow more time, or set a shorter --lease.
+            --stop-within 4s --local                    | --stop-within: A shutdown can take 5 s, but you allow 4 s. Allow more time, or shorten --grace.
             --local --listen 10.0.0.5:7000              | --listen has no meaning with --local: nodes on other machines don't share its lock files. Leave it out.
             --local --lease 5s                          | --lease has no meaning with --local, where a key can't be lost while its process lives. Leave it out.
-            --connect                                   | Nothing says where keys are kept.
+            --connect                                   | No lock service is configured.
             """)
-    void whatContradictsItselfIsRefusedWithTheInequalityThatDoesNotHold(String line, String expected) {
+    void a_limit_that_can_be_exceeded_is_refused_with_a_remedy(String line, String expected) {
         int status = run(line.split(" "));
 
         if (expected.isEmpty()) {
@@ -242,7 +271,7 @@ class ExplainTest {
         assertThat(explanation.with(found(1_501)).broken(null, null))
                 .singleElement()
                 .asString()
-                .startsWith("--lease: 2 × round trip 1.6 s ≤ 0.3 × lease 10 s does not hold");
+                .startsWith("--lease: The lock service took 1.6 s to answer, and 3 s counts as an outage");
     }
 
     @Test
@@ -279,7 +308,7 @@ class ExplainTest {
 
         assertThat(run()).isEqualTo(64);
 
-        assertThat(err()).contains("loginTimeout 5 s ≥ 2 hosts × connectTimeout 3 s does not hold");
+        assertThat(err()).contains("loginTimeout 5 s is too short for 2 hosts with connectTimeout 3 s");
     }
 
     private static ExplainReport.Finding found(long millis) {
@@ -294,21 +323,21 @@ class ExplainTest {
             environment.put("DATABASE_URL", server.libpqUrl(database));
             assertThat(run("--connect", "--lease", "20s")).as(err()).isZero();
             assertThat(out())
-                    .contains("What was found\n  The lock service accepts this node.\n  A question was answered after ")
-                    .contains("; one that takes 6 s counts as an outage.");
+                    .contains("Connection test\n  The lock service accepts this node.\n  It answered in ")
+                    .contains("A delay of 6 s would count as an outage.");
 
             assertThat(run("--ledger", "--lease", "20s")).isZero();
-            assertThat(out()).contains("Lease 20 s (the ledger may allow other nodes a longer one; --connect asks it)");
+            assertThat(out()).contains("The lease is 20 s (the ledger may allow other nodes a longer one");
             assertThat(run("--ledger", "--connect", "--lease", "22s")).as(err()).isZero(); // makes it
             assertThat(run("--ledger", "--connect", "--lease", "20s")).as(err()).isZero();
             assertThat(out())
-                    .contains("Lease 20 s (other nodes: up to 22 s, says the ledger)")
-                    .contains("the next one: 31.9 s after the last check, if that was announced; else 57.6 s")
-                    .contains("the ledger tells it to a node that was not connected then")
-                    .contains("The ledger on all nodes of the namespace; a node without it is refused.");
+                    .contains("The lease is 20 s (the ledger allows other nodes up to 22 s)")
+                    .contains("Takeover: 57.6 s after the last heartbeat, but usually within 31.9 s")
+                    .contains("Takeover: as soon as the old copy has ended.")
+                    .contains("All nodes of the namespace need --ledger.");
             assertThat(run("--ledger", "--connect", "--lease", "20s", "--takeover-within", "55s"))
                     .isEqualTo(64);
-            assertThat(err()).contains("2.55 × lease 22 s, which the ledger allows other nodes, + poll 1.5 s ≤ 55 s");
+            assertThat(err()).contains("can take 57.6 s, but you allow 55 s", "longest lease counts, which is 22 s");
             err.reset();
 
             environment.put("DATABASE_URL", server.libpqUrl("no_such"));
@@ -327,7 +356,7 @@ class ExplainTest {
     @Test
     void synchronous_heartbeats_are_not_announced_and_need_a_server_that_waits_for_a_standby() {
         assertThat(run("--synchronous-heartbeats")).isZero();
-        assertThat(out()).contains("the next one: 27 s", "synchronous standbys").doesNotContain("announce");
+        assertThat(out()).contains("Takeover: 27 s", "synchronous standbys").doesNotContain("usually");
 
         environment.put("DATABASE_URL", PostgresServer.shared(18).libpqUrl("postgres"));
         assertThat(run("--synchronous-heartbeats", "--connect")).isEqualTo(78);

@@ -68,7 +68,7 @@ class LocalRunTest extends Commands {
         List<String> told = first.err().stream()
                 .dropWhile(line -> line.contains("standing by")) // if the grant is slow
                 .toList();
-        assertThat(told.get(0)).matches("highlander: job: running sh \\(term [0-9]+\\)");
+        assertThat(told.get(0)).matches("highlander: job: running sh \\(token [0-9]+\\)");
         assertThat(told.subList(1, 3))
                 .containsExactly(
                         "highlander: job: stopping sh",

@@ -52,7 +52,7 @@ class LocksOptionTest {
             --locks file: --local                           | Both --locks and --local are given
             --locks file: --lease 5s                        | --lease has no meaning with the URL of --locks
             --locks cluster://c --ledger                    | --ledger has no meaning with the URL of --locks
-            --locks file: --quorum 2                        | --quorum is about a peer cluster
+            --locks file: --quorum 2                        | --quorum applies only to a peer cluster
             --locks cluster://c?quorum=2 --quorum 3         | quorum has two values
             --locks postgres://app:s3cret@db/app            | Put the URL into HIGHLANDER_LOCKS
             --locks jdbc:mysql://db/app?password=s3cret     | Put the URL into HIGHLANDER_LOCKS
@@ -108,10 +108,10 @@ class LocksOptionTest {
      */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            explain --quorum 2                | --quorum is about a peer cluster.
-            explain --detection quick         | --detection is about a peer cluster.
-            explain --insecure                | --insecure is about a peer cluster.
-            explain --cluster c --directory d | --directory says where lock files are.
+            explain --quorum 2                | --quorum applies only to a peer cluster.
+            explain --detection quick         | --detection applies only to a peer cluster.
+            explain --insecure                | --insecure applies only to a peer cluster.
+            explain --cluster c --directory d | --directory applies only to lock files.
             """)
     void an_option_of_another_lock_service_is_refused(String line, String expected) {
         ByteArrayOutputStream err = new ByteArrayOutputStream();

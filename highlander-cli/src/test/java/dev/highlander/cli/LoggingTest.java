@@ -68,7 +68,7 @@ class LoggingTest extends Commands {
                     .anyMatch(line -> line.get("logger").asString().startsWith("org.postgresql"))
                     .anyMatch(line -> line.get("logger").asString().startsWith("dev.highlander"));
             JsonNode running = lines.stream()
-                    .filter(line -> line.get("message").asString().startsWith("running sh (term "))
+                    .filter(line -> line.get("message").asString().startsWith("running sh (token "))
                     .findFirst()
                     .orElseThrow();
             assertThat(running.get("logger").asString()).isEqualTo("highlander");

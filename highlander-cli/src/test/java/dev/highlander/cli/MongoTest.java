@@ -9,7 +9,7 @@ class MongoTest {
     @Test
     void explain_takes_several_hosts() {
         assertThat(InProcess.output(Map.of(), 0, "explain", "--locks=mongodb://127.0.0.1:1,127.0.0.1:2/shop"))
-                .contains("Never two", "highlander_locks");
+                .contains("never run at once", "highlander_locks");
     }
 
     @Test

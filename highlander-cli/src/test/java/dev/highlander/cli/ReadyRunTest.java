@@ -22,8 +22,8 @@ import org.junit.jupiter.api.condition.OS;
 @EnabledOnOs(OS.LINUX)
 @Tag("thorough")
 class ReadyRunTest extends Commands {
-    private static final String STARTING = "highlander: job: starting sh (term ";
-    private static final String RUNNING = "highlander: job: running sh (term ";
+    private static final String STARTING = "highlander: job: starting sh (token ";
+    private static final String RUNNING = "highlander: job: running sh (token ";
 
     private Wrapper run(String script, String... options) throws IOException {
         List<String> args =
@@ -224,7 +224,7 @@ class ReadyRunTest extends Commands {
 
         run.awaitOutCount("up", 2);
 
-        run.awaitErr("wanted again");
+        run.awaitErr("will be restarted");
         run.signal("TERM");
         run.await();
     }

@@ -41,8 +41,9 @@ class RedisTest {
     @Test
     void explain_promises_one_copy_only_if_the_number_of_servers_is_stated() {
         assertThat(output(0, "explain", "--locks=redis-sentinel://127.0.0.1?master=main&servers=3"))
-                .contains("Never two", "unless 2 of them acknowledge");
-        assertThat(output(0, "explain", "--locks=redis://127.0.0.1")).contains("Two copies are possible", "servers=1");
+                .contains("never run at once", "unless 2 of them acknowledge");
+        assertThat(output(0, "explain", "--locks=redis://127.0.0.1"))
+                .contains("Two copies can run at once", "servers=1");
     }
 
     @Test

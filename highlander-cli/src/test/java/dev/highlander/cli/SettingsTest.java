@@ -319,7 +319,7 @@ class SettingsTest {
 
         errors.clear();
         assertThat(run("status", "--config", file("whatever=x"))).isEqualTo(64);
-        assertThat(error()).contains(" has the unknown name whatever. Its names are those of the long options");
+        assertThat(error()).contains(" has the unknown name whatever. Use the names of the long options");
 
         errors.clear();
         assertThat(run("status", "--config", file("config=x"))).isEqualTo(64);

@@ -229,7 +229,7 @@ class StartAndHistoryTest {
         ask(stranger, "start", "billing").has(0, "billing/invoices begins on a.");
         await().atMost(PATIENCE).until(mayEnd::hasQueuedThreads);
         ask(stranger, "start", "billing").has(0, "when the present run has ended");
-        ask(stranger, "start", "billing").has(0, "adds no run");
+        ask(stranger, "start", "billing").has(0, "starts no further run");
         mayEnd.release(3);
         awaitEnded(a, 2);
         a.close();
@@ -268,7 +268,7 @@ class StartAndHistoryTest {
 
         Receipt refused = answerOfHolder(node("b", stranger, invoices), request);
         assertThat(refused.outcome()).isEqualTo(Receipt.Outcome.NOT_DONE);
-        assertThat(refused.message()).contains("another login");
+        assertThat(refused.message()).contains("a different database user");
         ask(url, "start", "billing", "--job", "invoices").has(1, "startedByAnybody()");
 
         assertThat(answerOfHolder(node("c", url, invoices), request).message())
@@ -281,9 +281,9 @@ class StartAndHistoryTest {
                 JsonMapper.shared().readTree(String.join("\n", history.out())).get("jobs");
         assertThat(jobs.findValuesAsString("outcome")).containsExactly("succeeded", "failed");
         assertThat(jobs.findValuesAsString("stored")).containsOnly("false");
-        assertThat(history.err().toString()).contains("Only the jobs of running nodes are known");
+        assertThat(history.err().toString()).contains("Only the jobs of running nodes are shown");
         execute(server, database, String.join(";", PostgresLedger.jobRecords("public", List.of())));
-        ask(url, "status").has(0, "Not stored", "billing/invoices");
+        ask(url, "status").has(0, "no stored record", "billing/invoices");
         ask(url, "history", "--succeeded-within", "1h").has(1, "invoices succeeded at", "Latest entry: failed, on a");
         ask(url, "history", "--job", "invoices", "--succeeded-within", "1h").has(0, "invoices succeeded at");
     }

@@ -145,7 +145,7 @@ public final class Schedule {
 
     private void refuseCalendar(String what) {
         if (kind == Kind.CALENDAR) {
-            throw new IllegalStateException("The schedule " + name + " follows the clock, so it can't have " + what
+            throw new IllegalStateException("The schedule " + name + " runs at fixed times, so it can't have " + what
                     + ". Use a rate or a delay.");
         }
     }

@@ -109,7 +109,8 @@ public sealed interface Key {
                 digest.update(text.getBytes(StandardCharsets.UTF_8));
                 return ByteBuffer.wrap(digest.digest()).getLong();
             } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException("This Java runtime has no SHA-256, which every one must have.", e);
+                throw new IllegalStateException(
+                        "This Java runtime has no SHA-256, although the Java specification requires it.", e);
             }
         }
 

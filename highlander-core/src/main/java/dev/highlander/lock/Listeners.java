@@ -54,7 +54,7 @@ public final class Listeners<E> {
             try {
                 place.listener.accept(event);
             } catch (Throwable t) {
-                LOG.log(Level.WARNING, "A listener failed at: " + event, t);
+                LOG.log(Level.WARNING, "A listener failed while handling " + event, t);
             }
         }
     }

@@ -250,7 +250,7 @@ public final class LocalLocks implements Locks {
         synchronized (claims) {
             if (closed) {
                 throw new IllegalStateException(
-                        "The key " + key + " can't be claimed: these locks are closed. Open others.");
+                        "The key " + key + " can't be claimed: these locks are closed. Open new ones.");
             }
             claims.add(claim);
         }
@@ -311,7 +311,8 @@ public final class LocalLocks implements Locks {
         CompletableFuture<T> answer = new CompletableFuture<>();
         synchronized (claims) {
             if (closed) {
-                return CompletableFuture.failedStage(new IllegalStateException("These locks are closed. Open others."));
+                return CompletableFuture.failedStage(
+                        new IllegalStateException("These locks are closed. Open new ones."));
             }
             run(() -> {
                 try {
@@ -575,7 +576,7 @@ public final class LocalLocks implements Locks {
                 failed(new Problem(
                         "LOCK_FILE_IO",
                         "The lock file of the key " + claim.key + " in " + directory + " can't be used: " + e + ".",
-                        "See that the directory is there, on a local file system with room left."));
+                        "Check that the directory exists, and is on a local file system with free space."));
                 return;
             }
             if (term == null) {

@@ -30,7 +30,7 @@ public interface Notes {
     default CompletionStage<Boolean> replace(String id, String expected, String text) {
         return keep(id, text).thenApply(kept -> {
             if (!kept) {
-                throw new UnsupportedOperationException("The lock service has no place for notes.");
+                throw new UnsupportedOperationException("This lock service can't store drains and pauses.");
             }
             return true;
         });

@@ -229,10 +229,12 @@ public final class Claimants {
         Granted granted = holds.get(hold);
         if (granted != null && granted.isInterrupted) {
             granted.isInterrupted = false;
-            telling.execute(() -> System.getLogger("dev.highlander.lock.outage")
-                    .log(
-                            System.Logger.Level.INFO,
-                            granted.key() + ": the key is confirmed again after an interruption, in the same term."));
+            telling.execute(
+                    () -> System.getLogger("dev.highlander.lock.outage")
+                            .log(
+                                    System.Logger.Level.INFO,
+                                    granted.key()
+                                            + ": the lock service has confirmed the key again after a short outage, so the work goes on."));
         }
     }
 

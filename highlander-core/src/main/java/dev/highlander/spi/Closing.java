@@ -47,8 +47,8 @@ public final class Closing {
         String names = keys.stream().limit(NAMED).map(Key::toString).collect(Collectors.joining(", "));
         String others = keys.size() > NAMED ? " and " + (keys.size() - NAMED) + " others" : "";
         throw new StuckChildException(
-                "Not released: " + names + others + ". These keys stay locked until their children or this process"
-                        + " end. Close singletons before their locks, and make children end when interrupted.");
+                "Not released: " + names + others
+                        + ". These keys stay locked until their tasks or this process end. Close singletons before their locks, and make tasks end when they are interrupted.");
     }
 
     private static <T> @Nullable T waitFor(CompletableFuture<T> future, long end) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public class Explanation {
     /** An assumption of every lock service that gives up on a silent node. */
     protected static final String COMMAND_DIES =
-            "The command dies when it is killed, and does not hide from its guard.";
+            "The command must die on SIGKILL, and must not hide its processes from the guard.";
 
     private final Guarantee guarantee;
     private final Stop stop;
@@ -85,32 +85,38 @@ public class Explanation {
     /** The fate of the command in an outage. {@code stopped} is its fate if the outage is not harmless. */
     protected final String inOutage(String stopped) {
         return harmlessOutage()
-                        .map(limit -> "goes on if that is over within " + DurationText.of(limit) + "; else ")
+                        .map(limit -> "keeps running if the outage ends within " + DurationText.of(limit)
+                                + ". Otherwise it is ")
                         .orElse("")
                 + stopped;
     }
 
     /** The longest time until the next copy starts, in words. */
     protected final String takeover(Mishap mishap) {
-        return guarantee.bounds().takeoverAfter(mishap).map(Explanation::atMost).orElse("not bounded");
+        return guarantee.bounds().takeoverAfter(mishap).map(Explanation::atMost).orElse("no time limit");
     }
 
     /** The case of a node that is stopped cleanly. */
     protected final Case cleanStop(String what, String next) {
-        return new Case("cleanStop", what, "told to stop; killed after " + atMost(stop.grace), next, Mishap.CLEAN_STOP);
+        return new Case(
+                "cleanStop",
+                what,
+                "told to stop, and killed if it still runs after " + atMost(stop.grace),
+                next,
+                Mishap.CLEAN_STOP);
     }
 
     /** The case of a process that is killed. */
     protected final Case crash(String next) {
-        return new Case("crash", "Its process is killed", "killed by the guard", next, Mishap.CRASH);
+        return new Case("crash", "The node's process is killed", "killed by the guard at once", next, Mishap.CRASH);
     }
 
     /** The case of a frozen process, under a lease. */
     protected final Case hang(String next) {
         return new Case(
                 "hang",
-                "Its process or machine is frozen",
-                "killed by the guard at the end of the lease, or when the machine resumes",
+                "The node's process or machine is frozen",
+                "killed by the guard at the end of the lease, or when the machine wakes up",
                 next,
                 Mishap.HANG);
     }
@@ -119,9 +125,9 @@ public class Explanation {
     protected final Case frozenWithoutLease() {
         return new Case(
                 "hang",
-                "Its process is frozen",
-                "goes on, and holds the key",
-                "never, until it resumes or is killed",
+                "The node's process is frozen",
+                "keeps running, and keeps the key",
+                "none, unless somebody kills the frozen process",
                 Mishap.HANG);
     }
 
@@ -135,14 +141,14 @@ public class Explanation {
         return "";
     }
 
-    /** A remark that follows "One copy of the command while all is well". */
+    /** A remark that follows "Normally, one copy of the command runs". */
     public String afterOneCopy() {
         return guarantee.lease().isEmpty()
                 ? ""
-                : ", none while " + server() + " is out of reach" + (takesKeysBack ? " for long" : "");
+                : ". It stops " + (takesKeysBack ? "during a long outage of " : "during any outage of ") + server();
     }
 
-    /** A remark that follows the worst overlap. */
+    /** A remark that ends the sentence on whether two copies can run at once, and for how long. */
     public String afterOverlap() {
         return "";
     }
@@ -150,9 +156,8 @@ public class Explanation {
     /** The mishaps that this lock service can have. */
     public List<Case> cases() {
         List<Case> cases = new ArrayList<>();
-        cases.add(cleanStop("It is stopped", takeover(Mishap.CLEAN_STOP) + " after it has ended"));
-        String certified =
-                stop.listens ? "at once when that is dead (a few round trips), if it listens too; else " : "";
+        cases.add(cleanStop("The node is shut down", takeover(Mishap.CLEAN_STOP) + " after the old copy has ended"));
+        String certified = stop.listens ? "at once if the next node has --listen too, and otherwise " : "";
         cases.add(crash(certified + takeover(Mishap.CRASH)));
         if (guarantee.lease().isEmpty()) {
             cases.add(frozenWithoutLease());
@@ -160,18 +165,23 @@ public class Explanation {
         }
         String onLoss = stop.killedOnLoss
                 ? "killed before the lease ends"
-                : "told to stop, killed after "
-                        + atMost(stop.graceOnLoss(guarantee.lease().orElseThrow())) + ", dead before the lease ends";
+                : "told to stop, and killed after "
+                        + atMost(stop.graceOnLoss(guarantee.lease().orElseThrow()))
+                        + ", so it is gone before the lease ends";
         cases.add(hang(takeover(Mishap.HANG)));
         cases.add(new Case(
-                "partition", "It is cut off from " + server(), onLoss, takeover(Mishap.PARTITION), Mishap.PARTITION));
+                "partition",
+                "The node is cut off from " + server(),
+                onLoss,
+                takeover(Mishap.PARTITION),
+                Mishap.PARTITION));
         if (guarantee.bounds().takeoverAfter(Mishap.RESTART).isPresent()) {
             cases.add(new Case(
                     "restart",
                     Character.toUpperCase(server().charAt(0)) + server().substring(1)
                             + " restarts, or another server takes its place",
                     inOutage(onLoss),
-                    takeover(Mishap.RESTART) + " after it can be reached again",
+                    takeover(Mishap.RESTART) + " after it is reachable again",
                     Mishap.RESTART));
         }
         return cases;
@@ -187,8 +197,8 @@ public class Explanation {
         return guarantee.lease().isEmpty()
                 ? List.of(COMMAND_DIES)
                 : List.of(
-                        "Clock rates within 10 % of each other.",
-                        "No pause that the machine's own clocks do not see.", COMMAND_DIES);
+                        "The clocks of all nodes must run at the same speed, within 10 %.",
+                        "If a virtual machine is paused, its clock must show the pause.", COMMAND_DIES);
     }
 
     /** Says why another node might not take over within {@code limit}, and what to change. Empty if the limit is always met. */
@@ -196,12 +206,11 @@ public class Explanation {
         Optional<Duration> silent = guarantee.bounds().takeoverAfter(Mishap.HANG);
         if (silent.isEmpty()) {
             return Optional.of(
-                    "here nobody takes over from a process that is frozen, however long. Leave it out, or keep"
-                            + " the key in a database.");
+                    "With this lock service, no node ever takes over from a frozen process. Leave the option out, or keep the key in a database.");
         }
         return silent.filter(worst -> worst.compareTo(limit) > 0)
-                .map(worst -> atMost(worst) + " until a silent node is given up ≤ " + atMost(limit)
-                        + " does not hold. Allow more time, or give a shorter --lease.");
+                .map(worst -> "A takeover can take " + atMost(worst) + ", but you allow " + atMost(limit)
+                        + ". Allow more time, or set a shorter --lease.");
     }
 
     /** Further fields of the explanation in JSON. */

@@ -146,7 +146,7 @@ public final class Lifelines {
             return Optional.of(new Problem(
                     "NOT_LISTENING",
                     String.valueOf(e.getMessage()),
-                    "Other nodes will settle if this process is killed. Set listen to an address of this machine"
+                    "Other nodes can't take over at once if this process is killed. Set listen to an address of this machine"
                             + " and a free port, such as 10.0.0.5:7000."));
         }
     }
@@ -228,7 +228,8 @@ public final class Lifelines {
         if (!listen.isOn() && !hinted.getAndSet(true)) {
             ADVICE.log(
                     Level.INFO,
-                    "node " + node + ": no earlier holder has reported that it stopped, which delays a start. With"
+                    "node " + node
+                            + ": a start is delayed, because the previous holder has not confirmed that it stopped. With"
                             + " listen=auto on all nodes, a killed process is replaced at once (Spring Boot:"
                             + " highlander.listen=auto, command line: --listen auto).");
         }

@@ -140,7 +140,7 @@ public final class LockServices {
         String module = moduleOf(scheme);
         if (scheme.equals("file:")
                 || context.classLoader().getResource("dev/highlander/" + module + "/package-info.class") != null) {
-            return "Its classes are there, so " + MERGE;
+            return "Its classes are on the class path, so " + MERGE;
         }
         return module == null
                 ? "Add the jar of that lock service"

@@ -63,7 +63,10 @@ public abstract class ServiceHold implements Hold {
         try {
             telling.run();
         } catch (Throwable t) {
-            LOG.log(Level.ERROR, "A claimant of the key " + key + " failed. The lock service goes on.", t);
+            LOG.log(
+                    Level.ERROR,
+                    "A callback for the key " + key + " threw an exception. The lock service keeps running.",
+                    t);
         }
     }
 
@@ -85,7 +88,7 @@ public abstract class ServiceHold implements Hold {
     public final long token() {
         long known = token;
         if (known == UNKNOWN) {
-            throw new IllegalStateException("The token of " + key + " is not known before the hold is startable.");
+            throw new IllegalStateException("The token of " + key + " is not known until the holder may start.");
         }
         return known;
     }

@@ -67,7 +67,7 @@ public final class ServiceUrl {
                 "listen")) {
             if (settings.url().contains("?" + name + "=") || settings.url().contains("&" + name + "=")) {
                 context.warn("The parameter " + name + " has no effect in this URL, which is for the database's driver."
-                        + " Give it beside the URL: in LockSettings, as a property of Spring Boot, or as --" + name
+                        + " Set it outside the URL: in LockSettings, as a property of Spring Boot, or as --" + name
                         + ".");
             }
         }
@@ -89,7 +89,7 @@ public final class ServiceUrl {
         String earlier = values.put(name, value);
         if (earlier != null && !earlier.equals(value)) {
             throw new IllegalArgumentException("The setting " + name + " has two values, "
-                    + (inUrl.contains(name) ? "both in the URL" : "one in the URL and one beside it")
+                    + (inUrl.contains(name) ? "both in the URL" : "one in the URL and one as a separate setting")
                     + ". Give it once.");
         }
         inUrl.add(name);
@@ -115,7 +115,8 @@ public final class ServiceUrl {
         try {
             return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException quotesTheText) {
-            throw new IllegalArgumentException("The URL has a % that begins no escape. Write a percent sign as %25.");
+            throw new IllegalArgumentException(
+                    "The URL has a % that is not a valid escape. Write a percent sign as %25.");
         }
     }
 

@@ -74,7 +74,7 @@ public final class Visitors {
 
     static UnsupportedOperationException noMessages() {
         return new UnsupportedOperationException(
-                "This lock service carries no messages, so other nodes can't be asked. Stop or start the node instead, or use another lock service.");
+                "This lock service carries no messages, so it can't send requests to nodes. Stop or start the node instead, or use another lock service.");
     }
 
     /**

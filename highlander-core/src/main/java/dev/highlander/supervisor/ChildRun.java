@@ -200,8 +200,8 @@ public final class ChildRun {
     private void logEnding(@Nullable Throwable why) {
         LOG.log(
                 Level.WARNING,
-                "The child " + spec.id() + " is ending by itself, but part of it still runs. It is not started again"
-                        + " before that has ended.",
+                "The child " + spec.id()
+                        + " is ending, but part of it still runs. It is not restarted until that part has ended.",
                 why);
     }
 

@@ -173,13 +173,13 @@ public final class ChildSpec {
     public ChildSpec expectProgress(Duration atMost) {
         Objects.requireNonNull(atMost, "atMost");
         if (atMost.compareTo(Duration.ofMillis(100)) < 0 || atMost.compareTo(Duration.ofDays(1)) > 0) {
-            throw new IllegalArgumentException(
-                    "A silence of " + DurationText.of(atMost) + " is out of range. Use 100 milliseconds to a day.");
+            throw new IllegalArgumentException("A progress timeout of " + DurationText.of(atMost)
+                    + " is out of range. Use 100 milliseconds to a day.");
         }
         if (!settings.start.isHandedTerm()) {
             throw new IllegalArgumentException(
-                    "The child " + settings.id + " can't report progress, since it is not handed a term."
-                            + " Make it with task, child or tree of a Highlander, and have it call Term.progress().");
+                    "The child " + settings.id
+                            + " can't report progress, because it gets no Term. Create it with Highlander's task, child or tree, and have it call Term.progress().");
         }
         return with(changed -> changed.progress = atMost);
     }

@@ -24,7 +24,9 @@ final class OpenSupervisors {
                 try {
                     Runtime.getRuntime().addShutdownHook(HOOK);
                 } catch (IllegalStateException e) {
-                    LOG.log(Level.DEBUG, "Started while the JVM shuts down, so not closed by its hook.");
+                    LOG.log(
+                            Level.DEBUG,
+                            "This supervisor was started during the shutdown of the JVM, so the shutdown hook will not close it.");
                 }
             }
         }
@@ -58,7 +60,7 @@ final class OpenSupervisors {
                 runner.stop(StopReason.SHUTDOWN, Long.MAX_VALUE);
                 runner.awaitOver();
             } catch (RuntimeException e) {
-                LOG.log(Level.ERROR, "Something is left open while the JVM shuts down: " + e.getMessage());
+                LOG.log(Level.ERROR, "Closing has failed during the shutdown of the JVM: " + e.getMessage());
             }
         }
     }

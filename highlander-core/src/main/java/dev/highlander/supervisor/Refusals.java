@@ -36,7 +36,7 @@ record Refusals(String supervisor) {
     }
 
     RuntimeException calledOff(ChildState child) {
-        String what = "The start of child " + child.traits.id() + " was called off: it was terminated.";
+        String what = "The start of child " + child.traits.id() + " was cancelled, because the child was terminated.";
         return new StartFailedException(what, null);
     }
 

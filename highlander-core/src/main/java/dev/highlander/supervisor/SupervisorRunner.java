@@ -97,9 +97,9 @@ final class SupervisorRunner implements Child {
     /** Refuses a call from a child that is being started. Children start one at a time, so the caller would wait for itself. */
     private void refuseWhoIsBeingStarted() {
         if (isStartedBy(Thread.currentThread())) {
-            throw new IllegalStateException("Supervisor " + spec.name()
-                    + " was asked for a start by a child that it is just starting, which would wait for itself. Ask when that"
-                    + " start is over, or from another thread.");
+            throw new IllegalStateException(
+                    "Supervisor " + spec.name()
+                            + " would deadlock, because a child that it is still starting has asked it for another start. Make that call after the start, or from another thread.");
         }
     }
 
@@ -111,7 +111,7 @@ final class SupervisorRunner implements Child {
     CompletableFuture<Void> call(LongFunction<Event> event) {
         if (decisions.isCurrent()) {
             throw new IllegalStateException("Supervisor " + spec.name()
-                    + " was called from its own thread, where it would wait for itself. Call it from another.");
+                    + " was called from its own thread, where it would wait for itself. Call it from another thread.");
         }
         long number = numbers.getAndIncrement();
         CompletableFuture<Void> answer = new CompletableFuture<>();

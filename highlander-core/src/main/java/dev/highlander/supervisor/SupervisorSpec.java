@@ -87,8 +87,9 @@ public final class SupervisorSpec {
     public SupervisorSpec maxRestarts(int most, Duration within) {
         Objects.requireNonNull(within, "within");
         if (most < 0 || within.isNegative() || within.isZero() || within.compareTo(LONGEST) > 0) {
-            throw new IllegalArgumentException(most + " restarts in " + DurationText.of(within)
-                    + " are out of range. Use zero or more, in more than zero and at" + " most a day.");
+            throw new IllegalArgumentException(
+                    most + " restarts in " + DurationText.of(within)
+                            + " are out of range. The number must not be negative, and the time must be positive and at most a day.");
         }
         return with(changed -> {
             changed.maxRestarts = most;
@@ -191,8 +192,8 @@ public final class SupervisorSpec {
     private static void refuseSignificantAlways(ChildSpec child) {
         if (child.isSignificant() && child.restart() == Restart.ALWAYS) {
             throw new IllegalArgumentException(
-                    "The child " + child.id() + " is significant but always restarted, so its"
-                            + " end could never count. Restart it on failure or never.");
+                    "The child " + child.id()
+                            + " is significant but always restarted, so its end could never shut the supervisor down. Set its restart to ON_FAILURE or NEVER.");
         }
     }
 

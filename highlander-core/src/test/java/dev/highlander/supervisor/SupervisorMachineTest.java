@@ -420,8 +420,9 @@ class SupervisorMachineTest {
             SupervisorBench bench = three(ONE_FOR_ONE).up();
             bench.add(child("d"));
             assertThat(bench.terminate("d"))
-                    .isEqualTo("StartFailedException: The start of child d was called off: it was terminated.,"
-                            + " stop d by 5.0");
+                    .isEqualTo(
+                            "StartFailedException: The start of child d was cancelled, because the child was terminated.,"
+                                    + " stop d by 5.0");
             assertThat(bench.failsToStart("d")).isEqualTo("d stopped with an error, done, forget d");
         }
 

@@ -284,7 +284,8 @@ class SupervisorTest {
             assertThatExceptionOfType(StartFailedException.class)
                     .isThrownBy(() -> oneForOne(service("a", () -> null)).start())
                     .withMessageContainingAll("Child a", "supervisor supervisor")
-                    .withStackTraceContaining("The factory returned null. Return what is to be closed later.");
+                    .withStackTraceContaining(
+                            "The factory returned null. Return the object that Highlander should close when the service stops.");
         }
 
         @Test

@@ -87,16 +87,20 @@ public final class HighlanderMetrics implements SingletonListener, AutoCloseable
         this.ofNode = new Meters(registry, tags);
         ofNode.flag(
                 "highlander.ready",
-                "Whether the lock service grants claims of this node",
+                "Whether this node can get keys from the lock service",
                 () -> locks.condition().phase() == Condition.Phase.READY);
-        this.checks = ofNode.timer("highlander.check", "From the sending of a check to its confirmation");
+        this.checks = ofNode.timer("highlander.check", "The time that the lock service takes to confirm a heartbeat");
         this.used = DistributionSummary.builder("highlander.lease.used")
-                .description("The part of the lease that was gone when a check renewed it; at 0.6 the child is stopped")
+                .description(
+                        "The fraction of the lease that had passed when a heartbeat renewed it; at 0.6 the singleton is stopped")
                 .tags(tags)
                 .register(registry);
         Optional<Lease> lease = locks.guarantee().lease();
         double nanos = lease.orElse(Lease.DEFAULT).nanos();
-        lease.ifPresent(any -> ofNode.millis("highlander.lease", "For how long a check is trusted", () -> nanos / 1e6));
+        lease.ifPresent(any -> ofNode.millis(
+                "highlander.lease",
+                "The lease: how long this node may work without an answer from the lock service",
+                () -> nanos / 1e6));
         this.problems = new ProblemGauges(new Meters(registry, tags), locks);
         this.subscription = locks.listenToChecks(check -> checked(check, nanos));
     }

@@ -25,12 +25,12 @@ final class JobMeters {
         this.status = () -> singleton.job(name);
         millis(
                 "last.success",
-                "When the latest successful run ended, since 1970",
+                "When the latest successful run ended, as a Unix time",
                 job -> sinceEpoch(job.lastSuccess()));
-        millis("next.tick", "When the next tick is due, since 1970", job -> sinceEpoch(job.next()));
+        millis("next.tick", "When the next tick is due, as a Unix time", job -> sinceEpoch(job.next()));
         millis(
                 "unsuccessful",
-                "The age of the earliest tick since the last success",
+                "How long the job has been due without a successful run",
                 job -> Duration.between(job.unsuccessfulSince().orElseGet(time::instant), time.instant())
                         .toMillis());
         flag(
@@ -43,7 +43,7 @@ final class JobMeters {
                 JobStatus::overdue);
         flag(
                 "running",
-                "Whether a run goes on, on any node",
+                "Whether the job is running on any node",
                 job -> job.running().isPresent());
         flag(
                 "problem",
@@ -52,7 +52,7 @@ final class JobMeters {
         for (Outcome outcome : EnumSet.complementOf(EnumSet.of(Outcome.RUNNING))) {
             ToDoubleFunction<JobStatus> count = job -> job.counts().getOrDefault(outcome, 0L);
             var ticks = FunctionCounter.builder("highlander.job.ticks", this, of -> of.read(count))
-                    .description("The ticks and retries that this node has accounted for")
+                    .description("The number of ticks and retries whose outcome this node has recorded")
                     .tags(meters.tags().and("outcome", Transitions.word(outcome)));
             meters.passing().add(ticks.register(meters.registry()));
         }

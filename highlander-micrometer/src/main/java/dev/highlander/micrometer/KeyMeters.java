@@ -40,24 +40,24 @@ final class KeyMeters {
         this.meters = meters;
         meters.flag("highlander.held", "Whether this node holds the key", any(KeyMeters::holds));
         for (State state : EnumSet.complementOf(EnumSet.of(State.CLOSED))) {
-            String description = "Whether this is the state of the singleton on this node";
+            String description = "1 for the current state of the singleton on this node, and 0 for all other states";
             meters.and("state", Transitions.word(state))
                     .flag("highlander.state", description, any(each -> each.state() == state));
         }
         meters.flag(
                 "highlander.interrupted",
-                "Whether the child goes on during an outage of the lock service",
+                "Whether the singleton is running through an outage of the lock service",
                 any(Singleton::isHoldInterrupted));
         for (ReservationStatus.Kind kind : EnumSet.complementOf(EnumSet.of(ReservationStatus.Kind.NONE))) {
             meters.and("state", Transitions.word(kind))
                     .flag(
                             "highlander.reservation",
-                            "Whether this is the state of the reservation on this node",
+                            "1 for the current state of the key's reservation on this node, and 0 for all other states",
                             any(each -> NodeHealth.reservationOf(each) == kind));
         }
         meters.millis(
                 "highlander.reservation.wait",
-                "How long this node still waits for a reserved run whose node stays silent",
+                "The remaining wait for a key that a run on an unreachable node has reserved",
                 this::remainingWaitMillis);
         meters.flag("highlander.paused", "Whether the key is paused", obeys(Kind.KEY));
         meters.flag("highlander.drained", "Whether this node is drained, unless the key is paused", obeys(Kind.NODE));
@@ -65,8 +65,10 @@ final class KeyMeters {
                 "highlander.label.problem",
                 "Whether the label of this pod can't be set or removed",
                 any(each -> each.labelProblem().isPresent()));
-        settle = meters.timer("highlander.settle", "From a grant of the key to the start that it allowed");
-        takeover = meters.timer("highlander.takeover", "From a grant of the key until the child ran here");
+        settle =
+                meters.timer("highlander.settle", "The time from getting the key until this node was allowed to start");
+        takeover = meters.timer(
+                "highlander.takeover", "The time from getting the key until the singleton ran on this node");
         new Transitions(meters).show();
     }
 

@@ -24,11 +24,12 @@ record Transitions(Meters meters) {
 
     private Counter counter(State to, Reason reason) {
         Meters tagged = meters.and("to", word(to)).and("reason", word(reason));
-        return tagged.counter("highlander.transitions", "Steps from one state to another");
+        return tagged.counter("highlander.transitions", "The number of changes of state");
     }
 
     private Counter conflicts() {
-        return meters.counter("highlander.conflicts", "Another node held the key as well, and won");
+        return meters.counter(
+                "highlander.conflicts", "How often this node gave up the key because another node held it too");
     }
 
     static String word(Enum<?> constant) {

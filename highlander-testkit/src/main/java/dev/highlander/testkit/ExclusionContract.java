@@ -199,19 +199,21 @@ abstract class ExclusionContract extends MessagesContract {
         Bounds bounds = guarantee.bounds();
 
         if (guarantee.neverTwo()) {
-            assertThat(bounds.overlap()).as("overlap where there are never two").contains(Duration.ZERO);
+            assertThat(bounds.overlap())
+                    .as("the overlap of a service that promises never two copies")
+                    .contains(Duration.ZERO);
         }
         guarantee.lease().ifPresent(lease -> {
             for (Mishap mishap : List.of(Mishap.HANG, Mishap.PARTITION)) {
                 bounds.takeoverAfter(mishap)
                         .ifPresent(most -> assertThat(most)
-                                .as("the most after %s: the holder is trusted for a lease", mishap)
+                                .as("the longest takeover after %s, which must allow for the holder's lease", mishap)
                                 .isGreaterThan(lease.length()));
             }
         });
         if (guarantee.lease().isEmpty()) {
             assertThat(bounds.takeoverAfter(Mishap.HANG))
-                    .as("the most after HANG, where nothing expires")
+                    .as("the longest takeover after HANG, for a service without a lease")
                     .isEmpty();
         }
     }

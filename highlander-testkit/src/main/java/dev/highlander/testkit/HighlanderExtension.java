@@ -109,7 +109,7 @@ public final class HighlanderExtension
         @CheckReturnValue
         public Builder patience(Duration real) {
             if (real.isNegative() || real.isZero()) {
-                throw new IllegalArgumentException("A patience of " + real
+                throw new IllegalArgumentException("A timeout of " + real
                         + " would fail every test. Give a positive time; five seconds suit most.");
             }
             return new Builder(lease, automatic, real);

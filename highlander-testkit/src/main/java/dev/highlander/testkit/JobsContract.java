@@ -235,7 +235,9 @@ abstract class JobsContract extends ContractBase {
                 Ability.PREVIOUS_TOKENS,
                 terms.stream().anyMatch(hold -> hold.previousToken().isPresent()),
                 "this service knows no previous tokens");
-        assertThat(isEverKnown).as("some hold names the term just before").isTrue();
+        assertThat(isEverKnown)
+                .as("at least one hold reports the token of the previous term")
+                .isTrue();
     }
 
     /** Whether the service leaves terms that {@linkplain Hold#NOT_STARTED never started} out of previous tokens. False by default. */
@@ -256,7 +258,7 @@ abstract class JobsContract extends ContractBase {
         }
 
         assertThat(isLeftOut)
-                .as("some hold names the term before the unused one")
+                .as("at least one hold reports the token from before the term that never started")
                 .isTrue();
     }
 

@@ -318,7 +318,7 @@ public abstract class LocksContract extends ExclusionContract {
     @ResourceLock(AUTHORITY)
     void an_outage_is_a_condition_and_throws_nowhere_and_claims_outlast_it() throws Exception {
         Outage outage = outage().orElse(null);
-        Assumptions.assumeTrue(outage != null, "this service's authority can't be put out of reach");
+        Assumptions.assumeTrue(outage != null, "this test can't make the service's server unreachable");
         Locks locks = open("a");
         awaitReady(locks);
         BlockingQueue<Condition> heard = new LinkedBlockingQueue<>();

@@ -143,8 +143,8 @@ public final class ManualTime implements Time, AutoCloseable {
             Todo next = take();
             for (int done = 0; next != null; done++) {
                 if (done == CIRCLES) {
-                    throw new AssertionError("After " + CIRCLES + " pieces of work, all at " + nanos()
-                            + " ns, there is still more: something goes in circles.");
+                    throw new AssertionError("After " + CIRCLES + " tasks at the same time, " + nanos()
+                            + " ns, more are still due. Some task keeps rescheduling itself.");
                 }
                 run(next);
                 next = take();
@@ -199,7 +199,7 @@ public final class ManualTime implements Time, AutoCloseable {
             failure = null;
         }
         if (thrown != null) {
-            throw new AssertionError("Work on an agenda has thrown.", thrown);
+            throw new AssertionError("A scheduled task threw an exception.", thrown);
         }
     }
 
@@ -218,7 +218,7 @@ public final class ManualTime implements Time, AutoCloseable {
             synchronized (this) {
                 if (work.isEmpty()) {
                     if (System.nanoTime() > end) {
-                        throw new AssertionError("What was waited for did not come within " + PATIENCE + ".");
+                        throw new AssertionError("The awaited condition was not met within " + PATIENCE + ".");
                     }
                     await();
                 }

@@ -89,9 +89,9 @@ final class OneNode {
             }
         }
         for (Thread thread : alive()) {
-            AssertionError leak = new AssertionError("The thread " + thread.getName()
-                    + ", which a child has started, still runs after the test. Its stack is below: end it when the child"
-                    + " is stopped.");
+            AssertionError leak = new AssertionError(
+                    "The thread " + thread.getName()
+                            + ", which a singleton has started, still runs after the test. Its stack is below: end it when the singleton is stopped.");
             leak.setStackTrace(thread.getStackTrace());
             failures.add(leak);
         }
@@ -156,7 +156,7 @@ final class OneNode {
 
         void collect(List<Throwable> failures, Duration patience) {
             if (!awaitEnd(patience)) {
-                failures.add(new AssertionError("The singleton " + singleton.key() + " could not be closed: its child "
+                failures.add(new AssertionError("The singleton " + singleton.key() + " could not be closed: its task "
                         + singleton.whichChildren().get(0).id() + " has not ended."));
                 return;
             }

@@ -398,7 +398,7 @@ class LocalLocksTest {
         Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rwxrwxrwx"));
 
         assertRefused("link", "symbolic link");
-        assertRefused("file", "no directory");
+        assertRefused("file", "not a directory");
         assertRefused("open", "others may write there (rwxrwxrwx)");
     }
 
@@ -417,7 +417,7 @@ class LocalLocksTest {
         Path file = Files.createFile(directory.resolve("file"));
         assertThatThrownBy(() -> LocalLocks.open(file))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining(file + ": there is something else than a directory in its place")
+                .hasMessageContaining(file + ": that path exists, but is not a directory")
                 .hasMessageContaining("Give a directory");
 
         assumeFalse(OS.WINDOWS.isCurrentOs(), "Windows has no Unix permissions.");

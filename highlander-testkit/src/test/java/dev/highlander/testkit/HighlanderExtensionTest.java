@@ -241,7 +241,7 @@ class HighlanderExtensionTest {
     void settings_that_make_no_sense_are_refused_by_name() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> HighlanderExtension.builder().patience(Duration.ZERO))
-                .withMessageContaining("patience of PT0S");
+                .withMessageContaining("timeout of PT0S");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> HighlanderExtension.builder().lease(Duration.ofMillis(1)))
                 .withMessageContaining("lease of 1 ms");
@@ -260,7 +260,7 @@ class HighlanderExtensionTest {
                                     test("leaves"),
                                     finishedWithFailure(
                                             instanceOf(AssertionError.class),
-                                            message(text -> text.contains("The child child of singleton child")
+                                            message(text -> text.contains("The singleton child")
                                                     && text.contains("has ignored its kill")))));
         } finally {
             Deaf.release.countDown();

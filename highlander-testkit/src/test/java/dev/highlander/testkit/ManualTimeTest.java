@@ -125,7 +125,7 @@ class ManualTimeTest {
 
         assertThatThrownBy(time::runUntilIdle)
                 .isInstanceOf(AssertionError.class)
-                .hasMessageContaining("in circles");
+                .hasMessageContaining("keeps rescheduling itself");
     }
 
     /** As a child does that takes its time. */

@@ -257,7 +257,7 @@ public final class Agent {
         } catch (StuckChildException e) {
             // The narrator has reported this. The command got SIGKILL, and ends when the kernel lets it.
         } catch (Exception e) {
-            throw new IllegalStateException("Singletons throw nothing else when they close.", e);
+            throw new IllegalStateException("Closing a singleton threw an unexpected exception.", e);
         }
     }
 

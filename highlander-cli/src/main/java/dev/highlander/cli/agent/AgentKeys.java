@@ -137,8 +137,7 @@ final class AgentKeys {
             if (!hasStopped) {
                 parts.narrator()
                         .say("the earlier agents " + String.join(", ", agents)
-                                + " can't be asked whether they still run,"
-                                + " so the status may go on naming them. If they are gone for good, use "
+                                + " can't be reached, so the status may keep listing them. If they are gone for good, use "
                                 + Sentences.command("forget --node " + Sentences.word(agents.get(0)))
                                 + Sentences.likewise(agents) + " "
                                 + e);

@@ -46,7 +46,9 @@ final class AgentPage implements StatusServer.Page {
                 "Lines of output that were left out of the log",
                 parts.log()::dropped);
         metrics.counter(
-                "highlander.agent.failed.pings", "Pings that did not reach their monitor", parts.failedPings()::get);
+                "highlander.agent.failed.pings",
+                "Pings that could not be delivered to the monitoring URL",
+                parts.failedPings()::get);
     }
 
     @Override

@@ -155,7 +155,7 @@ public final class AgentProcess {
             return true;
         } catch (RuntimeException | Error bug) {
             System.getLogger("dev.highlander.cli")
-                    .log(Level.ERROR, "The job file was applied in part, because of a bug.", bug);
+                    .log(Level.ERROR, "Only part of the job file was applied, because of a bug.", bug);
             return false;
         }
     }
@@ -166,7 +166,7 @@ public final class AgentProcess {
         try {
             outputs.write(outputs.directory().resolve("last-reload"), line.getBytes(StandardCharsets.US_ASCII));
         } catch (LocksUnavailableException e) {
-            parts.narrator().say("systemctl reload can't learn whether a reload was refused. " + e.getMessage());
+            parts.narrator().say("systemctl reload will not report an invalid job file. " + e.getMessage());
         }
     }
 

@@ -141,7 +141,7 @@ public final class Host {
         try {
             job.outlast().ifPresent(time -> Reservation.checkSetting(time, Optional.of(lease)));
         } catch (IllegalArgumentException e) {
-            throw new UnfitException("its outlast is below the lease", String.valueOf(e.getMessage()));
+            throw new UnfitException("its setting outlast is shorter than the lease", String.valueOf(e.getMessage()));
         }
         Account user = job.user().isEmpty() ? own : account(job.user().get());
         checkTexts(job, user);
@@ -190,10 +190,10 @@ public final class Host {
         Charset charset = WRITES_UTF_8 ? StandardCharsets.UTF_8 : StandardCharsets.US_ASCII;
         if (!texts.stream().allMatch(charset.newEncoder()::canEncode)) {
             throw new UnfitException(
-                    "a character can't be passed on",
+                    "it has a character that can't be passed to its command",
                     "Its name, a command or a path has a character that Java would replace. "
                             + (WRITES_UTF_8
-                                    ? "Correct the escape that gives only half of a character."
+                                    ? "Correct the Unicode escape, which is half of a surrogate pair."
                                     : "Install the locale C.UTF-8, and start the agent with LC_ALL=C.UTF-8."));
         }
     }
@@ -235,7 +235,7 @@ public final class Host {
                         "The user " + PrintableText.of(user) + " does not exist here. Create it, or name another."));
         if (!own.isRoot() && !found.uid().equals(own.uid())) {
             throw new UnfitException(
-                    "the agent can't become its user",
+                    "the agent can't switch to its user",
                     "The agent runs as " + own.name() + ", so it can't become " + found.name()
                             + ". Run the agent as that user or as root, or leave user out.");
         }

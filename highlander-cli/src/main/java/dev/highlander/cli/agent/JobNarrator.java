@@ -38,7 +38,7 @@ record JobNarrator(Narrator narrator, String program, boolean isDaemon) implemen
     private void ofDaemon(Transition change, Map<String, Object> details) {
         String end = RunNarrator.end(program, change);
         if (change.to() == State.RUNNING) {
-            narrator.mention("running " + program + " (term " + change.token().orElse(0) + ")", details);
+            narrator.mention("running " + program + " (token " + change.token().orElse(0) + ")", details);
         } else if (change.to() == State.STOPPING) {
             narrator.mention("stopping " + program, details);
         } else if (!end.isEmpty()) {
@@ -46,8 +46,8 @@ record JobNarrator(Narrator narrator, String program, boolean isDaemon) implemen
                     change.reason() == Reason.COMPLETED ? "WARN" : "ERROR",
                     end
                             + (change.to() == State.CLOSED
-                                    ? ", and not wanted here again"
-                                    : ", and wanted again after a pause"),
+                                    ? ", and will not be restarted here"
+                                    : ", and will be restarted after a delay"),
                     details);
         }
     }

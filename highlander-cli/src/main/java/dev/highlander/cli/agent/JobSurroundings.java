@@ -114,7 +114,7 @@ record JobSurroundings(
                 command.getInputStream().close();
                 return lasting;
             } catch (IOException e) {
-                narrator.say("background work can't write to the output of this run: " + e.getMessage());
+                narrator.say("the output of this run's background processes can't be captured: " + e.getMessage());
             }
         }
         return command.getInputStream();

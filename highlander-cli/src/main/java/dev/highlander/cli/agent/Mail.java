@@ -66,8 +66,8 @@ public record Mail(String subject, String facts) {
         return switch (suspicion.kind()) {
             case HANGS -> new Mail(key + " on " + node + ": hangs", """
                     The run that began at %1$s has not ended, and no later tick can begin until it does.
-                    This mail is repeated on each day on which the run costs a tick.
-                    If it rightly takes this long, give the job a time-limit. Otherwise read its output, and end it:
+                    This mail is repeated on each day on which the job skips a run because of it.
+                    If this duration is normal, give the job a time-limit. Otherwise read its output, and end it:
 
                       highlander logs %2$s
                       highlander stop %2$s""".formatted(since, Sentences.word(key)));

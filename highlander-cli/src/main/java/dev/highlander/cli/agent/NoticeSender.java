@@ -99,7 +99,7 @@ final class NoticeSender {
     void send(Channel channel, Start start) {
         try {
             if (!offer(channel, start)) {
-                failed(channel, "Too many earlier ones are still waiting.");
+                failed(channel, "Too many earlier notices are still waiting.");
             }
         } catch (OutOfMemoryError e) {
             failed(channel, "No thread is available.");

@@ -47,7 +47,7 @@ final class Pings {
 
     private synchronized void queue(String suffix) {
         if (waiting >= 4) {
-            failures.accept("a ping is left out, since " + monitor.getHost() + " has not answered the earlier ones");
+            failures.accept("a ping is skipped, because " + monitor.getHost() + " has not answered the earlier ones");
             return;
         }
         waiting++;

@@ -113,7 +113,8 @@ final class Publisher {
                 () -> tryToStoreKeys(why -> {
                     if (keys.hasStore()) {
                         parts.narrator()
-                                .say("this stop can't be stored, so highlander status may take it for a crash. " + why);
+                                .say("this shutdown can't be recorded, so highlander status may report it as a crash. "
+                                        + why);
                     }
                 }),
                 work);
@@ -126,7 +127,7 @@ final class Publisher {
                     keys.store();
                 }
             } else {
-                whenFailed.accept("The lock service is not reached.");
+                whenFailed.accept("The lock service is unreachable.");
             }
         } catch (RuntimeException e) {
             whenFailed.accept(String.valueOf(e.getMessage()));

@@ -61,8 +61,8 @@ public final class AgentGuards {
                     "The agent can't put its jobs into namespaces. Give --guard-by auto, cgroup or portable.");
         }
         if (listen.isOn()) {
-            narrator.say("the setting listen is ignored, because the agent has no certificates of death."
-                    + " After a crash, the next holder waits for the settle.");
+            narrator.say(
+                    "the setting listen is ignored, because the agent does not support fast takeover. After a crash, the next holder waits as usual.");
         }
         warnings = narrator::say;
         environment = variables;
@@ -76,7 +76,8 @@ public final class AgentGuards {
         } catch (IOException e) {
             throw new FailedException(
                     ExitStatus.SYSTEM,
-                    "The agent has no guard here, since " + e.getMessage() + ". It needs Linux, sh, grep and sleep.");
+                    "The agent can't start its guard process, because " + e.getMessage()
+                            + ". It needs Linux, sh, grep and sleep.");
         }
         kind.remark().ifPresent(narrator::say);
     }
@@ -105,7 +106,7 @@ public final class AgentGuards {
             share = guard.share();
         }
         if (share == null) {
-            throw new IOException("its guard has ended at once");
+            throw new IOException("its guard process exited right after its start");
         }
         return share;
     }

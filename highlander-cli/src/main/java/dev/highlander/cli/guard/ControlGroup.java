@@ -94,7 +94,7 @@ record ControlGroup(Path home, Path directory) implements Enclosure {
                     ProcessHandle.of(Long.parseLong(pid)).ifPresent(members::add);
                 }
             } catch (NoSuchFileException e) {
-                LOG.log(Level.DEBUG, "A control group has gone meanwhile.", e);
+                LOG.log(Level.DEBUG, "A control group was removed while it was being read.", e);
             }
         }
         members.remove(ProcessHandle.current());
@@ -145,7 +145,7 @@ record ControlGroup(Path home, Path directory) implements Enclosure {
         try {
             write(directory.resolve("cgroup.kill"), "1");
         } catch (NoSuchFileException e) {
-            LOG.log(Level.DEBUG, "The control group has gone.", e);
+            LOG.log(Level.DEBUG, "The control group no longer exists.", e);
         } catch (IOException e) {
             LOG.log(Level.WARNING, "The control group " + directory + " can't be killed.", e);
         }

@@ -43,7 +43,7 @@ record ControlGroups(Path home) implements Enclosures {
         Path group = Path.of(lines("cgroup").stream()
                 .filter(line -> line.startsWith("0::"))
                 .findFirst()
-                .orElseThrow(() -> new IOException("this system has no control groups of version 2"))
+                .orElseThrow(() -> new IOException("this system has no cgroup v2"))
                 .substring(3));
         for (String mount : lines("mountinfo")) {
             List<String> fields = List.of(mount.split(" ", -1));
@@ -97,6 +97,6 @@ record ControlGroups(Path home) implements Enclosures {
 
     @Override
     public String toString() {
-        return "cgroup: a control group of their own in " + home;
+        return "cgroup: each command has its own control group in " + home;
     }
 }

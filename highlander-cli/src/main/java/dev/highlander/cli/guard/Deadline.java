@@ -72,7 +72,10 @@ final class Deadline {
         try {
             return hasPassed(nowCentis());
         } catch (IOException e) {
-            LOG.log(Level.WARNING, "The uptime can't be read; the guard has to kill in time.", e);
+            LOG.log(
+                    Level.WARNING,
+                    "The system's uptime can't be read, so only the guard process enforces the end of the lease.",
+                    e);
             return false;
         }
     }

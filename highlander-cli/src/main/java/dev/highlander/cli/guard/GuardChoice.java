@@ -34,12 +34,9 @@ enum GuardChoice {
 
     /** Describes what happens to the command when a machine resumes after a freeze longer than the lease. */
     String afterFreeze() {
-        String all = "its guard kills all of its processes at once";
-        String first = "its guard kills it at once, and then finds and kills the processes that it has started";
         return switch (this) {
-            case CGROUP, NAMESPACE -> all;
-            case PORTABLE -> first;
-            case AUTO -> all + " if they are in a control group; else " + first;
+            case CGROUP, NAMESPACE -> "kills all its processes at once";
+            case PORTABLE, AUTO -> "kills it at once, followed by the processes that it has started";
         };
     }
 

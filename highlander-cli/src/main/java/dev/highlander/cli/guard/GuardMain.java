@@ -83,7 +83,7 @@ public final class GuardMain {
     private Lifeline listen(String order) throws IOException {
         String[] words = order == null ? new String[0] : order.split(" ", -1);
         if (words.length != 3 || !words[0].equals("listen")) {
-            throw new IOException("it was not told where to listen");
+            throw new IOException("it has no address to listen on");
         }
         ListenAddress address = ListenAddress.parse(words[1]);
         RunId run = RunId.parse(words[2]);

@@ -88,7 +88,7 @@ public final class GuardOptions implements Settings.Aware {
             throw FailedException.usage(settings.shown("listen") + " has no meaning with " + where.shown() + ": "
                     + (where.isLocal()
                             ? "nodes on other machines don't share its lock files"
-                            : "no other node asks there")
+                            : "this lock service does not support fast takeover")
                     + ". Leave it out.");
         }
         return Listen.OFF;

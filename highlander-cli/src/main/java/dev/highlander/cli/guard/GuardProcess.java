@@ -104,7 +104,7 @@ final class GuardProcess {
                 }
             }
         } catch (IOException e) {
-            LOG.log(Level.DEBUG, "The guard can't be heard any more.", e);
+            LOG.log(Level.DEBUG, "The guard process no longer answers.", e);
         } finally {
             heard.complete(null);
         }
@@ -125,7 +125,7 @@ final class GuardProcess {
                 orders.write((lines + "\n").getBytes(StandardCharsets.UTF_8));
                 orders.flush();
             } catch (IOException e) {
-                LOG.log(Level.DEBUG, "The guard is gone.", e);
+                LOG.log(Level.DEBUG, "The guard process has ended.", e);
             }
         }
     }
@@ -137,7 +137,7 @@ final class GuardProcess {
         try {
             orders.close();
         } catch (IOException e) {
-            LOG.log(Level.DEBUG, "The guard is gone.", e);
+            LOG.log(Level.DEBUG, "The guard process has ended.", e);
         }
         process.waitFor();
     }
@@ -145,7 +145,7 @@ final class GuardProcess {
     /** Kills the guard unless it ends soon. On a busy machine, its last order may wait behind many outdated deadlines. */
     void awaitEnd() {
         if (!Program.endsWithin(process, END_SECONDS)) {
-            LOG.log(Level.DEBUG, "The guard was killed, because it was behind with its orders.");
+            LOG.log(Level.DEBUG, "The guard process was killed, because it no longer read its commands.");
         }
     }
 

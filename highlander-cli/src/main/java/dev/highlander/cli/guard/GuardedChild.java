@@ -254,7 +254,7 @@ final class GuardedChild implements Child, SignalForwarder.Target {
             LockSupport.parkNanos(patienceNanos / 4);
             if (!gone.isDone()) {
                 news.accept(tree.name()
-                        + " goes on after the interrupt. It is sent TERM soon; a second interrupt kills it");
+                        + " still runs after the interrupt. It will get SIGTERM soon; a second interrupt kills it");
             }
             LockSupport.parkNanos(patienceNanos - patienceNanos / 4);
             if (!gone.isDone()) {

@@ -155,10 +155,13 @@ public final class GuardedCommand implements TermStart {
         news.accept(
                 switch (how) {
                     case Guard.EXPIRED ->
-                        "the guard has killed " + program + " at the end of its lease, since this process was late";
+                        "the guard has killed " + program
+                                + " at the end of its lease, because highlander was frozen or too slow to renew it";
                     case Guard.EVICTED ->
                         program + " did not end within the time that is left when a key is lost: killing it";
-                    default -> "the guard of " + program + " was killed; stopping " + program + " until it has another";
+                    default ->
+                        "the guard of " + program + " was killed; stopping " + program
+                                + " until a new guard is running";
                 });
         if (!stopping) {
             Highlander.find(task.key).ifPresent(run -> run.stepDown(Duration.ZERO));
@@ -222,7 +225,7 @@ public final class GuardedCommand implements TermStart {
                 if (!told) {
                     told = true;
                     news.accept(
-                            "an earlier holder of this key left processes behind, and no guard to kill them; killing"
+                            "an earlier holder of this key left processes behind that its guard did not kill; killing"
                                     + " them before " + task.launch.program() + " starts");
                 }
                 enclosures.forEach(Enclosure::kill);

@@ -82,7 +82,7 @@ public final class Guards implements Listen.Guard, GuardSupply {
             enclosures = cookie -> Enclosure.NONE;
             next = Guard.NOBODY;
         } catch (InterruptedException e) {
-            throw new IllegalStateException("Nobody interrupts this thread.", e);
+            throw new IllegalStateException("This thread was interrupted unexpectedly.", e);
         } finally {
             started.complete(null);
         }
@@ -91,7 +91,7 @@ public final class Guards implements Listen.Guard, GuardSupply {
     private void warnOfLoopback(Narrator narrator) {
         ListenAddress at = address;
         if (at != null && at.isLoopback()) {
-            narrator.say("only nodes on this machine can ask at "
+            narrator.say("only nodes on this machine can reach "
                     + (listen.address().isPresent() ? at : at.address().getHostAddress()) + ", a loopback address");
         }
     }
@@ -112,7 +112,7 @@ public final class Guards implements Listen.Guard, GuardSupply {
                 throw new IllegalStateException(listenFailure);
             }
             if (narrator == null || hasUnannouncedTerm) {
-                throw new IllegalStateException("The guard of this command was started without listening.");
+                throw new IllegalStateException("The guard process was started without --listen.");
             }
             try {
                 if (next != null) {
@@ -124,7 +124,7 @@ public final class Guards implements Listen.Guard, GuardSupply {
                 listenFailure = noGuard(where, e);
                 throw new IllegalStateException(listenFailure, e);
             } catch (InterruptedException e) {
-                throw new IllegalStateException("The start of a guard that listens was interrupted.", e);
+                throw new IllegalStateException("The start of the guard process for --listen was interrupted.", e);
             }
             address = where;
         }
@@ -133,7 +133,7 @@ public final class Guards implements Listen.Guard, GuardSupply {
 
     private static String noGuard(Object where, IOException why) {
         String text = String.valueOf(why.getMessage());
-        return "There is no guard that listens at " + where + ", since " + Character.toLowerCase(text.charAt(0))
+        return "The guard process can't listen at " + where + ", since " + Character.toLowerCase(text.charAt(0))
                 + text.substring(1) + (text.endsWith(".") ? "" : ".");
     }
 
@@ -161,7 +161,7 @@ public final class Guards implements Listen.Guard, GuardSupply {
         } else {
             startListening(at);
         }
-        LOG.log(Level.INFO, "The guard finds processes by {0}.", found);
+        LOG.log(Level.INFO, "The guard tracks the processes of commands with this method: {0}.", found);
     }
 
     @Override
@@ -212,7 +212,7 @@ public final class Guards implements Listen.Guard, GuardSupply {
                     }
                     return;
                 } catch (IOException e) {
-                    LOG.log(Level.WARNING, "No guard can listen at " + where + "; trying again.", e);
+                    LOG.log(Level.WARNING, "The guard process can't listen at " + where + "; trying again.", e);
                     TimeUnit.SECONDS.sleep(1);
                 }
             }

@@ -89,7 +89,7 @@ final class NestedEnclosures {
                 starts.lockInterruptibly();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new InterruptedIOException("its start was called off");
+                throw new InterruptedIOException("its start was cancelled");
             }
             try {
                 return command.command(words).start();

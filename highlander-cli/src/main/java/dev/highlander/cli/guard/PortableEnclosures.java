@@ -124,8 +124,7 @@ final class PortableEnclosures implements Enclosures {
         return !Files.isReadable(LIMITS) || Files.isReadable(LIMITS_OF_FIRST) || keepsUser()
                 ? Optional.empty()
                 : Optional.of(
-                        "/proc hides the processes of other users here. If the command starts one, by sudo say, the"
-                                + " key is released while it runs");
+                        "/proc hides the processes of other users here. If the command starts such a process, for example with sudo, the key may be released while it still runs");
     }
 
     private static boolean keepsUser() {
@@ -143,8 +142,10 @@ final class PortableEnclosures implements Enclosures {
 
     @Override
     public String toString() {
-        return "portable: processes are known by their environment, "
-                + (mark.isEmpty() ? "and their parents, since prlimit can't mark them" : "a mark, and their parents");
+        return "portable: processes are identified by their environment, "
+                + (mark.isEmpty()
+                        ? "and their parents, since prlimit can't mark them"
+                        : "a marker in their limits, and their parents");
     }
 
     /** The processes that carry {@code mark}. */

@@ -39,7 +39,7 @@ record ConfigFile(Path path, Properties values, String source) {
         } catch (IllegalArgumentException e) {
             throw file.unusable("it has a \\u that is not followed by four hexadecimal digits; write \\\\ for a \\");
         } catch (IOException e) {
-            throw new UncheckedIOException("A text can't be read from memory.", e);
+            throw new UncheckedIOException("Reading a string in memory failed unexpectedly.", e);
         }
         file.values.replaceAll((name, value) -> value.toString().strip()); // "relay " would be another key
         file.refuseUnknown(known);
@@ -91,7 +91,7 @@ record ConfigFile(Path path, Properties values, String source) {
                         + " has the unknown name " + PrintableText.of(name) + "."
                         + SpellingSuggestion.of(name.startsWith("--") ? name.substring(2) : name, known)
                                 .map(near -> " Did you mean " + near + "?")
-                                .orElse(" Its names are those of the long options, without the dashes."));
+                                .orElse(" Use the names of the long options, without the leading dashes."));
             }
         }
     }

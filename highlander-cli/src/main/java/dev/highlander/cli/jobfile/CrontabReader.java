@@ -160,7 +160,7 @@ final class CrontabReader {
         if (hasUsers && !isUser(word)) {
             remarks.add(
                     line,
-                    "The word after the schedule is taken for a user, because another line has root there. If it is a"
+                    "The word after the schedule is read as a user name, because another line has root there. If it is a"
                             + " program, import again with --crontab-format user.");
         } else if (!hasUsers
                 && USER_NAME.matcher(word).matches()
@@ -169,7 +169,7 @@ final class CrontabReader {
                                 .isEmpty())) {
             remarks.add(
                     line,
-                    "The word after the schedule is taken for a program, but may be a user. If the file has a column of"
+                    "The word after the schedule is read as a program, but may be a user. If the file has a column of"
                             + " users, import again with --crontab-format system.");
         }
     }
@@ -196,14 +196,14 @@ final class CrontabReader {
                     line,
                     name + " reaches only the commands. "
                             + (name.equals("RANDOM_DELAY")
-                                    ? "Jobs start at their ticks, so change the minutes to spread them."
+                                    ? "Jobs start without a random delay, so change the minutes to spread them."
                                     : "The agent's mail comes from the job's user, as plain text."));
         } else if (OF_RUN.contains(name)) {
             remarks.add(line, name + " is left out of the jobs' environment, because it is an option of highlander.");
         } else if (name.equals("CRON_TZ")) {
             remarks.add(
                     line,
-                    "CRON_TZ becomes the zone of the next jobs. Debian's cron ignores it, so correct zone if the lines ran there.");
+                    "CRON_TZ becomes the zone of the next jobs. Debian's cron ignores CRON_TZ, so if this crontab ran on Debian, correct the setting zone.");
         }
     }
 
@@ -228,7 +228,7 @@ final class CrontabReader {
         String to = mailTo.orElseGet(() -> reachesOwner ? recipients(job.line, owner) : "");
         if (!job.isScheduled()) {
             if (!to.isEmpty()) {
-                said.add("A daemon sends no mail. Use on-change to hear of its end.");
+                said.add("A daemon sends no mail. Use on-change to be notified when it ends.");
             }
         } else if (!to.isEmpty()) {
             job.set(Setting.MAIL_TO, to);
@@ -277,7 +277,7 @@ final class CrontabReader {
                     && !text.contains("--single-transaction")
                     && !text.contains("--skip-lock-tables")) {
                 said.add(
-                        "This dump locks its tables. If the keys are in that database, add --single-transaction, or a long dump stops all jobs, and itself.");
+                        "This dump locks its tables. If Highlander uses that database, add --single-transaction. Otherwise a long dump stops all jobs, including this one.");
             }
             if (text.contains("\\\\")) {
                 said.add(
@@ -329,10 +329,11 @@ final class CrontabReader {
         Optional<String> rewritten = LeadingTest.rewritten(script)
                 .filter(any -> BOURNE_SHELL.matcher(shell()).matches());
         if (rewritten.isPresent()) {
-            said.add("The test becomes an if, so that the job succeeds when it has nothing to do.");
+            said.add(
+                    "The line's test && is rewritten as an if statement, so that the job succeeds when it has nothing to do.");
         } else if (LeadingTest.isSuspected(script)) {
             said.add(
-                    "A line like test && work fails whenever there is no work. If this one does, write: if test; then work; fi");
+                    "A line like test && work counts as failed whenever the test is false. To avoid that, write: if test; then work; fi");
         }
         return rewritten.orElse(script);
     }
@@ -367,12 +368,13 @@ final class CrontabReader {
     private String command(ImportedJob job, CronLine line, List<String> said) {
         Optional<Unwrapped> unwrapped = Unwrapped.of(line.script(), variables);
         if (unwrapped.isEmpty() && Unwrapped.wrappers(line.script()) > 0) {
-            throw new IllegalArgumentException("Its highlander run is nested, or has a key or an option that the import"
-                    + " can't read. Write the job by hand, with the same key.");
+            throw new IllegalArgumentException(
+                    "The line calls highlander run inside another command, or with a key or an option that the import"
+                            + " can't read. Write the job by hand, with the same key.");
         }
         if (unwrapped.isEmpty() && line.isAtReboot()) {
             throw new IllegalArgumentException(
-                    "@reboot runs on every machine, and a job on one. Leave it to cron, or add a"
+                    "@reboot runs on every machine, but a job runs on only one. Leave it to cron, or add a"
                             + " job with restart: always if it is a daemon that must run once.");
         }
         Map<String, String> options = unwrapped.map(Unwrapped::options).orElse(Map.of());
@@ -387,8 +389,7 @@ final class CrontabReader {
         job.hasGivenKey = unwrapped.isPresent();
         if (!line.input().isEmpty()) {
             said.add(
-                    "Cron ends the command at the first %, and makes the rest its input. The job does the same, so check"
-                            + " it if you meant \\%.");
+                    "Cron ends the command at the first %, and makes the rest its input. The job does the same. For a literal percent sign, write \\%.");
         }
         setScript(job, line.withInput(script));
         if (isDaemon) {
@@ -400,7 +401,7 @@ final class CrontabReader {
         } else {
             String schedule = line.scheduleWithValidSteps();
             if (!schedule.equals(line.schedule())) {
-                said.add("A step is longer than its field, so cron runs the line at " + schedule
+                said.add("A step such as */90 exceeds the range of its field, so cron runs the line at " + schedule
                         + ", and so does the job. For a rate, replace schedule with a key such as every: 90m.");
             }
             job.settings.put(Setting.SCHEDULE.name, Yaml.quoted(schedule));
@@ -425,7 +426,10 @@ final class CrontabReader {
         });
         StringBuilder remark = new StringBuilder("highlander run is removed, and its key is kept.");
         dropped.forEach((why, names) -> remark.append(why + String.join(", ", names) + "."));
-        said.add(remark + (wrapper.isWhole() ? "" : " The words before it now run under the key too, so check them."));
+        said.add(remark
+                + (wrapper.isWhole()
+                        ? ""
+                        : " The part of the line before it now also runs on only one node, so check it."));
     }
 
     private static boolean isUser(String name) {

@@ -99,7 +99,7 @@ final class EarlierNames {
         if (isGuess && !line.hasGivenKey) {
             remarks.add(
                     line.line,
-                    "The line is taken for the earlier job " + line.key
+                    "The line is matched to the earlier job " + line.key
                             + ", whose command differs. Rename it if it is a new job.");
         }
     }

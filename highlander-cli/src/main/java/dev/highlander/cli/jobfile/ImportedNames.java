@@ -38,8 +38,7 @@ final class ImportedNames {
         if (given.earlier().isEmpty()) {
             remarks.add(
                     Errors.WHOLE_FILE,
-                    "If an agent already runs this crontab, import with --names-from and its job file, or lines may run"
-                            + " twice or apart.");
+                    "If an agent already runs this crontab, import with --names-from and its job file, or jobs may run twice or on different machines.");
         }
         return shared;
     }

@@ -120,16 +120,16 @@ final class JobEntry {
         if (own.has(Setting.EVERY) && own.has(Setting.SCHEDULE)) {
             refuse(Setting.EVERY, "and schedule both say when the job runs. Keep one of them.");
         } else if (own.has(Setting.EVERY) && own.get(Setting.ZONE).isPresent()) {
-            refuse(Setting.ZONE, "has no meaning with every, which ignores the time of day. Remove it.");
+            refuse(Setting.ZONE, "has no effect with the setting every, which ignores the time of day. Remove it.");
         }
         for (Setting<?> setting : Setting.BY_NAME.values()) {
             if (own.get(setting).isPresent() && !setting.appliesTo(isScheduled)) {
                 refuse(
                         setting,
                         isScheduled
-                                ? "is for daemons, and this job has a schedule. Remove it"
+                                ? "applies only to daemons, but this job has a schedule. Remove it"
                                         + (setting == Setting.RESTART ? ", or use retries." : ".")
-                                : "is for scheduled commands, and this job is a daemon. Add a schedule, or remove it.");
+                                : "applies only to scheduled commands, but this job is a daemon. Add a schedule, or remove it.");
             }
         }
     }

@@ -19,7 +19,7 @@ final class JobFileReader {
     private static final String JOBS = "jobs";
     private static final String DEFAULTS = "defaults";
     private static final String FORM =
-            "Write jobs:, below it the key of each job and a colon, and below that its command.";
+            "Begin with jobs:, then indent each job's name with a colon, and indent its command: below that.";
 
     private final boolean asRoot;
     private final Errors errors;
@@ -108,7 +108,7 @@ final class JobFileReader {
                 errors.add(
                         namesake.line(),
                         "The job " + Section.shown(namesake)
-                                + " has the same name as a same-machine, and each needs a key of its own. Rename one of them.");
+                                + " has the same name as a same-machine group, but their keys must differ. Rename one of them.");
             }
             if (!first.preferredNodes().equals(job.preferredNodes())
                     || !first.avoidedNodes().equals(job.avoidedNodes())) {
@@ -155,8 +155,9 @@ final class JobFileReader {
             errors.add(
                     name.line(),
                     Setting.BY_NAME.containsKey(name.name())
-                            ? name.name() + " stands where the key of a job belongs. Indent it below its job."
-                            : "The job " + Section.shown(name) + " has no keys. Write command: or shell: below it,"
+                            ? name.name()
+                                    + " is a setting, but is indented like the name of a job. Indent it below its job."
+                            : "The job " + Section.shown(name) + " has no settings. Write command: or shell: below it,"
                                     + " indented, with a space after the colon.");
             return;
         }
@@ -185,9 +186,7 @@ final class JobFileReader {
         try {
             Key key = Key.parse(name.text());
             if (isScheduled && !(key instanceof Key.Named)) {
-                errors.add(
-                        name.line(),
-                        "The key of a scheduled command is also its name, so it can't be a number. Use a text.");
+                errors.add(name.line(), "The name of a scheduled job can't be a numeric key. Use a text name.");
             }
             Yaml.Text earlier = keys.putIfAbsent(look(key), name);
             if (earlier != null) {

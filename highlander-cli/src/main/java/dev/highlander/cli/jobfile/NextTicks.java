@@ -41,7 +41,7 @@ public final class NextTicks {
 
     private static void ticks(Schedule schedule, ZoneId zone, Instant now, StringBuilder text) {
         if (schedule.kind() == Schedule.Kind.RATE) {
-            text.append("  at once if it has never run, and then at this rate\n");
+            text.append("  at once if it has never run, and then at this interval\n");
             return;
         }
         DateTimeFormatter time = TIME.withZone(zone);

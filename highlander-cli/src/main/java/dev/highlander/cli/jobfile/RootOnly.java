@@ -51,7 +51,8 @@ public final class RootOnly {
                 reached = target.isAbsolute() ? root : reached;
             }
         }
-        return problem.map(text -> "could be changed by others, and the agent runs as root: " + text);
+        return problem.map(
+                text -> "could be changed by other users, which is unsafe because the agent runs as root: " + text);
     }
 
     private static Optional<String> problemOf(Path path) throws IOException {

@@ -257,7 +257,7 @@ final class Values {
     static String schedule(String text) {
         if (text.equalsIgnoreCase("@reboot")) {
             throw new IllegalArgumentException(
-                    "@reboot names no time, because a cluster does not boot as a whole. For a daemon, write restart: always instead.");
+                    "@reboot is not supported, because a cluster does not boot as a whole. For a daemon, write restart: always instead.");
         }
         var unused = Schedule.cron(text);
         return text.toLowerCase(Locale.ROOT);
@@ -332,7 +332,7 @@ final class Values {
         }
         if (url.getRawUserInfo() != null) {
             throw new IllegalArgumentException(
-                    "The URL has a user or a password, which would not be sent. Use a URL with a token in its path.");
+                    "The URL has a user or a password, which would not be sent. Use a URL with the secret in its path.");
         }
         return url;
     }

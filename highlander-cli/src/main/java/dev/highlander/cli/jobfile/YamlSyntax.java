@@ -124,7 +124,7 @@ final class YamlSyntax {
                 throw noBreakSpace(near);
             }
             if (line(near).startsWith("```")) {
-                throw new Refusal(near, "The line is a fence of Markdown. Remove the lines with ```.");
+                throw new Refusal(near, "The line is a Markdown code fence. Remove the lines with ```.");
             }
             if (NO_SPACE.matcher(line(near)).lookingAt()) {
                 throw new Refusal(near, "The key has no colon and space after it. Write KEY: VALUE.");
@@ -208,7 +208,7 @@ final class YamlSyntax {
         }
         if (close >= 0 || "*@`%!,".indexOf(first) >= 0 || (value.length() > 2 && "&|>".indexOf(first) >= 0)) {
             return Optional.of(
-                    "begins with " + (isShown ? String.valueOf(first) : "a sign that has a meaning in YAML"));
+                    "begins with " + (isShown ? String.valueOf(first) : "a character that is special in YAML"));
         }
         return value.contains(": ") || value.endsWith(":")
                 ? Optional.of("has a colon at the end of a word")

@@ -171,7 +171,8 @@ final class YamlTree {
         for (Yaml other : merged) {
             if (!(other instanceof Yaml.Pairs mapping)) {
                 throw new Refusal(
-                        other.line(), "<< can only merge a mapping. Write <<: *NAME, with the anchor of one.");
+                        other.line(),
+                        "<< can only merge a mapping. Write <<: *NAME, where NAME is the anchor of a mapping.");
             }
             List<Yaml.Pair> missing = mapping.pairs().stream()
                     .filter(pair -> !present.contains(pair.key().text()))

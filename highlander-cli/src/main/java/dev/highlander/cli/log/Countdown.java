@@ -16,7 +16,7 @@ public record Countdown(long from, Duration length) {
     String left(long now) {
         long nanos = length.toNanos() - (now - from);
         return nanos <= 0
-                ? "settling: starting with the next check of the key"
+                ? "settling: starting as soon as the lock service confirms the key"
                 : "settling, since " + WHY + ": starting in " + (nanos + 999_999_999L) / 1_000_000_000L + " s";
     }
 

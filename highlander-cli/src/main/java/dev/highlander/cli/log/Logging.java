@@ -41,7 +41,8 @@ public final class Logging {
             paramLabel = "FORMAT",
             order = 91,
             converter = LogFormat.Converter.class,
-            description = "How to write on standard error: text, or json for one object a line. Default: text.")
+            description =
+                    "The format of the log on standard error: text, or json for one object per line. Default: text.")
     private LogFormat format = LogFormat.TEXT;
 
     public LogFormat format() {

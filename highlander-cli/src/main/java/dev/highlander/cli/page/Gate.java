@@ -29,7 +29,7 @@ record Gate(Set<String> hosts, Optional<String> token) {
         if (!ALWAYS_OURS.matcher(nameOf(host)).matches() && !hosts.contains(nameOf(host))) {
             return Optional.of(Reply.error(
                     403,
-                    "The page does not answer under the name " + PrintableText.of(nameOf(host))
+                    "The page is not served under the host name " + PrintableText.of(nameOf(host))
                             + ". If that name is yours, give it to --allow-host."));
         }
         // Browsers send the first header only to HTTPS and to this machine. A proxy may have changed the host.
@@ -52,14 +52,14 @@ record Gate(Set<String> hosts, Optional<String> token) {
         Optional<String> given = request.header(TOKEN_HEADER);
         if (given.isEmpty()) {
             return Optional.of(Reply.error(
-                    403, "The header " + TOKEN_HEADER + " is missing. Send the token of --token-file in it."));
+                    403, "The header " + TOKEN_HEADER + " is missing. Send the password from --token-file in it."));
         }
         boolean isRight = token.filter(own -> MessageDigest.isEqual(
                         given.get().getBytes(StandardCharsets.UTF_8), own.getBytes(StandardCharsets.UTF_8)))
                 .isPresent();
         return isRight
                 ? Optional.empty()
-                : Optional.of(Reply.error(403, "The token is wrong. It is in the file of --token-file."));
+                : Optional.of(Reply.error(403, "The password is wrong. It is in the file that --token-file names."));
     }
 
     static String nameOf(String hostAndPort) {

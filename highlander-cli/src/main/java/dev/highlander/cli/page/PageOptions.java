@@ -40,7 +40,7 @@ public final class PageOptions implements Settings.Aware {
             names = "--control",
             order = 53,
             description =
-                    "Let those who have the token start and stop runs, acknowledge failures, pause, resume and move keys, and drain and undrain nodes"
+                    "Let users who have the password start and stop runs, acknowledge failures, pause, resume and move keys, and drain and undrain nodes"
                             + " on the page. Default: the page is read-only.")
     private boolean control;
 
@@ -63,7 +63,7 @@ public final class PageOptions implements Settings.Aware {
         for (String option : List.of("token-file", "control", "allow-host")) {
             if (settings.origin(option) == Settings.Origin.COMMAND_LINE) {
                 throw FailedException.usage(
-                        "--" + option + " is about the page, but --http is not given. Give both or neither.");
+                        "--" + option + " applies to the page, which needs --http. Give both or neither.");
             }
         }
     }
@@ -72,7 +72,7 @@ public final class PageOptions implements Settings.Aware {
     public Access access() {
         if (control && tokenFile == null) {
             throw FailedException.usage(
-                    settings.shown("control") + " needs a token. Give a file to --token-file; " + MAKE_ONE);
+                    settings.shown("control") + " needs a password. Give a file to --token-file; " + MAKE_ONE);
         }
         return new Access(new Gate(hosts(), Optional.ofNullable(tokenFile).map(this::token)));
     }
@@ -127,7 +127,7 @@ public final class PageOptions implements Settings.Aware {
         public StatusServer.Routes routes(Page page, StatusServer server) {
             if (gate.token().isPresent() && !server.isLoopback()) {
                 settings.warn("The page at " + server.address()
-                        + " has no TLS, so the network can read its token. Put it behind a"
+                        + " has no TLS, so others on the network can read its password. Put it behind a"
                         + " proxy with HTTPS, or reach it through a tunnel.");
             }
             return new PageRoutes(page, gate);

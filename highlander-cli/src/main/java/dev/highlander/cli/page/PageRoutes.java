@@ -99,7 +99,8 @@ final class PageRoutes implements StatusServer.Routes {
         } catch (RejectedExecutionException e) {
             return completedFuture(Reply.error(
                     429,
-                    MOST_AT_ONCE + " requests are under way, so nothing was changed. Ask again when one has ended."));
+                    MOST_AT_ONCE
+                            + " requests are already in progress, so this one was rejected. Try again in a moment."));
         }
     }
 
@@ -122,7 +123,7 @@ final class PageRoutes implements StatusServer.Routes {
         }
         return Reply.error(
                 400,
-                "The body must be a JSON object with the texts action, name, and perhaps to or job. It needs a Content-Length of at most "
+                "The body must be a JSON object with the string fields action and name, and optionally to or job. It needs a Content-Length of at most "
                         + IncomingRequest.LONGEST_BODY + ".");
     }
 }

@@ -40,8 +40,8 @@ final class ClusterOptions {
             names = "--dns",
             paramLabel = "NAME",
             order = 17,
-            description = "In a cluster, instead of --peers: a name whose addresses are those of the nodes, such as"
-                    + " that of a headless service in Kubernetes. All nodes listen on the port of --bind.")
+            description =
+                    "In a cluster, instead of --peers: a DNS name that resolves to the addresses of all nodes, such as a headless service in Kubernetes. All nodes listen on the port of --bind.")
     private @Nullable String dns;
 
     @Option(
@@ -58,7 +58,7 @@ final class ClusterOptions {
             order = 19,
             description = "In a cluster: how many nodes have to see each other for a command to run: more than half"
                     + " of all, 2 of 3. Each process counts as a node. With a quorum, two copies never run at once."
-                    + " Default: each side of a split runs one.")
+                    + " Default: no quorum, so each side of a network split runs a copy.")
     private @Nullable Integer quorum;
 
     @Option(

@@ -28,7 +28,7 @@ final class DatabaseVariable {
             settings.warn("HIGHLANDER_URL is for Spring Boot, and has no effect here. Set HIGHLANDER_LOCKS too.");
         }
         if (!isSet(environment)) {
-            throw FailedException.usage("Nothing says where keys are kept. Give --locks URL, set " + NAME
+            throw FailedException.usage("No lock service is configured. Give --locks URL, set " + NAME
                     + " in the environment, or give --locks file: for this machine alone." + hintAtOthers(environment));
         }
         return environment.getOrDefault(NAME, "");

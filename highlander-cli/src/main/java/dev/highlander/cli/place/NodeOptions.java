@@ -22,7 +22,7 @@ public final class NodeOptions {
             paramLabel = "TIME",
             order = 21,
             description = {
-                "How long a confirmed check of the key is trusted. Default: 10s.",
+                "How long a node may keep working without an answer from the lock service. A longer lease means slower takeovers. Default: 10s.",
                 "On Postgres without --ledger and in a peer cluster, all nodes need the same lease. After a failure, another node usually"
                         + " starts within about 1.5 leases."
             })
@@ -36,22 +36,22 @@ public final class NodeOptions {
             order = 22,
             converter = LedgerOption.Converter.class,
             preprocessor = LedgerOption.Attached.class,
-            description = "Keep the ledger of the namespace, a table in the database. Without SCHEMA, highlander looks"
-                    + " for the table. Give this option on all nodes, or on none. Default: false.")
+            description =
+                    "On Postgres, record each holder of a key in a table, the ledger. Without SCHEMA, highlander searches for that table. Give this option on all nodes, or on none. Default: false.")
     private LedgerOption ledger = LedgerOption.NONE;
 
     @Option(
             names = "--job-records",
             order = 22,
-            description = "On Postgres, store the records of jobs in spite of a connection limit or a publication."
-                    + " With =false, store none. By default, agents and runs with an option of jobs store them.")
+            description =
+                    "On Postgres, store job records even if the role has a low connection limit or the table would be replicated by a publication. With =false, store none. By default, agents store them, and so does run with --once-per, --if-free or --time-limit.")
     private @Nullable Boolean jobRecords;
 
     @Option(
             names = "--quiet-heartbeats",
             order = 22,
             description =
-                    "On Postgres, send no notification with each check. A takeover after a freeze or a cut then takes"
+                    "On Postgres, send no NOTIFY with each heartbeat. A takeover after a freeze or a network cut then takes"
                             + " about a lease longer. Other nodes need not have this option.")
     private boolean quietHeartbeats;
 
@@ -59,8 +59,7 @@ public final class NodeOptions {
             names = "--synchronous-heartbeats",
             order = 22,
             description =
-                    "On Postgres, let each check wait for the server's synchronous standbys, so that a primary that"
-                            + " is cut off from them keeps no holder. Nothing runs while they are unavailable.")
+                    "On Postgres, let each heartbeat wait for the synchronous standbys. A node then loses its keys if its primary is cut off from them, and nothing runs while they are down.")
     private boolean synchronousHeartbeats;
 
     @Option(

@@ -176,7 +176,7 @@ public final class Place {
             Verdict verdict = Verdict.of(ask(access -> reading(access, false)), Verdict.NONE);
             return jobs.stream().map(verdict::shown).toList();
         } catch (FailedException e) {
-            gaps.accept("It is unknown whether the open runs go on. " + e.getMessage());
+            gaps.accept("It is unknown whether the unfinished runs are still running. " + e.getMessage());
             return jobs;
         }
     }
@@ -219,7 +219,7 @@ public final class Place {
         } catch (UnsupportedOperationException e) {
             throw FailedException.usage(String.valueOf(e.getMessage()));
         } catch (InterruptedException e) {
-            throw new IllegalStateException("Nobody interrupts this thread.", e);
+            throw new IllegalStateException("This thread was interrupted unexpectedly.", e);
         }
     }
 

@@ -49,14 +49,15 @@ public final class PlaceOptions implements Settings.Aware {
     @Option(
             names = "--local",
             order = 11,
-            description = "Short for --locks file:, which keeps keys in lock files: unique on this machine only.")
+            description =
+                    "Short for --locks file:, which uses lock files. They exclude only other processes on this machine.")
     private boolean local;
 
     @Option(
             names = "--directory",
             paramLabel = "DIR",
             order = 12,
-            description = "Where lock files are. Default: a private directory of this user.")
+            description = "The directory of the lock files. Default: a private directory of this user.")
     private @Nullable Path directory;
 
     @Option(
@@ -93,7 +94,7 @@ public final class PlaceOptions implements Settings.Aware {
             names = "--portable",
             order = 12,
             description =
-                    "With SQL tables: accept any database, by counting each connection as a new server. Each failover"
+                    "With SQL tables: accept a database that Highlander does not know, and treat each reconnect as a possible failover. Each failover"
                             + " must then break all connections, or two copies may run.")
     private boolean portable;
 
@@ -203,12 +204,18 @@ public final class PlaceOptions implements Settings.Aware {
      */
     public void refuseLedger(NodeOptions how) {
         if (!is("postgres")) {
-            refuseIf(how.keepsLedger(), "ledger", "the ledger is a table for advisory locks");
-            refuseIf(how.quietHeartbeats(), "quiet-heartbeats", "only advisory locks announce heartbeats");
-            refuseIf(how.synchronousHeartbeats(), "synchronous-heartbeats", "it is a setting of advisory locks");
+            refuseIf(how.keepsLedger(), "ledger", "only Postgres with advisory locks has a ledger");
+            refuseIf(how.quietHeartbeats(), "quiet-heartbeats", "it applies only to Postgres with advisory locks");
+            refuseIf(
+                    how.synchronousHeartbeats(),
+                    "synchronous-heartbeats",
+                    "it applies only to Postgres with advisory locks");
         }
         refuseIf(how.jobRecords().orElse(false) && is("cluster"), "job-records", "a peer cluster stores nothing");
-        refuseIf(how.stopsOnOutage() && !takesKeysBack(), "stop-on-outage", "this lock service takes no key back");
+        refuseIf(
+                how.stopsOnOutage() && !takesKeysBack(),
+                "stop-on-outage",
+                "with this lock service, every outage already stops the command");
     }
 
     private boolean takesKeysBack() {
@@ -339,20 +346,20 @@ public final class PlaceOptions implements Settings.Aware {
     private void refuseUnrelated() {
         if (directory != null && !isLocal() && !settings.outranks(chosen(), "directory")) {
             throw FailedException.usage(settings.shown("directory")
-                    + " says where lock files are. Give --locks file: too, or leave it out.");
+                    + " applies only to lock files. Give --locks file: too, or leave it out.");
         }
         for (String option :
                 is("jdbc") ? List.<String>of() : List.of("jdbc-schema", "drivers", "not-replicated", "portable")) {
             boolean findsLockService = option.equals("drivers") && chosen().equals("locks");
             if (settings.origin(option) == Origin.COMMAND_LINE && !findsLockService) {
-                throw FailedException.usage(
-                        settings.shown(option) + " is about SQL tables. Give their URL in --locks, or leave it out.");
+                throw FailedException.usage(settings.shown(option)
+                        + " applies only to SQL tables. Give their URL in --locks, or leave it out.");
             }
         }
         for (String option : is("cluster") ? List.<String>of() : ClusterOptions.ABOUT_IT) {
             if (settings.origin(option) == Origin.COMMAND_LINE) {
                 throw FailedException.usage(settings.shown(option)
-                        + " is about a peer cluster. Give --locks cluster://NAME too, or leave it out.");
+                        + " applies only to a peer cluster. Give --locks cluster://NAME too, or leave it out.");
             }
         }
     }

@@ -90,7 +90,7 @@ public record ExplainReport(
         return lease == null ? ended : ended.plus(lease);
     }
 
-    /** The inequalities that do not hold, each as a sentence with its remedy. */
+    /** The limits that this configuration can exceed, each as a sentence with its remedy. */
     public List<String> broken(@Nullable Duration takeoverWithin, @Nullable Duration stopWithin) {
         List<String> broken = new ArrayList<>();
         if (takeoverWithin != null) {
@@ -98,19 +98,19 @@ public record ExplainReport(
         }
         Duration lease = lease();
         if (stopWithin != null && longestStop().compareTo(stopWithin) > 0) {
-            broken.add("--stop-within: grace " + atMost(stop.grace)
-                    + (stop.scripts.isZero() ? "" : " + scripts of --on-change " + atMost(stop.scripts))
-                    + (lease == null ? "" : " + lease " + atMost(lease))
-                    + " ≤ " + atMost(stopWithin) + " does not hold, since the left side is "
-                    + atMost(longestStop()) + ". Allow more time for a stop, or give a shorter --grace"
-                    + (lease == null ? "." : " or --lease."));
+            broken.add("--stop-within: A shutdown can take " + atMost(longestStop()) + ", but you allow "
+                    + atMost(stopWithin) + ". Allow more time, or shorten --grace"
+                    + (lease == null ? "" : " or --lease")
+                    + (stop.scripts.isZero()
+                            ? "."
+                            : ". The scripts of --on-change can take " + atMost(stop.scripts) + " of that time."));
         }
         if (found != null && found.roundTrip != null && lease != null) {
             Duration limit = Duration.ofNanos(new Lease(lease).replyLimit());
             if (found.roundTrip.multipliedBy(2).compareTo(limit) > 0) {
-                broken.add("--lease: 2 × round trip " + atMost(found.roundTrip) + " ≤ 0.3 × lease "
-                        + atMost(lease) + " does not hold, so a little load would lose the key. Give a"
-                        + " longer --lease, or bring the node closer to the database.");
+                broken.add("--lease: The lock service took " + atMost(found.roundTrip) + " to answer, and "
+                        + atMost(limit) + " counts as an outage, so a little load would lose the key. Set a"
+                        + " longer --lease, or move the node closer to the lock service.");
             }
         }
         return broken;
@@ -121,95 +121,118 @@ public record ExplainReport(
         Duration length = new Outlast(outlast, guarantee().lease().orElse(Lease.DEFAULT)).length();
         if (length.isZero()) {
             return List.of(
-                    "With --outlast 0, runs reserve nothing, and an outage stops them as above. This node still waits for the reservations of others.");
+                    "With --outlast 0, runs reserve nothing, so an outage stops them like any command.",
+                    "This node still waits for the reservations of other nodes.");
         }
         return List.of(
-                "A run reserves its key, and goes on through an outage of up to " + DurationText.of(length)
-                        + (outlast.isPresent() ? "." : ". --outlast sets another time."),
-                "The price: after a crash, a freeze or a cut during a run, all jobs of the key wait up to "
-                        + DurationText.of(Reservation.waitingTime(length))
-                        + " longer than above, unless fast takeover proves the death. --takeover-within does not count that wait.",
-                "On Linux, a Java application that is restarted on the same machine or in the same pod ends that wait one lease after its start. The restart of an agent does not.",
-                "This needs stored records on Postgres, SQL tables, Kubernetes, MongoDB or "
-                        + (outlast.isPresent() ? "Redis" : "a durable Redis")
-                        + ", and 0.5.0 or newer on all nodes of the namespace.",
-                "While a run goes on without its lock, two copies can run if an older node starts, if the lock service loses the reservation, or if somebody ends it with 'highlander unreserve'.",
-                "For Java jobs, clones of a running machine need different host names, and a job's subprocesses must die with its JVM.");
+                "A job reserves its key while it runs, so the run survives an outage of up to "
+                        + DurationText.of(length) + (outlast.isPresent() ? "." : " (--outlast)."),
+                "In return, if its node is killed, frozen or cut off during a run, the takeover takes up to "
+                        + DurationText.of(Reservation.waitingTime(length)) + " longer.",
+                "That delays all jobs of the key, and --takeover-within does not count it.",
+                "The wait ends early if --listen proves that the process is dead.",
+                "On Linux, it also ends one lease after a Java application (not an agent) restarts on the same machine or pod.",
+                "Reservations need job records on Postgres, SQL tables, Kubernetes, MongoDB or "
+                        + (outlast.isPresent() ? "Redis." : "a durable Redis."),
+                "During a long outage, a second copy can start if a node is older than 0.5.0, if the lock service loses the reservation, or if somebody ends it with 'highlander unreserve'.",
+                "For Java jobs, clones of a running machine need different host names, and subprocesses must die with the JVM.");
+    }
+
+    private List<String> promises() {
+        List<String> lines = new ArrayList<>();
+        lines.add("Normally, one copy of the command runs" + texts.afterOneCopy() + ".");
+        texts.harmlessOutage()
+                .ifPresent(
+                        limit -> lines.add(
+                                "An outage of up to " + DurationText.of(limit)
+                                        + " stops nothing, unless another library shares the key. A scheduled job survives longer ones."));
+        String overlap = guarantee().neverTwo()
+                ? "Two copies never run at once" + (lease() == null ? "" : ", except for a moment after a freeze")
+                : "Two copies can run at once for "
+                        + guarantee()
+                                .bounds()
+                                .overlap()
+                                .map(most -> "up to " + atMost(most))
+                                .orElse("an unlimited time");
+        lines.add(overlap + texts.afterOverlap() + ".");
+        if (lease() != null) {
+            lines.add(
+                    "If a whole machine is frozen for longer than the lease, it wakes up with the old copy still running.");
+            lines.add("The guard, a helper process beside the command, then " + stop.afterFreeze + ".");
+        }
+        lines.add(
+                guarantee().tokensFence()
+                        ? "Each new copy gets a higher HIGHLANDER_TOKEN, so a resource can reject the writes of an old copy."
+                        : "HIGHLANDER_TOKEN can't be used for fencing here, because a new copy may get a lower token than an old one.");
+        return lines;
+    }
+
+    private List<String> failures() {
+        List<String> lines = new ArrayList<>();
+        texts.cases()
+                .forEach(each -> lines.add(
+                        each.what() + ".\n      Old copy: " + each.copy() + ".\n      Takeover: " + each.next() + "."));
+        lines.add("All times are upper limits. Add about " + atMost(START)
+                + " for the command to start, and more on a busy machine.");
+        return lines;
+    }
+
+    private List<String> costs() {
+        List<String> lines = new ArrayList<>(texts.costs());
+        if (stop.listen.isOn()) {
+            lines.add("The guard is a small JVM, which answers other nodes at " + stop.address()
+                    + (stop.isLoopback() ? ". Only nodes on this machine can reach that address." : "."));
+        }
+        lines.add("A shutdown can take " + atMost(longestStop())
+                + " after SIGTERM. Allow that much in terminationGracePeriodSeconds or TimeoutStopSec.");
+        return lines;
+    }
+
+    private List<String> conditions() {
+        List<String> lines = new ArrayList<>(texts.assumptions());
+        if (stop.listen.isOn()) {
+            lines.add("No firewall or proxy may refuse connections to " + stop.address()
+                    + ", because other nodes would take this one for dead.");
+        }
+        return lines;
+    }
+
+    private List<String> findings(Finding finding) {
+        Duration lease = lease();
+        if (finding.roundTrip == null) {
+            return List.of(finding.condition);
+        }
+        return List.of(
+                finding.condition,
+                String.format(Locale.ROOT, "It answered in %.1f ms.", finding.roundTrip.toNanos() / 1e6)
+                        + (lease == null
+                                ? ""
+                                : " A delay of " + atMost(Duration.ofNanos(new Lease(lease).replyLimit()))
+                                        + " would count as an outage."));
+    }
+
+    private static String section(String title, List<String> lines) {
+        return "\n\n" + title + "\n  " + String.join("\n  ", lines);
     }
 
     /** {@code outlast} is the setting of that name. */
     public String text(Optional<Duration> outlast) {
-        List<String> lines = new ArrayList<>();
         Duration lease = lease();
-        lines.add(place + ", namespace " + namespace + ", node " + node);
-        lines.add((lease == null ? "Grace " : "Lease " + atMost(lease) + texts.afterLease() + ", grace ")
-                + atMost(stop.grace) + ".");
-        lines.add("");
-        lines.add("What is guaranteed");
-        lines.add("  One copy of the command while all is well" + texts.afterOneCopy() + ".");
-        texts.harmlessOutage()
-                .ifPresent(limit -> lines.add("  An outage of up to " + DurationText.of(limit)
-                        + " (0.3 leases) stops nothing, unless the key is shared with other"
-                        + " programs. A longer one stops the command, but a job can outlast it: see below."));
-        lines.add("  " + (guarantee().neverTwo() ? "Never two" : "Two copies are possible") + "; worst overlap "
-                + guarantee()
-                        .bounds()
-                        .overlap()
-                        .map(most -> most.isZero() ? "0 s" : atMost(most))
-                        .orElse("without bound")
-                + texts.afterOverlap() + ".");
-        if (lease != null) {
-            lines.add("  A machine that was frozen for longer than the lease resumes with the old command: "
-                    + stop.afterFreeze + ".");
-        }
-        lines.add(
-                guarantee().tokensFence()
-                        ? "  Tokens fence: HIGHLANDER_TOKEN grows with each term, and a resource may refuse a smaller one."
-                        : "  Tokens do not fence: two holders can have tokens in any order.");
-        lines.add("");
-        lines.add(
-                "What happens to the node that runs it, what becomes of its copy, and when the next one starts at most");
-        texts.cases()
-                .forEach(each -> lines.add("  " + each.what() + "\n      its copy: " + each.copy()
-                        + "\n      the next one: " + each.next()));
-        lines.add("  Add about " + atMost(START) + " for the start of the command, and more on a busy machine.");
-        lines.add("");
-        if (texts.harmlessOutage().isPresent()) {
-            lines.add(
-                    "What differs for scheduled jobs of an agent or an application, but not for daemons or 'highlander run'");
-            jobs(outlast).forEach(each -> lines.add("  " + each));
-            lines.add("");
-        }
-        lines.add("What it costs");
-        texts.costs().forEach(each -> lines.add("  " + each));
-        if (stop.listen.isOn()) {
-            lines.add("  A guard that is a small JVM, and answers other nodes at " + stop.address()
-                    + (stop.isLoopback() ? ", a loopback address: only those on this machine." : "."));
-        }
-        lines.add("  Up to " + atMost(longestStop()) + " from SIGTERM until the process has ended: give it that"
-                + " time, in terminationGracePeriodSeconds or TimeoutStopSec.");
-        lines.add("");
-        lines.add("What that rests on");
-        texts.assumptions().forEach(each -> lines.add("  " + each));
-        if (stop.listen.isOn()) {
-            lines.add("  Nobody refuses connections to " + stop.address()
-                    + " on behalf of a guard that lives: no firewall, no service address, no proxy.");
-        }
-        if (found != null) {
-            lines.add("");
-            lines.add("What was found");
-            lines.add("  " + found.condition);
-            if (found.roundTrip != null) {
-                lines.add("  A question was answered after "
-                        + String.format(Locale.ROOT, "%.1f ms", found.roundTrip.toNanos() / 1e6)
-                        + (lease == null
-                                ? "."
-                                : "; one that takes "
-                                        + atMost(Duration.ofNanos(new Lease(lease).replyLimit()))
-                                        + " counts as an outage."));
-            }
-        }
-        return String.join("\n", lines);
+        return place + ", namespace " + namespace + ", node " + node
+                + (lease == null
+                        ? ""
+                        : "\nThe lease is " + atMost(lease) + texts.afterLease()
+                                + ". A node may work that long without an answer from the lock service.")
+                + "\nThe grace is " + atMost(stop.grace) + ". The command has that long to stop before it is killed."
+                + section("What is guaranteed", promises())
+                + section("What happens when the active node stops or fails", failures())
+                + (texts.harmlessOutage().isPresent()
+                        ? section(
+                                "What differs for scheduled jobs (not for daemons or 'highlander run')", jobs(outlast))
+                        : "")
+                + section("What it costs", costs())
+                + section("Conditions", conditions())
+                + (found == null ? "" : section("Connection test", findings(found)));
     }
 
     public String json() {

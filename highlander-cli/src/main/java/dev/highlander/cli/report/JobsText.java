@@ -75,7 +75,7 @@ public final class JobsText {
         List<String> unstored =
                 jobs.stream().filter(job -> !job.stored()).map(JobStatus::label).toList();
         if (!unstored.isEmpty()) {
-            remarks.add("Not stored, so a restart of all nodes can lose a tick: "
+            remarks.add("These jobs have no stored record, so a restart of all nodes can lose a run: "
                     + PrintableText.escaped(Sentences.list(unstored)) + ".");
         }
         remarks.add(0, StatusText.aligned(lines));

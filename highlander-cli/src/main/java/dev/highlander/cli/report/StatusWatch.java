@@ -75,7 +75,8 @@ public final class StatusWatch {
         } catch (FailedException e) {
             String message = String.valueOf(e.getMessage());
             if (form == Form.SCREEN) {
-                out.print(CLEAR + StatusText.table(last) + "\n\n" + now() + "  This is how it was: " + message + "\n");
+                out.print(CLEAR + StatusText.table(last) + "\n\n" + now() + "  The table above is out of date: "
+                        + message + "\n");
             } else if (!message.equals(trouble)) {
                 (form == Form.JSON ? err : out).println(now() + " " + message);
             }
@@ -97,12 +98,12 @@ public final class StatusWatch {
     private List<String> changes(Look look) {
         List<String> lines = new ArrayList<>();
         if (trouble != null) {
-            lines.add("The lock service can be asked again.");
+            lines.add("The lock service is reachable again.");
         }
         without(look.rows(), last.rows()).forEach(row -> lines.add(StatusText.line(row)));
         without(keys(last), keys(look)).forEach(key -> lines.add(key + " is no longer held"));
         without(look.standstills(), last.standstills()).forEach(each -> lines.add(StatusText.sentence(each)));
-        String over = look.gaps().isEmpty() ? "This is over: " : "This is no longer seen: ";
+        String over = look.gaps().isEmpty() ? "This is over: " : "This is no longer reported: ";
         without(last.standstills(), look.standstills()).forEach(each -> lines.add(over + each));
         without(look.concerns(), last.concerns()).forEach(concern -> lines.add(StatusText.line(concern)));
         if (look.verdict() == Verdict.Overall.WELL && last.verdict().compareTo(Verdict.Overall.UNKNOWN) < 0) {

@@ -67,8 +67,8 @@ public final class ChildOptions implements Settings.Aware {
             paramLabel = "WHAT",
             order = 33,
             converter = OfReadyWhen.class,
-            description = "The command is ready when there is line:TEXT on its standard output, when port:[HOST:]PORT"
-                    + " accepts connections, or when command:SCRIPT succeeds. Default: when it runs.")
+            description =
+                    "How to tell that the command is ready: line:TEXT waits for that text on its standard output, port:[HOST:]PORT for a port that accepts connections, and command:SCRIPT for a script that succeeds. Default: it is ready once it runs.")
     private @Nullable ReadyWhen readyWhen;
 
     @Option(
@@ -93,7 +93,7 @@ public final class ChildOptions implements Settings.Aware {
             paramLabel = "SCRIPT",
             order = 38,
             description =
-                    "Run this script with sh -c at each change, for at most 5s. HIGHLANDER_CHANGE is waiting (highlander has"
+                    "Run this script with sh -c at each change of state, for at most 5s. HIGHLANDER_CHANGE is waiting (highlander has"
                             + " started), started (the command is about to count as ready, or has won a conflict after a"
                             + " split) or ended (the key is about to be released). HIGHLANDER_REASON says why the command"
                             + " ended, and HIGHLANDER_STATUS is its exit status. A script that ends with status 75 is"

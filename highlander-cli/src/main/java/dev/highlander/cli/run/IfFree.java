@@ -94,7 +94,7 @@ final class IfFree {
                 TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
             }
         } catch (InterruptedException e) {
-            throw new IllegalStateException("Nobody interrupts this thread.", e);
+            throw new IllegalStateException("This thread was interrupted unexpectedly.", e);
         }
     }
 

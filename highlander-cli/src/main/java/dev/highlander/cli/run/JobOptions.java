@@ -36,10 +36,8 @@ public final class JobOptions {
             paramLabel = "TIME",
             order = 25,
             description = {
-                "Skip the command, with status 0, if a run that began within this time before this one has succeeded on"
-                        + " any node.",
-                "The time may equal the period of the cron line. End with status 75 if the key is paused or this node"
-                        + " drained, or after waiting for twice this time, --time-limit and three leases. Implies --job-records. Not"
+                "Skip the command, with status 0, if it has already succeeded on any node in a run that began less than this time ago.",
+                "You may give the interval of the cron line. Exits with 75 if the key is paused or this node is drained. It also does so if it waits longer than twice this time plus --time-limit plus three leases. Implies --job-records. Not"
                         + " in a peer cluster."
             })
     private @Nullable Duration oncePer;

@@ -51,7 +51,7 @@ final class OutputTap {
                 to.flush();
             }
         } catch (IOException e) {
-            LOG.log(Level.DEBUG, "The output of the command goes nowhere any more.", e);
+            LOG.log(Level.DEBUG, "The output of the command can no longer be forwarded.", e);
         } finally {
             over.complete(null);
         }

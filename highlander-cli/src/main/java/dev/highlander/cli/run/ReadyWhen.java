@@ -42,7 +42,7 @@ sealed interface ReadyWhen {
             case "port" -> port(required(rest, "port:", "a port"));
             default ->
                 throw new IllegalArgumentException("\"" + PrintableText.of(text)
-                        + "\" is not a sign of readiness. Write line:TEXT for a line of standard output with that text,"
+                        + "\" is not a valid readiness check. Write line:TEXT for a line of standard output with that text,"
                         + " port:8080 or port:HOST:8080 for a port that accepts connections, or command:SCRIPT for a"
                         + " shell command that succeeds.");
         };

@@ -60,7 +60,7 @@ public final class RunNarrator implements SingletonListener {
     @Override
     public void changed(Transition transition) {
         String term =
-                transition.token().isPresent() ? " (term " + transition.token().getAsLong() + ")" : "";
+                transition.token().isPresent() ? " (token " + transition.token().getAsLong() + ")" : "";
         tellEnd(transition);
         enter(transition.to(), transition.reason(), term, details(transition));
     }
@@ -70,7 +70,7 @@ public final class RunNarrator implements SingletonListener {
         String end = transition.to() == State.STANDBY ? end(program, transition) : "";
         if (!end.isEmpty()) {
             boolean failed = transition.reason() != Reason.COMPLETED;
-            narrator.tell(failed, end + ", and wanted again after a pause", details(transition));
+            narrator.tell(failed, end + ", and will be restarted after a delay", details(transition));
         }
     }
 

@@ -183,7 +183,7 @@ public final class RunRecorder {
                 try {
                     record(exit, outcome);
                 } catch (InterruptedException e) {
-                    throw new IllegalStateException("Nobody interrupts this thread.", e);
+                    throw new IllegalStateException("This thread was interrupted unexpectedly.", e);
                 } finally {
                     writing.complete(null);
                 }

@@ -39,7 +39,7 @@ public final class ServiceManager {
         this.environment = environment;
         this.narrator = narrator;
         if (!environment.getOrDefault(SOCKETS, "").isBlank()) {
-            narrator.say("the command does not get the sockets of " + SOCKETS
+            narrator.say("the command does not inherit the sockets in " + SOCKETS
                     + ", since it has only the three standard streams. Let it open its own sockets.");
         }
     }
@@ -53,8 +53,8 @@ public final class ServiceManager {
         }
         told = true;
         if (Program.find(TOOL, environment).isEmpty()) {
-            narrator.say("systemd waits for a message that this node is up, and there is no " + TOOL
-                    + " to send it. Install it, or use Type=exec in the unit.");
+            narrator.say("systemd expects a readiness message, but " + TOOL
+                    + " is not installed. Install it, or use Type=exec in the unit.");
             return;
         }
         Time.system().fork("highlander-systemd", this::tell);

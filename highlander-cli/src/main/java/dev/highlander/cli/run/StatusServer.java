@@ -131,7 +131,7 @@ public final class StatusServer {
             return Reply.error(400, "this is not an HTTP request");
         }
         if (!METHODS.contains(request.method())) {
-            return Reply.error(405, "only GET, HEAD and OPTIONS are answered");
+            return Reply.error(405, "only GET, HEAD and OPTIONS are supported");
         }
         Pages present = pages;
         return present == null ? Reply.error(UNAVAILABLE, "starting") : answer(path.get(), present);

@@ -28,7 +28,7 @@ class WaitingRequestsTest extends Agents {
         eventually(() -> assertThat(askHere("resume", "crontab")).doesNotContain("cancels"));
 
         highlander("drain", "a");
-        assertThat(agent.awaitErr("until somebody ends that")).doesNotContain("nothing runs");
+        assertThat(agent.awaitErr("until somebody cancels that request")).doesNotContain("nothing runs");
         eventually(() -> assertThat(askHere("status", "--check"))
                 .contains("a waits for these runs to end: backup.")
                 .doesNotContain("in spite of"));

@@ -225,7 +225,7 @@ class EnclosuresTest extends Commands {
         Wrapper run = by(Machine.AS_NOBODY, Machine.ownOfNobody(directory), enclosures, "id -u; " + Tree.script());
         Tree tree = Tree.await(run).isWhole();
         assertThat(run.out().get(0)).isEqualTo("65534");
-        run.awaitErr("The guard finds processes by "
+        run.awaitErr("with this method: "
                 + (enclosures == GuardChoice.AUTO
                         ? "portable:"
                         : "namespace: a process id namespace of their own, and a user"));
@@ -266,7 +266,7 @@ class EnclosuresTest extends Commands {
 
             Wrapper run = by(inside, Machine.ownOfNobody(directory), GuardChoice.AUTO, Tree.script());
             Tree tree = Tree.await(run).isWhole();
-            run.awaitErr("The guard finds processes by cgroup: a control group of their own in " + delegated);
+            run.awaitErr("with this method: cgroup: each command has its own control group in " + delegated);
             long since = System.nanoTime();
             run.kill();
 

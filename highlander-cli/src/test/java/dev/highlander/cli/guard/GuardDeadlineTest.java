@@ -103,7 +103,8 @@ class GuardDeadlineTest {
 
         first.signal("CONT");
 
-        first.awaitErr("highlander: job: the guard has killed sh at the end of its lease, since this process was late");
+        first.awaitErr(
+                "highlander: job: the guard has killed sh at the end of its lease, because highlander was frozen or too slow to renew it");
         first.awaitErr("highlander: job: sh is stopped; standing by");
         first.awaitErr("standing by: node-b holds the key");
         first.signal("TERM");

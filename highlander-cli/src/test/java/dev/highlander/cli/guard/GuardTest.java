@@ -97,7 +97,7 @@ class GuardTest extends Commands {
 
         guard.destroyForcibly();
 
-        run.awaitErr("highlander: job: the guard of sh was killed; stopping sh until it has another");
+        run.awaitErr("highlander: job: the guard of sh was killed; stopping sh until a new guard is running");
         run.awaitErr("highlander: job: sh is stopped; standing by");
         assertThat(tree.living()).isEmpty();
         Tree again = Tree.await(run, 2).isWhole();

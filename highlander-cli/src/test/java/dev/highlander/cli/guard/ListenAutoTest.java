@@ -29,8 +29,8 @@ class ListenAutoTest {
     /** Every takeover without a certificate takes longer: a settle, less the time since the last heartbeat. */
     private static final Duration SETTLED = LEASE.multipliedBy(3).dividedBy(4);
 
-    private static final String ANSWERS = "answers where it is asked whether it lives";
-    private static final String DEAD = "is dead, since it is refused where it answered";
+    private static final String ANSWERS = "has confirmed that it is alive";
+    private static final String DEAD = "is dead, because its port now refuses connections";
 
     private final List<Wrapper> started = new ArrayList<>();
     private final PostgresServer server = PostgresServer.shared(18);

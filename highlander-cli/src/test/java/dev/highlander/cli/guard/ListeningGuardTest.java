@@ -158,7 +158,8 @@ class ListeningGuardTest {
         assertThat(answers()).isTrue();
 
         run.signal("CONT");
-        run.awaitErr("highlander: job: the guard has killed sh at the end of its lease, since this process was late");
+        run.awaitErr(
+                "highlander: job: the guard has killed sh at the end of its lease, because highlander was frozen or too slow to renew it");
         Tree again = Tree.await(run, 2).isWhole();
         assertThat(again.runs()).isTrue();
         assertThat(run.guard().isAlive()).isTrue();
@@ -194,7 +195,7 @@ class ListeningGuardTest {
 
         guard.destroyForcibly();
 
-        run.awaitErr("highlander: job: the guard of sh was killed; stopping sh until it has another");
+        run.awaitErr("highlander: job: the guard of sh was killed; stopping sh until a new guard is running");
         run.awaitErr("highlander: job: sh is stopped; standing by");
         assertThat(tree.living()).isEmpty();
         Tree.await(run, 2).isWhole();
@@ -217,7 +218,7 @@ class ListeningGuardTest {
         first.signal("TERM");
 
         second.awaitOut("up");
-        assertThat(second.err()).noneMatch(line -> line.contains("until it has another"));
+        assertThat(second.err()).noneMatch(line -> line.contains("until a new guard is running"));
     }
 
     @Test
@@ -243,10 +244,10 @@ class ListeningGuardTest {
                 assertThat(e).hasMessageContaining("reset");
             }
         }
-        run.awaitErr("127.0.0.1 sends what is no challenge");
+        run.awaitErr("127.0.0.1 sends invalid");
         run.type("\n");
         run.await();
-        assertThat(run.err()).filteredOn(line -> line.contains("no challenge")).hasSize(1);
+        assertThat(run.err()).filteredOn(line -> line.contains("sends invalid")).hasSize(1);
         assertThat(run.err()).anyMatch(line -> line.contains(address.getPort() + ", a loopback address"));
     }
 }

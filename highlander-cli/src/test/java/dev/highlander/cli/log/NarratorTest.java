@@ -72,7 +72,8 @@ class NarratorTest {
 
         assertThat(countdown.left(1)).endsWith("starting in 10 s");
         assertThat(countdown.left(9_000_000_001L)).endsWith("starting in 1 s");
-        assertThat(countdown.left(10_000_000_000L)).isEqualTo("settling: starting with the next check of the key");
+        assertThat(countdown.left(10_000_000_000L))
+                .isEqualTo("settling: starting as soon as the lock service confirms the key");
     }
 
     @Test

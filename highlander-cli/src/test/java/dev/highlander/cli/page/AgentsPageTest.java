@@ -189,7 +189,7 @@ class AgentsPageTest extends Agents {
                 Map.of("HIGHLANDER_LOCKS", directory.resolve("locks").toUri().toString(), "HIGHLANDER_HTTP", "0");
         write("relay: {shell: 'true'}");
 
-        assertThat(InProcess.output(local, 64, "page", "--control")).contains("--control needs a token");
+        assertThat(InProcess.output(local, 64, "page", "--control")).contains("--control needs a password");
         assertThat(InProcess.output(local, 64, "page", "--token-file", tokenFile("short", "rw-------")))
                 .contains("16 or more")
                 .doesNotContain("short ");
@@ -205,7 +205,7 @@ class AgentsPageTest extends Agents {
                         "agent",
                         "--control",
                         directory.resolve("jobs.yaml").toString()))
-                .contains("--http is not given");
+                .contains("needs --http");
     }
 
     @Test
@@ -222,7 +222,7 @@ class AgentsPageTest extends Agents {
         await().atMost(2, TimeUnit.MINUTES)
                 .pollInterval(500, TimeUnit.MILLISECONDS)
                 .untilAsserted(() -> assertThat(send("GET /api/state", ""))
-                        .contains("b can get no key.", "LEASE_DIFFERS", "{\"name\":\"b\",\"state\":\"refused\"}"));
+                        .contains("b can't take any key.", "LEASE_DIFFERS", "{\"name\":\"b\",\"state\":\"refused\"}"));
     }
 
     @Test

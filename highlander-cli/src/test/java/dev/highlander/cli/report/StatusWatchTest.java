@@ -101,7 +101,7 @@ class StatusWatchTest {
         rows = List.of(row("a", "n1"));
         watch.look();
         assertThat(written())
-                .isEqualTo(AT + " The lock service can be asked again.\n" + AT + " a running on n1, token 1\n");
+                .isEqualTo(AT + " The lock service is reachable again.\n" + AT + " a running on n1, token 1\n");
     }
 
     @Test
@@ -131,7 +131,7 @@ class StatusWatchTest {
         assertThat(written())
                 .startsWith("\033[H\033[JKEY ")
                 .contains("running")
-                .endsWith(AT + "  This is how it was: Postgres can't be reached.\n");
+                .endsWith(AT + "  The table above is out of date: Postgres can't be reached.\n");
     }
 
     /** Such as {@code highlander status --watch | head}. */

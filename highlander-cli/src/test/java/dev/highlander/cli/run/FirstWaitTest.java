@@ -32,8 +32,7 @@ class FirstWaitTest {
 
         assertThat(said.toString(UTF_8))
                 .as("without the tool that tells systemd")
-                .matches(
-                        "(?s)highlander: now it waits\\R"
-                                + "highlander: systemd waits for a message that this node is up, and there is no systemd-notify.*");
+                .matches("(?s)highlander: now it waits\\R"
+                        + "highlander: systemd expects a readiness message, but systemd-notify.*");
     }
 }

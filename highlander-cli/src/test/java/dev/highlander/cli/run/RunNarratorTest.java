@@ -69,7 +69,7 @@ class RunNarratorTest {
         change(State.SETTLING, State.STARTING, Reason.SETTLED);
         change(State.STARTING, State.RUNNING, Reason.STARTED);
 
-        assertThat(toldInAll()).containsExactly("highlander: running relay (term 42)");
+        assertThat(toldInAll()).containsExactly("highlander: running relay (token 42)");
     }
 
     @ParameterizedTest
@@ -94,7 +94,7 @@ class RunNarratorTest {
         account.begin();
         change(State.RUNNING, State.STOPPING, Reason.CLOSED);
 
-        assertThat(toldInAll()).containsExactly("highlander: running relay (term 42)", "highlander: stopping relay");
+        assertThat(toldInAll()).containsExactly("highlander: running relay (token 42)", "highlander: stopping relay");
     }
 
     @ParameterizedTest
@@ -113,7 +113,7 @@ class RunNarratorTest {
 
         assertThat(toldInAll())
                 .containsExactly(
-                        "highlander: running relay (term 42)",
+                        "highlander: running relay (token 42)",
                         "highlander: " + expected,
                         "highlander: relay is stopped; standing by");
     }

@@ -25,7 +25,8 @@ public final class Sha256 {
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
             return HexFormat.of().formatHex(hash);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("This Java runtime has no SHA-256, which every one must have.", e);
+            throw new IllegalStateException(
+                    "This Java runtime has no SHA-256, although the Java specification requires it.", e);
         }
     }
 }

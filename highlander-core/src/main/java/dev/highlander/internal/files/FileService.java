@@ -125,19 +125,19 @@ record FileService(Namespace namespace, @Nullable Path directory) implements Loc
         @Override
         public List<Case> cases() {
             return List.of(
-                    cleanStop("It is stopped", "at once when it has ended"),
-                    crash("when that is dead, within " + takeover(Mishap.CRASH)),
+                    cleanStop("The node is shut down", "as soon as the old copy has ended"),
+                    crash(takeover(Mishap.CRASH) + " after the old copy is dead"),
                     frozenWithoutLease());
         }
 
         @Override
         public List<String> costs() {
-            return List.of("A file, which each waiting process checks every 50 ms. No connection.");
+            return List.of("Each key has one lock file, which every waiting process checks every 50 ms.");
         }
 
         @Override
         public List<String> assumptions() {
-            return List.of("All processes are on this machine, and use the same directory for the lock files.");
+            return List.of("All processes must be on this machine, and use the same directory for the lock files.");
         }
 
         @Override

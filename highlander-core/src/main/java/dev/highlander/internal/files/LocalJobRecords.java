@@ -172,7 +172,7 @@ public final class LocalJobRecords implements JobRecords, KeyShelf {
 
     private void requireOpen() {
         if (closed) {
-            throw new LocksUnavailableException("These locks are closed. Open others.", null);
+            throw new LocksUnavailableException("These locks are closed. Open new ones.", null);
         }
     }
 

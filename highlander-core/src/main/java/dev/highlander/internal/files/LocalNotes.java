@@ -135,8 +135,8 @@ public final class LocalNotes implements NoteBoard.Store {
     private static Problem unreadable(Path file, IOException e) {
         return new Problem(
                 "NOTE_UNREADABLE",
-                "The user " + user() + " can't read the drain or pause in " + file + ", so it counts as standing: " + e
-                        + ".",
+                "The user " + user() + " can't read the drain or pause in " + file
+                        + ", so it is assumed to be in force: " + e + ".",
                 "Let this user read the file. If it is damaged, delete it and repeat the request.");
     }
 
@@ -221,7 +221,7 @@ public final class LocalNotes implements NoteBoard.Store {
             String why = e instanceof LockFile.Unusable file ? file.problem().what() : e + ".";
             answer.completeExceptionally(new LocksUnavailableException(
                     "The user " + user() + " can't write the drains and pauses in " + folder.path() + ": " + why
-                            + " Ask as the owner of that folder, or let this user write there"
+                            + " Run this as the owner of that folder, or let this user write there"
                             + Windows.endOfAdvice("-R g+rwX,o-t"),
                     e));
         } catch (RuntimeException e) {
@@ -240,7 +240,7 @@ public final class LocalNotes implements NoteBoard.Store {
     }
 
     private static IllegalStateException isClosed() {
-        return new IllegalStateException("These locks are closed. Open others.");
+        return new IllegalStateException("These locks are closed. Open new ones.");
     }
 
     static String user() {

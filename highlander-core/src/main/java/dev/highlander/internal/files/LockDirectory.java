@@ -77,7 +77,7 @@ public final class LockDirectory {
             create(directory);
             if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
                 throw unusable(
-                        directory, "it is a symbolic link or no directory, which someone else may have put there.");
+                        directory, "it is a symbolic link or not a directory, and another user may have put it there.");
             }
             PosixFileAttributeView posix = posix(directory);
             if (posix != null) {
@@ -157,7 +157,7 @@ public final class LockDirectory {
         String what = why instanceof AccessDeniedException
                 ? "this user may not write there."
                 : why instanceof FileAlreadyExistsException || why instanceof NotDirectoryException
-                        ? "there is something else than a directory in its place."
+                        ? "that path exists, but is not a directory."
                         : "the file system says " + why + ".";
         IllegalArgumentException e = unusable(directory, what);
         e.initCause(why);
@@ -166,6 +166,6 @@ public final class LockDirectory {
 
     private static IllegalArgumentException unusable(Path directory, String why) {
         return new IllegalArgumentException("The lock files can't be in the directory " + directory + ": " + why
-                + " Give a directory on a local file system that this user may write in and no stranger can.");
+                + " Give a directory on a local file system that only trusted users can write to.");
     }
 }

@@ -332,7 +332,7 @@ public final class LockFile {
             throw new Unusable(new Problem(
                     "LOCK_FILE_REPLACED",
                     "The lock file " + path + " is not a regular file.",
-                    "Remove it, and see who may write in its directory."));
+                    "Remove it, and check who can write to its directory."));
         }
         return attributes.fileKey();
     }
@@ -359,7 +359,7 @@ public final class LockFile {
         bytes.rewind().get(first).get(second);
         Slots slots = Slots.of(first, second);
         if (slots.latest == null && slots.torn) {
-            throw corrupt("has neither of its two records in order");
+            throw corrupt("is damaged");
         }
         return slots;
     }
@@ -376,11 +376,11 @@ public final class LockFile {
     }
 
     private Unusable corrupt(String what) {
-        return new Unusable(new Problem(
-                "LOCK_FILE_CORRUPT",
-                "The lock file " + path + " " + what + ", so the number of the last term is not known.",
-                "See what has written to it; when no process uses it, delete it: terms are numbered from the wall clock"
-                        + " then."));
+        return new Unusable(
+                new Problem(
+                        "LOCK_FILE_CORRUPT",
+                        "The lock file " + path + " " + what + ", so its last token is unknown.",
+                        "Find out what has written to it, and delete it while no process uses it. Tokens then start again from the current time."));
     }
 
     private Unusable denied() {

@@ -55,7 +55,10 @@ public record LockFiles(Path directory, Namespace namespace) {
                     if (mustBeWhole && Files.isRegularFile(file) && isOurs(file)) {
                         throw e;
                     }
-                    LOG.log(Level.WARNING, "A list leaves out a lock file that can''t be read: {0}", e.getMessage());
+                    LOG.log(
+                            Level.WARNING,
+                            "A lock file can''t be read, and is left out of the list of keys: {0}",
+                            e.getMessage());
                 }
             }
         }

@@ -32,7 +32,8 @@ final class GoneJobs {
                         .flatMap(text -> JobRecord.parse(text).stream())
                         .toList();
             } catch (LocksUnavailableException e) { // the job itself needs only its own record
-                JobLog.warn(job.label(), "is new, and can't check whether it was renamed. " + e.getMessage());
+                JobLog.warn(
+                        job.label(), "is new, and Highlander can't check whether it was renamed. " + e.getMessage());
             }
             freshUntil = Time.plus(time.nanos(), FRESH_NANOS);
         }

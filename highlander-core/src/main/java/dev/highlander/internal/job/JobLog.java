@@ -54,9 +54,9 @@ public final class JobLog {
         if (run.byHand()) {
             log(Level.INFO, job, "runs now, " + run.detail() + ".");
         } else if (run.attempt() > 1) {
-            log(Level.INFO, job, "tries its tick of " + run.tick() + " again, for try " + run.attempt() + ".");
+            log(Level.INFO, job, "retries its tick of " + run.tick() + " (attempt " + run.attempt() + ").");
         } else if (run.tick().isBefore(termBegan)) {
-            log(Level.INFO, job, "runs late for its tick of " + run.tick() + ", which no node has begun.");
+            log(Level.INFO, job, "runs late for its tick of " + run.tick() + ", because no node has started it yet.");
         } else {
             log(Level.DEBUG, job, "runs for its tick of " + run.tick() + ".");
         }
@@ -74,7 +74,7 @@ public final class JobLog {
                     Level.INFO,
                     job,
                     "runs next at " + Instant.ofEpochSecond(record.due() / 1000)
-                            + ", because its schedule goes on from its last run.");
+                            + ", because its schedule continues from its last run.");
         }
     }
 
@@ -92,16 +92,12 @@ public final class JobLog {
                         job,
                         "is interrupted, because " + ticks + " has reached the time limit of "
                                 + DurationText.of(spec.timeLimit().orElse(Duration.ZERO))
-                                + ". Nothing of this job begins until that run has ended.");
+                                + ". The job does not run again until that run has ended.");
             case LOST ->
                 warn(job, "has not finished " + ticks + " on " + entry.node() + ", because " + entry.detail() + ".");
             case SKIPPED -> warn(job, "skips " + ticks + ", because " + entry.detail() + ".");
             case MISSED -> warn(job, "has missed " + ticks + ", because " + entry.detail() + ".");
-            case UNKNOWN ->
-                warn(
-                        job,
-                        "does not run " + ticks + ", because it is unknown whether that has begun: " + entry.detail()
-                                + ".");
+            case UNKNOWN -> warn(job, "does not run " + ticks + ", because another node may already have done so.");
         }
     }
 
@@ -114,7 +110,7 @@ public final class JobLog {
 
     private static String ticks(RunRecord entry) {
         if (entry.byHand()) {
-            return "the run by hand of " + entry.tick();
+            return "the manual run of " + entry.tick();
         }
         return entry.ticks() == 1
                 ? "its tick of " + entry.tick()
@@ -133,13 +129,12 @@ public final class JobLog {
     }
 
     static String missesStore(Key key) {
-        return "The record can be stored from the key's next term on, which begins when all its jobs are idle."
-                + " If they never are, or if one of them begins anew in each term, use "
+        return "The record will be stored once this node has taken the key anew, which it does when all jobs of the key are idle. If they never are, or if one has anewEachTerm, use "
                 + Sentences.command("step-down " + Sentences.word(key)) + ".";
     }
 
     static void renews(String job) {
-        log(Level.INFO, job, "can store its record now, so its key begins a new term.", null);
+        log(Level.INFO, job, "can store its record now, so this node releases its key and takes it again.", null);
     }
 
     static void endedByInterrupt(String job, Throwable failure) {
@@ -180,8 +175,7 @@ public final class JobLog {
         warn(
                 job,
                 "has succeeded in " + ticks(run)
-                        + ", but stops before the lock service has stored that. The next holder may take"
-                        + " this run for lost, so the tick may be retried.");
+                        + ", but stops before the lock service has stored that. The next holder may count this run as lost, and retry it.");
     }
 
     /** Whether the store is absent although the user has not chosen that. */
@@ -192,8 +186,8 @@ public final class JobLog {
     static void notStored(Problem why) {
         LOG.log(
                 isUnwanted(why) ? Level.WARNING : Level.INFO,
-                "Only running nodes know what jobs have run. When all nodes stop, history and missed ticks are forgotten, and rates"
-                        + " and delays begin anew. A long outage stops each run, and can halt the JVM. " + why);
+                "Job records are not stored, so only running nodes know what jobs have run. When all nodes stop, the history is lost and fixed rates and delays start over. A long outage stops each run, and can halt the JVM. "
+                        + why);
     }
 
     /** Logs that the store has failed, or works again. */

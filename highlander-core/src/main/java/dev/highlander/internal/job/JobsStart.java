@@ -36,7 +36,7 @@ public record JobsStart(List<JobSpec> specs, List<OpenJob> open) implements Term
     public Child start(Term term, Time time) {
         if (open.isEmpty()) {
             throw new IllegalStateException(
-                    "Jobs can't be started by another recipe. Give their spec to Highlander.start or Highlander.wrap.");
+                    "The spec of a job can't be started directly. Pass it to Highlander.start or Highlander.wrap.");
         }
         return JobsChild.start(open, term, time);
     }

@@ -110,7 +110,7 @@ public final class Lifeline {
     public static Lifeline open(RunId run, ListenAddress wanted, Consumer<String> remarks, Consumer<String> reached)
             throws IOException {
         if (!wanted.isHere()) {
-            throw new IOException("Nobody can listen at " + wanted
+            throw new IOException("Highlander can't listen at " + wanted
                     + ", since this machine has no such address. Give one that it has.");
         }
         LifelineProof.answer(
@@ -134,7 +134,7 @@ public final class Lifeline {
             server.close();
             selector.close();
             throw new IOException(
-                    "Nobody can listen at " + wanted + ": " + e.getMessage()
+                    "Highlander can't listen at " + wanted + ": " + e.getMessage()
                             + ". Give a port that no other process has; each highlander needs one of its own.",
                     e);
         } catch (IOException | RuntimeException | Error e) {
@@ -229,7 +229,9 @@ public final class Lifeline {
                 closeLate();
             } catch (IOException | RuntimeException | Error e) {
                 if (++troubles <= REMARKED) {
-                    say(remarks, "The lifeline at " + address + " had trouble and goes on: " + e);
+                    say(
+                            remarks,
+                            "The listener for fast takeover at " + address + " had an error, and keeps running: " + e);
                 }
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
@@ -308,7 +310,7 @@ public final class Lifeline {
             switch (caller.visitor.next(in.get(), now)) {
                 case MORE -> {}
                 case FOREIGN -> {
-                    remark(caller.peer, "sends what is no challenge, or too many; its connection is closed");
+                    remark(caller.peer, "sends invalid or too many requests, so its connection is closed");
                     return false;
                 }
                 case ANSWER -> {

@@ -151,7 +151,7 @@ public final class LifelineCaller {
                 try {
                     turn();
                 } catch (IOException | RuntimeException e) {
-                    LOG.log(Level.WARNING, "node " + node + ": asking other nodes whether they live had trouble.", e);
+                    LOG.log(Level.WARNING, "node " + node + ": checking whether other nodes are alive has failed.", e);
                     LockSupport.parkNanos(PAUSE_NANOS);
                 }
             }
@@ -218,11 +218,7 @@ public final class LifelineCaller {
         } else if (action instanceof Action.HangUp hangUp) {
             hangUp(hangUp.connection());
         } else if (action instanceof Action.Answers lives) {
-            LOG.log(
-                    Level.INFO,
-                    "node {0}: the process that runs as {1} answers where it is asked whether it lives.",
-                    node,
-                    lives.run());
+            LOG.log(Level.INFO, "node {0}: the process {1} has confirmed that it is alive.", node, lives.run());
         } else if (action instanceof Action.HungUp gone) {
             owner.hungUp(gone.run());
         } else if (action instanceof Action.Certified dead) {
@@ -230,7 +226,7 @@ public final class LifelineCaller {
             reportDead(watchlist.certified(dead.run()));
             LOG.log(
                     Level.INFO,
-                    "node {0}: the process that ran as {1} is dead, since it is refused where it answered.",
+                    "node {0}: the process {1} is dead, because its port now refuses connections.",
                     node,
                     dead.run());
         } else if (action instanceof Action.Reset reset) {

@@ -83,7 +83,8 @@ public final class LifelineProof {
             update(mac, from);
             return mac.doFinal();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("This Java runtime has no HMAC-SHA256, which every one must have.", e);
+            throw new IllegalStateException(
+                    "This Java runtime has no HMAC-SHA256, although the Java specification requires it.", e);
         }
     }
 

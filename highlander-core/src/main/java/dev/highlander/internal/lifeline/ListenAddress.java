@@ -34,7 +34,7 @@ public record ListenAddress(InetAddress address, int port) {
         }
         if (address.isLinkLocalAddress()) {
             throw new IllegalArgumentException(address.getHostAddress()
-                    + " is a link-local address, which means another machine on each link. Give one that is routed.");
+                    + " is a link-local address, which is not unique across networks. Give a routable address.");
         }
         if (port < 0 || port > 65_535) {
             throw new IllegalArgumentException("The port " + port + " is not between 0 and 65535.");
@@ -48,7 +48,7 @@ public record ListenAddress(InetAddress address, int port) {
         try {
             return InetAddress.getByAddress(address.getAddress());
         } catch (UnknownHostException e) {
-            throw new IllegalStateException("An address of sixteen bytes was refused.", e);
+            throw new IllegalStateException("Java has unexpectedly refused an IPv6 address.", e);
         }
     }
 

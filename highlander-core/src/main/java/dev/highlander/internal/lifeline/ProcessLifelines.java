@@ -16,8 +16,7 @@ public final class ProcessLifelines {
     public static void refuseWindows() {
         if (System.getProperty("os.name").toLowerCase(Locale.ROOT).startsWith("windows")) {
             throw new IllegalArgumentException(
-                    "On Windows, a refused connection is not known to prove that a process is dead."
-                            + " Leave listen out.");
+                    "The setting listen is not supported on Windows, where a refused connection may not prove that a process is dead. Leave it out.");
         }
     }
 
@@ -42,10 +41,13 @@ public final class ProcessLifelines {
             if (address.isLoopback()) {
                 LOG.log(
                         System.Logger.Level.WARNING,
-                        "Only nodes on this machine can ask at {0}, a loopback address.",
+                        "Only nodes on this machine can reach {0}, a loopback address.",
                         open.address());
             } else {
-                LOG.log(System.Logger.Level.INFO, "This process answers other nodes at {0}.", open.address());
+                LOG.log(
+                        System.Logger.Level.INFO,
+                        "This process listens at {0}, so that other nodes can check whether it is alive.",
+                        open.address());
             }
             OPEN.put(address, open);
         }

@@ -105,7 +105,7 @@ final class Reachability {
             return Optional.of(new Problem(
                     "NOT_REACHED",
                     "The node " + first.getKey() + " can't reach this node at "
-                            + first.getValue().address() + ", so it will settle if this process is killed.",
+                            + first.getValue().address() + ", so it can't take over at once if this process is killed.",
                     REMEDY));
         }
         for (Map.Entry<Announcement, Silence> peer : silent.entrySet()) {
@@ -113,7 +113,8 @@ final class Reachability {
                 return Optional.of(new Problem(
                         "PEER_NOT_REACHED",
                         "The holder of a key does not answer at "
-                                + peer.getKey().at() + ", so this node will settle if that process is killed.",
+                                + peer.getKey().at()
+                                + ", so this node can't take over at once if that process is killed.",
                         REMEDY));
             }
         }

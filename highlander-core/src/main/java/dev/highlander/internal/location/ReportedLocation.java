@@ -56,7 +56,7 @@ public record ReportedLocation(
     @Override
     public String toString() {
         if (!isKnown) {
-            return key + " is at an unknown place";
+            return key + " has no known location";
         }
         return key
                 + node.map(name -> (isRunning ? " runs on " : " is held by ") + name)

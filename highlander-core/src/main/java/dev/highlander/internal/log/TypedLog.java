@@ -27,9 +27,14 @@ public final class TypedLog {
         void write(System.Logger log, Level level, Line line, @Nullable Throwable cause);
     }
 
-    private static volatile Writer writer = (log, level, line, cause) -> log.log(level, line.text(), cause);
+    private static volatile Writer writer = TypedLog::write;
 
     private TypedLog() {}
+
+    /** This is no lambda, because the JDK's logging prints the name of the calling method. */
+    private static void write(System.Logger log, Level level, Line line, @Nullable Throwable cause) {
+        log.log(level, line.text(), cause);
+    }
 
     /** Sets the writer for the whole JVM. */
     public static void writeWith(Writer chosen) {

@@ -131,7 +131,7 @@ public final class MoveHandler {
         Condition condition = locks.condition();
         if (share == Share.WAITS && condition.phase() != Condition.Phase.READY) {
             share = Share.LEAVES; // it wants the key, but the holder would stop in vain
-            hindrance = "It can get no key now. "
+            hindrance = "It can't take any key at the moment. "
                     + condition.problem().map(Object::toString).orElse("It is still connecting.");
         }
         return Stream.of(new Contends(

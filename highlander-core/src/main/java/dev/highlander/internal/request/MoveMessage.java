@@ -62,7 +62,7 @@ public sealed interface MoveMessage {
 
         public Leave {
             if (nanos < 0 || nanos > LONGEST_NANOS) {
-                throw new IllegalArgumentException("Nobody leaves a key for " + nanos + " ns.");
+                throw new IllegalArgumentException("The time to stand aside, " + nanos + " ns, is out of range.");
             }
             MessageCodec.check(asker);
         }

@@ -23,7 +23,7 @@ record MoveVerdict(RequestFindings before, MoveMachine machine, boolean stillSto
             String node = handover.node().orElseThrow();
             if (stillStops) {
                 String message = node + " did not stop " + key
-                        + " within a minute. It still gives the key up when its work has ended."
+                        + " within a minute. It will release the key when its work has ended."
                         + Sentences.HOW_TO_STOP;
                 return new Receipt(Outcome.LATE, message, List.of(), List.of(node), List.of(node), List.of(), false);
             }
@@ -88,7 +88,7 @@ record MoveVerdict(RequestFindings before, MoveMachine machine, boolean stillSto
         }
         if (why == Handover.Outcome.LATE) {
             return target + " did not get the key " + key
-                    + " within a minute. A holder that waits for a run gives the key up afterwards, and the status shows who has it.";
+                    + " within a minute. The holder may be waiting for a run to end. Check the status.";
         }
         Optional<String> hindrance = machine.answers().stream()
                 .filter(each -> NodeNames.isCalled(each.node(), target)

@@ -72,7 +72,7 @@ final class PauseCopier {
             hasWarned = true;
             Problem problem = new Problem(
                     "PAUSES_NOT_STORED",
-                    "The stored copy of the pauses can't be used, so a restart of all nodes may undo a pause or a resume.",
+                    "Pauses can't be read from or saved to the table of job records, so a restart of all nodes may undo a pause or a resume.",
                     "This node takes keys anyway, and tries again. " + StoredRequests.describe(why));
             MoveHandler.LOG.log(Level.WARNING, problem.toString());
             records.warnOfPauses(List.of(problem));

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /** The phrases that receipts and the status have in common. */
 public final class Sentences {
     public static final String CUT_OFF =
-            "This program does not hear its own messages, so no node can answer it. Check its connection to the lock service.";
+            "This program receives no messages from the lock service, so it can't hear the nodes. Check its connection to the lock service.";
 
     private static final int MOST_NAMED = 10;
     private static final int MOST_SIMILAR = 3;
@@ -113,6 +113,6 @@ public final class Sentences {
                 ? Optional.empty()
                 : Optional.of(
                         list(nodes) + " did not answer."
-                                + " Such a node is frozen, cut off, blocked or very busy, has no singleton, or runs an earlier version.");
+                                + " It may be frozen, cut off or very busy. A node without a singleton, or with an old version, does not answer either.");
     }
 }

@@ -439,7 +439,7 @@ public final class StandstillRunner {
             if (enders.containsKey(name) && concerns(what) && !isIgnored(what, all)) {
                 lines.add(enders.get(name)
                                 .map(asker -> asker + " has ended this: ")
-                                .orElse("this has ended, because its record is gone: ")
+                                .orElse("this request has ended, because its stored record was deleted: ")
                         + what);
             }
         });
@@ -463,8 +463,8 @@ public final class StandstillRunner {
     private static String describe(Standstill what) {
         return what
                 + (what.kind() == Kind.NODE
-                        ? "; this node gives up its keys as their work ends, and takes none"
+                        ? "; this node releases each key when its work has ended, and takes no new ones"
                         : "; no node starts it")
-                + " until somebody ends that";
+                + " until somebody cancels that request";
     }
 }

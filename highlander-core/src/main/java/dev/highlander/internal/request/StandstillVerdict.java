@@ -86,7 +86,7 @@ record StandstillVerdict(
         String begun = before.isNode() ? " is drained." : " is paused.";
         String ended = before.isNode() ? " claims its keys again." : " may run again.";
         String waited = hasWaited
-                ? " The request has waited for a lease to end, because a disconnected holder might have been running."
+                ? " The request took one lease longer, because a disconnected holder might still have been running."
                 : "";
         return receipt(Outcome.DONE, name() + (before.begins() ? begun : ended) + waited);
     }
@@ -194,11 +194,12 @@ record StandstillVerdict(
     private List<String> remarksOnBeginning() {
         List<String> remarks = new ArrayList<>();
         if (obeying().isEmpty()) {
-            remarks.add(nobody() + ". The request holds for nodes that start later." + before.similar());
+            remarks.add(nobody() + ". The request also applies to nodes that start later." + before.similar());
         }
         if (!hasWaited && (obeying().isEmpty() || !gone().isEmpty())) {
-            remarks.add((gone().isEmpty() ? "" : Sentences.list(gone()) + " has gone without confirming its stop. ")
-                    + "A node that has just lost its connection may still run its child, so check the status.");
+            remarks.add(
+                    (gone().isEmpty() ? "" : Sentences.list(gone()) + " has disconnected without confirming its stop. ")
+                            + "A node that has just lost its connection may still be running its copy, so check the status.");
         }
         if (!lasting && (before.isNode() || answers.concerned().stream().noneMatch(Here::copiesPauses))) {
             remarks.add("The lock service does not store this request. "

@@ -11,7 +11,7 @@ import java.util.List;
  */
 public record Exposure(String node, Shortfall why, String detail) {
     public static final String RISK =
-            "An outage of the lock service stops a run that has no reservation, and can halt the JVM.";
+            "Without a reservation, an outage of the lock service stops a running job, and can halt the JVM.";
 
     private static final String WORD = "claims-exposure";
 

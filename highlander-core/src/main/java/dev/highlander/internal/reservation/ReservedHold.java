@@ -423,7 +423,7 @@ public final class ReservedHold implements Hold, Reserver {
             node.write(() -> replace(WaitTally.idOf(key()), write.expected(), write.next(), asker), why -> {
                 post(() -> asker.failed(why));
                 node.warnOnce(
-                        "The wait for a reserved run would begin anew after a restart, because this node can't store its progress.",
+                        "This node can't store how long it has waited for a reserved key, so a restart would begin that wait again.",
                         why);
             });
         } else if (action instanceof ReservationAction.Look) {

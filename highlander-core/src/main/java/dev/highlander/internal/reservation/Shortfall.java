@@ -3,7 +3,7 @@ package dev.highlander.internal.reservation;
 /** The reason why no reservation has kept a child from losing its key. The message of a halt names it, and an {@link Exposure} sends its name. */
 public enum Shortfall {
     NO_JOB(
-            "Only the run of a job can outlast an outage of the lock service, so make this loop or service a job if it can't end in time."),
+            "If this loop or service can't stop in time, make it a scheduled job, because only jobs keep running through an outage of the lock service."),
     UNSUPPORTED(
             "The run could not reserve its key. That needs Postgres, SQL tables, Kubernetes, Redis or MongoDB, and a key that no other library shares."),
     SWITCHED_OFF(

@@ -28,7 +28,7 @@ public final class MessageCodec {
     public static void check(String name) {
         if (name.length() > LONGEST_NAME || name.chars().anyMatch(Character::isISOControl)) {
             throw new IllegalArgumentException(
-                    "A name of " + name.length() + " characters can't be told to other nodes." + " Use at most "
+                    "A name of " + name.length() + " characters can't be sent to other nodes." + " Use at most "
                             + LONGEST_NAME + ", without control characters.");
         }
     }

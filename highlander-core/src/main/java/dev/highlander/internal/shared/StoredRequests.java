@@ -61,7 +61,9 @@ public final class StoredRequests {
             String expected = all.getOrDefault(name, "");
             if (SharedRecord.of(name, expected).stamp().token() > 0) {
                 throw new LocksUnavailableException(
-                        "The note " + name + " has a token, so no request can replace it. Delete that note.", null);
+                        "The note " + name
+                                + " has a fencing token, so a drain or pause can't overwrite it. Delete that note.",
+                        null);
             }
             long version = Math.max(known, SharedRecord.highestVersion(recordsIn(all)));
             SharedRecord next = new SharedRecord(name, Stamp.above(version, 0, id), content);
@@ -70,7 +72,9 @@ public final class StoredRequests {
             }
         }
         throw new LocksUnavailableException(
-                "Other writers changed the same note " + MOST_ATTEMPTS + " times in a row. Try again later.", null);
+                "Other processes changed the same drain or pause " + MOST_ATTEMPTS
+                        + " times in a row. Try again later.",
+                null);
     }
 
     /** Deletes the oldest spent records among {@code all}, unless they have changed since they were read. */

@@ -165,7 +165,7 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
 
     @Override
     public void notAsked(Throwable why) {
-        LOG.log(Level.ERROR, "The child " + spec.id() + " could not be asked to end, or could not be killed.", why);
+        LOG.log(Level.ERROR, "The attempt to stop or kill " + spec.id() + " has failed.", why);
         events.accept(this, new Event.NotAsked());
     }
 }

@@ -61,6 +61,6 @@ public enum Debugger {
         return hasLostKey
                 ? " If a breakpoint has frozen this JVM, let it suspend only its own thread."
                         + (this == LAUNCHED ? "" : " Or set when-stuck to report while you debug.")
-                : " If the child is suspended at a breakpoint, resume it.";
+                : " If the task is suspended at a breakpoint, resume it.";
     }
 }

@@ -145,10 +145,10 @@ final class HeldTerm implements InterruptibleTerm, Reserver.Source {
         if (!isHeld() || left.compareTo(atLeast) < 0) {
             throw notHeld.apply("The key " + key()
                     + (left.isZero()
-                            ? " is no longer held under token " + token + ", so another node may run its child."
-                            : " is certain for " + left.toMillis() + " ms more, not " + atLeast.toMillis()
-                                    + ", and then another node may run its child.")
-                    + " Stop here; what was done so far may have to be undone or repeated.");
+                            ? " is no longer held under token " + token + ", so another node may start the same work."
+                            : " is held safely for only " + left.toMillis() + " ms more, but " + atLeast.toMillis()
+                                    + " ms are needed. After that, another node may start the same work.")
+                    + " Stop the work now. Unfinished work may have to be undone or repeated.");
         }
     }
 

@@ -106,11 +106,11 @@ final class LogLines {
         }
         if (seen.slept() > 0) {
             text += " The machine was suspended, or its wall clock set forward, by " + text(seen.slept())
-                    + ", so the child had less time to end.";
+                    + ", so the task had less time to stop.";
         }
         if (seen.late() > 0) {
             text += " This process was frozen or overloaded for at least " + text(seen.late())
-                    + ", so the child had less time to end.";
+                    + ", so the task had less time to stop.";
         }
         return text;
     }
@@ -169,15 +169,13 @@ final class LogLines {
                         .map(since -> " since " + since.truncatedTo(ChronoUnit.SECONDS))
                         .orElse("")
                 + (holder.node().equals(node)
-                        ? ". This node has the same name, so the holder is its own expiring lock from before an outage,"
-                                + " a node with an equal name, or another Highlander in this process, such as that of"
-                                + " another application context"
+                        ? ". That is also this node's name. The holder may be this node's own lock from before an outage, another node with the same name, or another Highlander in this process, such as one in another application context"
                         : "");
     }
 
     static Optional<String> windDown(WindDown.Plan before, WindDown.Plan plan) {
         if (before.waits() && plan.phase() == WindDown.Phase.STAYS) {
-            return Optional.of("the request has ended, so the jobs stay on this machine.");
+            return Optional.of("the request was cancelled, so the jobs stay on this machine.");
         }
         if (plan.awaited().isEmpty() || plan.phase() == before.phase()) {
             return Optional.empty();

@@ -33,6 +33,6 @@ public record OfAgent(TermStart recipe, String file, Mobility mobility, Optional
 
     @Override
     public Child start(Term term) {
-        throw new IllegalStateException("The job of an agent can't be started by another recipe.");
+        throw new IllegalStateException("The spec of an agent's job can't be started directly.");
     }
 }

@@ -137,7 +137,7 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
         // returned.
         for (State seen = state(); seen != State.CLOSED; seen = state()) {
             if (runner.owns(Thread.currentThread())) {
-                throw new IllegalStateException("The child or a listener of singleton " + key()
+                throw new IllegalStateException("The task or a listener of singleton " + key()
                         + " called await(), and would wait for itself. Call it from another thread, or use closed().");
             }
             if (seen == State.STUCK && runner.stuck().isDone()) {
@@ -234,7 +234,7 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
     }
 
     private StuckChildException stuckChild() {
-        return new StuckChildException("The child " + runner.spec().id() + " of singleton " + key()
+        return new StuckChildException("The singleton " + key()
                 + " has ignored its kill and still runs, so its key is not released. Make it end when interrupted, or"
                 + " close what it waits for in a Term.onStop hook.");
     }

@@ -129,7 +129,7 @@ public final class OpenSingletons {
         try {
             closeable.close();
         } catch (Exception e) {
-            String text = "Something is left open while the JVM shuts down: " + e.getMessage();
+            String text = "Closing has failed during the shutdown of the JVM: " + e.getMessage();
             LOG.log(Level.ERROR, text);
             System.err.println("highlander: " + text); // The logging framework's own hook may have run already.
         }

@@ -48,8 +48,8 @@ public final class RestartPolicy implements Restarts {
     /** Converts a time to stand aside to nanoseconds. Throws if it is out of range. */
     public static long nanosAside(Duration howLong) {
         if (howLong.isNegative() || howLong.compareTo(Duration.ofDays(1)) > 0) {
-            throw new IllegalArgumentException(
-                    "A time of " + DurationText.of(howLong) + " to stand aside is out of range. Use zero to a day.");
+            throw new IllegalArgumentException("A time of " + DurationText.of(howLong)
+                    + " to stand aside is out of range. Use a time between zero and one day.");
         }
         return howLong.toNanos();
     }

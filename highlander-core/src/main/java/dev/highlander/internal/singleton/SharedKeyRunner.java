@@ -164,7 +164,9 @@ final class SharedKeyRunner extends Role {
     @Override
     void beforeStart() {
         if (runner.state() == State.SETTLING && lastHolder.givesWay(locks.time().nanos())) {
-            runner.reporter().placement("leaving the key to the machine that ran its jobs before the outage.");
+            runner.reporter()
+                    .placement(
+                            "not taking the key yet, so that the machine that ran its jobs before the outage can get it back.");
             runner.hints().defer(LastHolder.TURN_NANOS);
         }
     }

@@ -301,19 +301,19 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
             return ofRole;
         }
         if (makesWay()) {
-            return Optional.of("It makes way for another move. Try again in a moment.");
+            return Optional.of("Another move of the key is in progress. Try again in a moment.");
         }
         return standstill()
                 .map(what -> "It obeys this: " + what + ".")
                 .or(() -> runner.standingAside()
-                        .map(time -> "It leaves the key to others after a step-down or a failure. Try again in "
+                        .map(time -> "It stands aside after a step-down or a failure. Try again in "
                                 + (time.toSeconds() + 1) + " s."));
     }
 
     @Override
     public Optional<String> trouble() {
         if (state() == State.STUCK) {
-            return Optional.of("it ignores its stop. Restart that node.");
+            return Optional.of("it does not stop although it was told to. Restart that node.");
         }
         if (runner.reporter().isNeverReady()) {
             return Optional.of("it has started, but does not get ready.");

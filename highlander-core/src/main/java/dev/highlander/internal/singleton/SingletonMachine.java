@@ -629,7 +629,7 @@ public final class SingletonMachine {
     /** The only method that changes the state. */
     private void become(State next, Reason reason, @Nullable Throwable cause) {
         State from = state;
-        assert next.hasChild() || next == State.SETTLING || !holding : "nothing runs, yet the key is held";
+        assert next.hasChild() || next == State.SETTLING || !holding : "the key is held although nothing runs";
         state = next;
         stoppedFor = next == State.STOPPING ? reason : next.hasChild() ? stoppedFor : Reason.STOPPED;
         out.add(new Action.Changed(from, next, reason, cause));

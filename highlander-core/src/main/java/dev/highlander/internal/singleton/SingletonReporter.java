@@ -168,23 +168,23 @@ final class SingletonReporter {
     /** {@code cause} says why the key was lost or the child's stop was short, and may be empty. */
     void stuck(boolean lost, boolean halting, String cause) {
         String then = !lost
-                ? "This node keeps the key, so no other node runs it before the child or this process ends."
+                ? "This node keeps the key, so no other node runs it until the task or this process ends."
                 : halting
-                        ? "The key is lost, so this JVM halts before another node may start it, unless the child ends first."
+                        ? "The key is lost, so this JVM halts before another node may start it, unless the task ends first."
                         : "The key is lost, so another node may start it meanwhile.";
-        String text = key + ": the child " + child + " ignored its kill. " + then + cause
-                + " Make the child end when interrupted, or close what it waits for in a Term.onStop hook.";
+        String text = key + ": the task " + child + " ignored its kill. " + then + cause
+                + " Make the task end when it is interrupted, or close what it waits for in a Term.onStop hook.";
         events.execute(() -> TypedLog.log(log, Level.ERROR, new TypedLog.IgnoredKill(text), null));
     }
 
     /** Says why a shared key stays or goes. */
     void placement(String text) {
-        events.execute(() -> REQUESTS.log(Level.INFO, key + ": " + text));
+        events.execute(() -> write(REQUESTS, Level.INFO, text, null));
     }
 
     void killingCommands() {
         error(
-                "killing all commands of this JVM, which is about to halt because the child " + child
+                "killing all commands of this JVM, which is about to halt because the task " + child
                         + " has not ended.",
                 null);
     }
@@ -198,7 +198,7 @@ final class SingletonReporter {
             }
             if (!isRepeated) {
                 LogLines.reservation(key, locks.node().name(), status, wait)
-                        .ifPresent(line -> OUTAGES.log(line.level(), key + ": " + line.text()));
+                        .ifPresent(line -> write(OUTAGES, line.level(), line.text(), null));
             }
         });
     }
@@ -209,7 +209,7 @@ final class SingletonReporter {
 
     void locksClosed(IllegalStateException why) {
         error(
-                "over on this node, because the key can't be claimed: " + why.getMessage()
+                "closed on this node, because the key can't be claimed: " + why.getMessage()
                         + " Close singletons before their locks.",
                 null);
     }
@@ -224,7 +224,7 @@ final class SingletonReporter {
     }
 
     private void error(String what, @Nullable Throwable cause) {
-        events.execute(() -> log.log(Level.ERROR, key + ": " + what, cause));
+        events.execute(() -> write(log, Level.ERROR, what, cause));
     }
 
     /**
@@ -241,8 +241,7 @@ final class SingletonReporter {
                     transition.reason(),
                     key,
                     node);
-            LogLines.changed(transition, wait)
-                    .ifPresent(line -> log.log(line.level(), key + ": " + line.text(), line.cause()));
+            LogLines.changed(transition, wait).ifPresent(line -> write(log, line.level(), line.text(), line.cause()));
             if (transition.to() == State.SETTLING) {
                 wait.ifPresent(settle -> later(BRIEF_NANOS, () -> say(LogLines.settling(settle))));
             } else if (transition.to() == State.STANDBY) {
@@ -267,7 +266,12 @@ final class SingletonReporter {
     }
 
     private void say(String what) {
-        log.log(Level.INFO, key + ": " + what);
+        write(log, Level.INFO, what, null);
+    }
+
+    /** Lambdas log through this method, because the JDK's logging prints the name of the caller. */
+    private void write(System.Logger to, Level level, String what, @Nullable Throwable cause) {
+        to.log(level, key + ": " + what, cause);
     }
 
     /** Runs {@code work} after {@code nanos}, unless the state has changed by then. */

@@ -620,8 +620,7 @@ public final class SingletonRunner implements Child {
         if (halting) {
             ChildUnderTerm present = child;
             halt.prepare(
-                    "the child " + spec.id() + " of singleton " + key
-                            + " still runs while its key is lost, and must not meet its successor." + cause,
+                    key + " lost its key and did not stop in time, and another node may be about to start it." + cause,
                     thread -> present != null && present.owns(thread));
         }
     }

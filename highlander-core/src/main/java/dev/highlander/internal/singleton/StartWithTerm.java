@@ -29,7 +29,7 @@ public record StartWithTerm(String id, TermStart recipe) implements Start {
 
     @Override
     public Child start() {
-        throw new IllegalStateException("The child " + id + " is handed its term, so it can't run by itself."
+        throw new IllegalStateException("The spec " + id + " needs a Term, so it can't be started directly."
                 + " Give its spec to Highlander.start, or to Highlander.wrap before a supervisor starts it.");
     }
 }

@@ -75,8 +75,8 @@ public final class StatusReader {
             standstills.putAll(known.byId());
             if (!known.unreadable().isEmpty()) {
                 gaps.add(
-                        "These notes can't be read: " + Sentences.list(known.unreadable())
-                                + ". The key or node of such a note stands still, and the nodes log its name. Resume or undrain it.");
+                        "These stored drains or pauses can't be read: " + Sentences.list(known.unreadable())
+                                + ". Their keys or nodes run nothing, and the logs of the nodes name them. Resume or undrain them.");
             }
             return notes.isPresent();
         } catch (LocksUnavailableException e) {
@@ -95,7 +95,8 @@ public final class StatusReader {
             }
             Sentences.silence(snapshot.livingNodes(answers, Requester.self(access))
                             .silent())
-                    .ifPresent(silence -> gaps.add(silence + " It may obey a request that is not shown."));
+                    .ifPresent(silence -> gaps.add(
+                            silence + " It may be drained or paused although this status does not show that."));
             gaps.addAll(Sentences.troubles(answers.nodes()));
             hear(answers, snapshot).forEach(holder -> gaps.add(hasNotObeyed(holder)));
         } catch (UnsupportedOperationException e) {
@@ -120,8 +121,8 @@ public final class StatusReader {
     }
 
     public static String hasNotObeyed(String holder) {
-        return holder + " holds a key in spite of a request that is not stored."
-                + " It is still stopping, has started after its drain, or obeys only stored requests.";
+        return holder
+                + " still holds a key in spite of a drain or pause that is not stored. It may still be stopping, may have started after the request, or may obey only stored requests.";
     }
 
     private static Answers question(Requester requester, DirectorySnapshot snapshot) throws InterruptedException {

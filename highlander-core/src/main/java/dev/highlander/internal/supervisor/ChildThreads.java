@@ -70,11 +70,11 @@ public final class ChildThreads implements Time {
         });
         if (made == null) {
             throw new IllegalStateException(
-                    "The thread factory returned null, so the child has no thread to run on. Give one that makes threads.");
+                    "The thread factory returned null, so the task has no thread to run on. Make the factory return a thread.");
         }
         if (made.getState() != Thread.State.NEW) {
             throw new IllegalStateException("The thread factory has started the thread " + made.getName()
-                    + " itself, so the child can't be looked after on it. Give one that leaves the start to its caller, such as"
+                    + " itself, so Highlander can't control it. Use a factory that returns unstarted threads, such as"
                     + " Thread.ofVirtual().factory().");
         }
         ours.set(true);

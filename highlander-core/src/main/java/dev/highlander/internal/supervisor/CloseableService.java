@@ -10,7 +10,8 @@ public record CloseableService(Callable<? extends AutoCloseable> factory) implem
     public AutoCloseable start() throws Exception {
         AutoCloseable started = factory.call();
         if (started == null) {
-            throw new IllegalStateException("The factory returned null. Return what is to be closed later.");
+            throw new IllegalStateException(
+                    "The factory returned null. Return the object that Highlander should close when the service stops.");
         }
         return started;
     }

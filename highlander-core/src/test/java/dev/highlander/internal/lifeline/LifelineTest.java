@@ -133,7 +133,7 @@ class LifelineTest {
         assertThat(remarks).hasSize(1);
         assertThat(remarks.poll())
                 .isEqualTo("At the lifeline " + lifeline.address()
-                        + ", 127.0.0.1 sends what is no challenge, or too many; its connection is closed.");
+                        + ", 127.0.0.1 sends invalid or too many requests, so its connection is closed.");
     }
 
     private static byte[] challenges(int count) {
@@ -225,7 +225,7 @@ class LifelineTest {
     void an_address_that_is_taken_is_refused_with_the_remedy() {
         assertThatThrownBy(() -> Lifeline.open(run, lifeline.address(), remarks::add, reached -> {}))
                 .isInstanceOf(IOException.class)
-                .hasMessageStartingWith("Nobody can listen at " + lifeline.address() + ": ")
+                .hasMessageStartingWith("Highlander can't listen at " + lifeline.address() + ": ")
                 .hasMessageContaining("each highlander needs one of its own");
     }
 

@@ -53,8 +53,8 @@ class ListenAddressTest {
             0.0.0.0:7000     | Other nodes can't connect to 0.0.0.0, which stands for all addresses of a machine.
             [::]:7000        | Other nodes can't connect to 0:0:0:0:0:0:0:0, which stands for all addresses of a machine.
             224.0.0.1:7000   | 224.0.0.1 is a multicast address.
-            169.254.1.1:7000 | 169.254.1.1 is a link-local address, which means another machine on each link.
-            [fe80::1]:7000   | is a link-local address, which means another machine on each link.
+            169.254.1.1:7000 | 169.254.1.1 is a link-local address, which is not unique across networks.
+            [fe80::1]:7000   | is a link-local address, which is not unique across networks.
             10.0.0.5:65536   | The port 65536 is not between 0 and 65535.
             """)
     void an_address_of_several_machines_is_refused(String text, String expected) {

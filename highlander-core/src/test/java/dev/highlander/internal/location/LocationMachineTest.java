@@ -221,7 +221,7 @@ class LocationMachineTest {
     @Test
     void the_lock_service_is_asked_when_nobody_answers() {
         c.seeks();
-        assertThat(c.sees()).isEqualTo("relay is at an unknown place");
+        assertThat(c.sees()).isEqualTo("relay has no known location");
         pass(LocationMachine.ANSWER_NANOS);
         assertThat(c.sees()).isEqualTo("relay is free");
 
@@ -280,7 +280,7 @@ class LocationMachineTest {
         pass(LocationMachine.TRUST_NANOS - 1);
         assertThat(c.sees()).isEqualTo("relay runs on a at http://a");
         pass(1);
-        assertThat(c.sees()).isEqualTo("relay is at an unknown place");
+        assertThat(c.sees()).isEqualTo("relay has no known location");
     }
 
     @Test
@@ -289,10 +289,10 @@ class LocationMachineTest {
         c.seeks();
 
         c.on(new Event.Connected(false));
-        assertThat(c.sees()).isEqualTo("relay is at an unknown place");
+        assertThat(c.sees()).isEqualTo("relay has no known location");
         b.has(true, 2); // of which c may hear a late word
         pass(100 * SECOND);
-        assertThat(c.sees()).isEqualTo("relay is at an unknown place");
+        assertThat(c.sees()).isEqualTo("relay has no known location");
 
         a.leaves();
         c.on(new Event.Connected(true));

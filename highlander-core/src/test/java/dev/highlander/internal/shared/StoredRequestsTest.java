@@ -55,7 +55,7 @@ class StoredRequestsTest {
 
         assertThatThrownBy(() -> contested.write("job", "new", 0))
                 .isInstanceOf(LocksUnavailableException.class)
-                .hasMessageContaining("Other writers changed the same note");
+                .hasMessageContaining("Other processes changed the same drain or pause");
     }
 
     @Test

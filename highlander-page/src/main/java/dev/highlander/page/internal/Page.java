@@ -110,7 +110,7 @@ public final class Page implements AutoCloseable {
                             () -> Reply.error(
                                     404,
                                     "No output of " + name
-                                            + " is available here. Java code leaves only its last exception, on its own node. Read the page or the log of the node that ran it."));
+                                            + " is available here. For Java code, only the last exception is kept, and only on the node that ran it. Read the page or the log of the node that ran it."));
         });
     }
 
@@ -141,7 +141,7 @@ public final class Page implements AutoCloseable {
         if ((job != null && !Set.of("start", "stop", "acknowledge").contains(action))
                 || (to != null && !action.equals("move"))) {
             throw new IllegalArgumentException(
-                    "Only the actions start, stop and acknowledge take a job, and only move takes to. Leave it out.");
+                    "The field job is only for the actions start, stop and acknowledge, and the field to is only for move. Leave it out.");
         }
         return switch (action) {
             case "start" -> job == null ? Request.runNow(Key.parse(name)) : Request.runNow(Key.parse(name), job);
@@ -180,7 +180,7 @@ public final class Page implements AutoCloseable {
             return Reply.error(503, String.valueOf(e.getMessage()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Reply.error(503, "The server stopped before it had the answer.");
+            return Reply.error(503, "The server shut down before the request was complete.");
         }
     }
 

@@ -132,11 +132,12 @@ class OldBesideNewIT {
         for (int i = 0; i < 2; i++) {
             Running standby = node(service, "job", other(holder.version()), holder);
             awaitStandby(standby, holder);
-            standby.await("answers where it is asked whether it lives");
+            boolean isOld = standby.version().equals(old);
+            standby.await(isOld ? "answers where it is asked whether it lives" : "has confirmed that it is alive");
 
             holder.kill();
 
-            standby.await("is dead, since it is refused where it answered");
+            standby.await(isOld ? "is dead, since it is refused" : "is dead, because its port now refuses");
             standby.await(TOKEN);
             holder = standby;
         }

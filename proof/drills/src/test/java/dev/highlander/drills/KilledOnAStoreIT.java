@@ -88,7 +88,7 @@ class KilledOnAStoreIT {
         Handler handler = new Handler() {
             @Override
             public void publish(LogRecord line) {
-                answers.release(line.getMessage().contains("answers where it is asked") ? 1 : 0);
+                answers.release(line.getMessage().contains("has confirmed that it is alive") ? 1 : 0);
             }
 
             @Override

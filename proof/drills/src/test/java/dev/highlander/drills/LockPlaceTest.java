@@ -30,7 +30,7 @@ class LockPlaceTest {
     void a_node_that_waits_or_runs_the_command_is_ready() {
         assertThat(isReady("highlander: drill: standing by: node-1 holds the key"))
                 .isTrue();
-        assertThat(isReady("highlander: drill: running perl (term 7)")).isTrue();
+        assertThat(isReady("highlander: drill: running perl (token 7)")).isTrue();
     }
 
     @Test
@@ -40,7 +40,7 @@ class LockPlaceTest {
         String stopped = "highlander: drill: perl is stopped; standing by";
         String again = "highlander: drill: the lock service can be used again";
 
-        assertThat(isReady("highlander: drill: running perl (term 7)", lost)).isFalse();
+        assertThat(isReady("highlander: drill: running perl (token 7)", lost)).isFalse();
         assertThat(isReady(lost, stopped)).isTrue();
         assertThat(isReady(lost, problem, stopped)).isFalse();
         assertThat(isReady(lost, problem, stopped, again)).isTrue();

@@ -69,8 +69,8 @@ public final class ClusterBuilder {
     /** The same as {@link #peers(String...)}. */
     public ClusterBuilder peers(List<String> addresses) {
         if (addresses.size() > MOST_PEERS) {
-            throw new IllegalArgumentException("There are " + addresses.size() + " peers, and " + MOST_PEERS
-                    + " are the most. Give some of them: one that runs is enough to find all others.");
+            throw new IllegalArgumentException("There are " + addresses.size() + " peers, but at most " + MOST_PEERS
+                    + " are allowed. List only some, because one running peer is enough to find all others.");
         }
         peers = addresses.stream()
                 .map(address -> HostPort.parse("peer", address))
@@ -152,8 +152,9 @@ public final class ClusterBuilder {
      */
     public ClusterBuilder quorum(int members) {
         if (members < 2) {
-            throw new IllegalArgumentException("A quorum of " + members + " excludes nothing. Use more than half of the"
-                    + " most members that there may be: 2 of 3, 3 of 5.");
+            throw new IllegalArgumentException(
+                    "A quorum of " + members
+                            + " can't prevent two copies. Use more than half of the largest number of members: 2 of 3, 3 of 5.");
         }
         quorum = members;
         return this;
@@ -249,8 +250,7 @@ public final class ClusterBuilder {
             }
             if (bind != null || secret != null || discovery != null || !peers.isEmpty() || !names.isEmpty()) {
                 throw new IllegalArgumentException(
-                        "A channel of your own has its own address, secret and discovery. Leave out"
-                                + " bind(...), secret(...), peers(...), dns(...) and discovery(...), or on(...).");
+                        "A channel that you pass to on(...) has its own address, secret and discovery. Leave out either on(...), or all of bind(...), secret(...), peers(...), dns(...) and discovery(...).");
             }
             if (Forks.hasOne(base, cluster)) {
                 throw new IllegalArgumentException("The channel has locks of the name \"" + cluster
@@ -379,8 +379,7 @@ public final class ClusterBuilder {
     private StatusFormat formatOutside(String cluster) {
         if (channel != null || discovery != null || transport != null) {
             throw new IllegalArgumentException(
-                    "Nodes that are found by discovery(...), or on a channel of yours, can't be"
-                            + " asked from outside. Give peers(...) or dns(...).");
+                    "A program outside the cluster can't find nodes through discovery(...) or through your own channel. Give peers(...) or dns(...).");
         }
         return format(cluster, secret);
     }
@@ -416,7 +415,7 @@ public final class ClusterBuilder {
         if (quorum == 0 && length.length().compareTo(used.silence()) > 0) {
             throw new IllegalArgumentException("The lease of " + length.length().toMillis()
                     + " ms is longer than the " + used.silence().toMillis()
-                    + " ms after which a silent node is given up: it would not know that others have taken over. Use a"
+                    + " ms after which a silent node counts as dead, so it could still run after another has taken over. Use a"
                     + " shorter lease, a slower detection, or a quorum.");
         }
         return new ClusterBounds(
@@ -435,7 +434,7 @@ public final class ClusterBuilder {
             List<InetSocketAddress> all = peer.resolveAll("peer", lookup);
             if (!open && all.stream().noneMatch(at -> at.getAddress().isLoopbackAddress())) {
                 throw new SettingsException(
-                        setting -> "The peer " + peer + " is on another machine, and could not answer to " + own
+                        setting -> "The peer " + peer + " is on another machine, and can't reach this node at " + own
                                 + ". Give " + setting.bind() + " an address of this machine that it can reach.");
             }
             others.addAll(all);
@@ -448,12 +447,12 @@ public final class ClusterBuilder {
         }
         if (!names.isEmpty() || discovery != null) {
             if (!peers.isEmpty() || (!names.isEmpty() && discovery != null)) {
-                throw new SettingsException(setting -> "There are two ways to find nodes. Give only one of "
+                throw new SettingsException(setting -> "Several ways to find nodes are set. Give only one of "
                         + setting.peers() + ", " + setting.lookUps() + ".");
             }
             if (bind == null) {
                 throw new SettingsException(setting -> "Nodes that are found by " + setting.lookUps() + " are on other"
-                        + " machines, and could not answer to " + own
+                        + " machines, and can't reach this node at " + own
                         + ". Give " + setting.bind() + " an address of this machine that they can reach.");
             }
             Supplier<? extends Discovery> given = discovery;
@@ -466,7 +465,7 @@ public final class ClusterBuilder {
             if (open) {
                 throw new SettingsException(
                         setting -> "This node listens at " + own + " for other machines, but has no way"
-                                + " to find them. Nodes like this never meet, and each runs everything. Give "
+                                + " to find them. Such nodes never form a cluster, so each would run its own copy. Give "
                                 + setting.peers() + ", " + setting.lookUps() + ". The first node may name itself.");
             }
             searchedPorts(own).forEach(port -> others.add(port.resolve("port")));

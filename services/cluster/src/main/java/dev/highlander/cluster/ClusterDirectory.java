@@ -84,7 +84,7 @@ final class ClusterDirectory {
                 + silent.entrySet().stream()
                         .map(each -> each.getKey() + " " + each.getValue())
                         .collect(Collectors.joining(", "))
-                + ". Give the peers that its nodes have, its name, and its secret if it has one.");
+                + ". Use the same peers, cluster name and secret as its nodes.");
     }
 
     /** Asks these members at the same time, and records the silent ones. */
@@ -103,7 +103,7 @@ final class ClusterDirectory {
                 silent.put(member, e.getCause() instanceof ConnectException ? "refuses" : "does not answer");
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new UnavailableException("Interrupted while the cluster was asked.");
+                throw new UnavailableException("Interrupted while waiting for the cluster's answer.");
             }
         });
         return heard;

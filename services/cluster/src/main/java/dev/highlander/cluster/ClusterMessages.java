@@ -55,8 +55,8 @@ public final class ClusterMessages {
     <T> T carryFor(Visit<T> visit) {
         if (ask(List.of()).isEmpty()) { // after an answer, the member keeps texts for this visitor
             throw new UnavailableException(
-                    "No member of the cluster " + format.cluster() + " answers a request. Give the peers that"
-                            + " its nodes have, its name, and its secret if it has one. Nodes of earlier versions take no requests.");
+                    "No member of the cluster " + format.cluster()
+                            + " answers a request. Use the same peers, cluster name and secret as its nodes. Nodes of old versions do not support requests.");
         }
         Thread carrier = Daemons.thread("highlander-messages", this::carry);
         carrier.start();
@@ -69,7 +69,7 @@ public final class ClusterMessages {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new UnavailableException("Interrupted while the cluster was asked.");
+            throw new UnavailableException("Interrupted while waiting for the cluster's answer.");
         }
     }
 

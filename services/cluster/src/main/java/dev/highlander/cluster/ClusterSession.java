@@ -125,7 +125,7 @@ final class ClusterSession {
                 () -> answer.completeExceptionally(new IllegalStateException("These locks are closed.")));
         work.execute(() -> {
             if (outside) {
-                refuse(answer, "This node is in no cluster.");
+                refuse(answer, "This node has not joined a cluster.");
             } else if (questions.size() >= MOST_QUESTIONS) {
                 refuse(answer, "The coordinator has not answered " + MOST_QUESTIONS + " earlier questions.");
             } else {

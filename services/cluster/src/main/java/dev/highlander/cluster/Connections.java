@@ -130,7 +130,7 @@ final class Connections extends TCP {
                         status -> answer(sender, form.writeAnswer(id, new StatusFormat.Answer(addresses(), status))));
             }
         } catch (IOException e) {
-            log.debug("A question of %s is not answered: %s", sender, e.getMessage());
+            log.debug("A status request from %s is not answered: %s", sender, e.getMessage());
         }
     }
 

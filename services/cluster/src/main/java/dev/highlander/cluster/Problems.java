@@ -21,7 +21,7 @@ final class Problems {
     static Problem noQuorum(int members, int quorum) {
         return new Problem(
                 NO_QUORUM,
-                "This node sees " + members + " of the " + quorum + " members that a grant takes, itself included.",
+                "This node sees " + members + " of the " + quorum + " members that the quorum needs, itself included.",
                 "Start more nodes, or find out why they do not see each other. This node keeps trying.");
     }
 
@@ -29,7 +29,7 @@ final class Problems {
         return new Problem(
                 NO_QUORUM,
                 "This node sees enough members, but fewer than " + quorum
-                        + " take part in grants, so it can't take a key.",
+                        + " of them vote on keys, so it can't take a key.",
                 "Check that all nodes have the same lease and quorum, have open locks, and can reach each other.");
     }
 
@@ -44,7 +44,7 @@ final class Problems {
     static Problem noRegistry() {
         return new Problem(
                 NO_REGISTRY,
-                "The first member of this cluster keeps its registry and does not answer, so no key is granted.",
+                "The coordinator of this cluster, its oldest member, does not answer, so no key is granted.",
                 "Find out what keeps that process busy, or restart it. On a channel of your own, open locks on all of its"
                         + " members.");
     }
@@ -53,7 +53,7 @@ final class Problems {
         boolean lease = own.leaseMillis() != coordinator.leaseMillis();
         return new Problem(
                 lease ? LEASE_DIFFERS : QUORUM_DIFFERS,
-                "The node " + coordinator.node() + ", which keeps the registry of this cluster, has "
+                "The node " + coordinator.node() + ", which coordinates this cluster, has "
                         + (lease
                                 ? "a lease of " + coordinator.leaseMillis() + " ms, and this node one of "
                                         + own.leaseMillis() + " ms."
@@ -74,9 +74,9 @@ final class Problems {
                 TWO_HOLDERS,
                 "The key " + key + " was held by "
                         + terms.stream().map(Contender::node).collect(Collectors.joining(" and "))
-                        + " at once, which a quorum excludes. All of them are stopped.",
+                        + " at once, which the quorum should have prevented. All of them are stopped.",
                 "Check that there are always fewer than twice as many members as the quorum, that clocks run at the same"
-                        + " rate within 10 %, and that children end when they are told to.");
+                        + " rate within 10 %, and that tasks end when they are told to.");
     }
 
     static Problem notSealed(String from) {
@@ -85,7 +85,7 @@ final class Problems {
                 "A message from " + from
                         + " is not sealed with this cluster's name and secret, and is dropped. These two nodes can't be in"
                         + " one cluster.",
-                "Give all nodes of a cluster the same name and secret, and keep strangers from its port.");
+                "Give all nodes of a cluster the same name and secret, and block other programs from its port.");
     }
 
     static Problem foreignBytes(Peer from, String what) {
@@ -99,7 +99,7 @@ final class Problems {
         return new Problem(
                 "STRANGER",
                 "Something at " + address + " connects to this node's port and speaks another protocol.",
-                "Keep everything but the nodes of this cluster from its port.");
+                "Allow only the nodes of this cluster to connect to its port.");
     }
 
     static Problem secondCluster(String member) {
@@ -115,7 +115,7 @@ final class Problems {
         return new Problem(
                 "ALONE",
                 "This node finds no other node by " + peers
-                        + ". It is a cluster of its own, and runs what it claims unless a quorum is set.",
+                        + ". It forms a cluster of its own, and runs all its singletons unless a quorum is set.",
                 "Start the others, or check that they listen there with the same cluster name and secret. This node keeps"
                         + " searching.");
     }
@@ -133,14 +133,13 @@ final class Problems {
         return new Problem(
                 CANNOT_JOIN,
                 "This node can't join the cluster from " + where + ": " + why + ".",
-                "Bind to an address of this machine, and to a port that no other process there has. If you gave a channel of your"
-                        + " own, connect it first, and open only one lock service of a name on it. This node tries again.");
+                "Bind to an address of this machine, and to a port that no other process there has. If you passed your own channel, connect it first, and use each cluster name only once on it. This node tries again.");
     }
 
     static Problem jobsNotStored() {
         return new Problem(
                 "JOBS_NOT_STORED",
-                "A peer cluster has no store, so the record of a job ends with the last running node.",
+                "A peer cluster has no storage, so job records are lost when the last node stops.",
                 "Keep one node running during deployments, or keep the keys in Postgres or in SQL tables.");
     }
 

@@ -72,7 +72,7 @@ final class Seal extends Protocol {
         try {
             sealed = close(Util.messageToBuffer(message));
         } catch (Exception e) {
-            throw new IllegalStateException("A message can't be sealed.", e);
+            throw new IllegalStateException("A message can't be encrypted.", e);
         }
         Message outer = new BytesMessage(message.getDest(), sealed)
                 .setSrc(message.getSrc())
@@ -153,7 +153,7 @@ final class Seal extends Protocol {
 
     byte[] open(byte @Nullable [] sealed, int offset, int length) throws GeneralSecurityException {
         if (sealed == null || length < NONCE_BYTES + TAG_BITS / 8) {
-            throw new GeneralSecurityException("too short for a sealed message");
+            throw new GeneralSecurityException("too short for an encrypted message");
         }
         synchronized (opening) {
             begin(opening, Cipher.DECRYPT_MODE, sealed, offset);

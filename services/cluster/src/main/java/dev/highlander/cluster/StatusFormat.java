@@ -53,7 +53,7 @@ record StatusFormat(String cluster, @Nullable Seal seal) {
     Question readQuestion(byte[] frame, int offset, int length) throws IOException {
         Question question = read(frame, offset, length, in -> {
             if (!in.readText().equals(cluster)) {
-                throw new ProtocolException("a question to another cluster");
+                throw new ProtocolException("a status request for another cluster");
             }
             UUID id = in.readUuid();
             return in.available() == 0
@@ -61,7 +61,7 @@ record StatusFormat(String cluster, @Nullable Seal seal) {
                     : new Question(id, Optional.of(new Visit(in.readUuid(), in.readText(), texts(in))));
         });
         if (seal != null && !seal.recordIfNew(frame, offset + MARK.length)) {
-            throw new ProtocolException("a question that was asked before");
+            throw new ProtocolException("a replayed status request");
         }
         return question;
     }
@@ -87,7 +87,7 @@ record StatusFormat(String cluster, @Nullable Seal seal) {
     <A> A readAnswer(UUID id, WireReader.Element<A> content, byte[] frame, int offset, int length) throws IOException {
         return read(frame, offset, length, in -> {
             if (!in.readUuid().equals(id)) {
-                throw new ProtocolException("an answer to another question");
+                throw new ProtocolException("an answer to another status request");
             }
             return content.read(in);
         });
@@ -107,7 +107,7 @@ record StatusFormat(String cluster, @Nullable Seal seal) {
             try {
                 bytes = seal.close(new ByteArray(bytes));
             } catch (GeneralSecurityException e) {
-                throw new IllegalStateException("A message can't be sealed.", e);
+                throw new IllegalStateException("A message can't be encrypted.", e);
             }
         }
         byte[] frame = Arrays.copyOf(MARK, MARK.length + bytes.length);
@@ -117,7 +117,7 @@ record StatusFormat(String cluster, @Nullable Seal seal) {
 
     private <T> T read(byte[] frame, int offset, int length, WireReader.Element<T> body) throws IOException {
         if (!isQuestionOrAnswer(frame, offset, length)) {
-            throw new ProtocolException("not a question or an answer");
+            throw new ProtocolException("not a status request or an answer to one");
         }
         int from = offset + MARK.length;
         int left = length - MARK.length;
@@ -128,7 +128,7 @@ record StatusFormat(String cluster, @Nullable Seal seal) {
             byte[] plain = seal.open(frame, from, left);
             return WireReader.read(plain, 0, plain.length, body);
         } catch (GeneralSecurityException e) {
-            throw new ProtocolException("a question or an answer that is not sealed with this secret");
+            throw new ProtocolException("a status message that is not encrypted with this secret");
         }
     }
 }

@@ -71,7 +71,7 @@ final class WireReader extends DataInputStream {
     <T> T choice(List<T> values) throws IOException {
         byte index = readByte();
         if (index < 0 || index >= values.size()) {
-            throw new ProtocolException("a choice of number " + index);
+            throw new ProtocolException("an unknown enum value " + index);
         }
         return values.get(index);
     }

@@ -54,7 +54,7 @@ class StatusFormatTest {
         assertThat(format.readAnswer(ID, StatusFormat::texts, answer, 0, answer.length))
                 .containsExactly("c");
         assertThatThrownBy(() -> format.readAnswer(new UUID(5, 6), StatusFormat::texts, answer, 0, answer.length))
-                .hasMessageContaining("another question");
+                .hasMessageContaining("another status request");
     }
 
     @Test

@@ -54,7 +54,8 @@ public final class JdbcDirectory {
             return tables.notes(namespace).orElse(Map.of());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new UnavailableException(new LocksUnavailableException("Interrupted while the notes were read.", e));
+            throw new UnavailableException(
+                    new LocksUnavailableException("Interrupted while reading the drains and pauses.", e));
         } catch (LocksUnavailableException e) {
             throw new UnavailableException(e);
         }

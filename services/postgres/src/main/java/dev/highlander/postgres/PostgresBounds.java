@@ -31,8 +31,8 @@ public record PostgresBounds(Lease lease, Lease longest) {
     public PostgresBounds {
         if (lease.nanos() > longest.nanos()) {
             throw new IllegalArgumentException(
-                    "A lease of " + lease.length().toMillis() + " ms is longer than the longest of all, "
-                            + longest.length().toMillis() + " ms. Give the longer one.");
+                    "A lease of " + lease.length().toMillis() + " ms exceeds the longest lease of the namespace, "
+                            + longest.length().toMillis() + " ms. Pass the longer one as longest.");
         }
     }
 

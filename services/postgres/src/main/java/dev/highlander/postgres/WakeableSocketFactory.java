@@ -31,7 +31,7 @@ public final class WakeableSocketFactory extends SocketFactory {
 
     @Override
     public Socket createSocket(String host, int port) throws IOException {
-        throw new IOException("Only unconnected sockets are made here.");
+        throw new IOException("This factory creates only unconnected sockets.");
     }
 
     @Override

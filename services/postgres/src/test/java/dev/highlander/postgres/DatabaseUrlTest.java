@@ -181,7 +181,7 @@ class DatabaseUrlTest {
             jdbc:postgresql://h/d?port=x   | The Postgres driver can't read the database URL.
             jdbc:postgresql://?service=x   | The Postgres driver does not find the service that the database URL names.
             postgres://h/d?x               | The database URL has a parameter that is not of the form name=value.
-            postgres://h/d?target_session_attrs=standby | The database URL has a target_session_attrs that may lead to a server which can't be written to, and such a server can't be relied on for locks. Use read-write or primary.
+            postgres://h/d?target_session_attrs=standby | The database URL has a target_session_attrs that may lead to a read-only server, whose locks are not safe. Use read-write or primary.
             postgres://h/100%              | The database in the database URL has a % that is not followed by two hexadecimal digits. Write %25 for a %.
             postgres://u%zz@h/d            | The user in the database URL has a % that is not followed by two hexadecimal digits.
             postgres://h/a%00b             | The database in the database URL has a NUL (%00). Remove it.

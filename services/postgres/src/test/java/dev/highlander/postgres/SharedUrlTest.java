@@ -33,7 +33,7 @@ class SharedUrlTest {
     @Test
     void a_pooler_that_another_client_is_told_of_deserves_a_word() {
         assertThat(parse("postgres://u@h/d?pgbouncer=true").parsed().remark().orElseThrow())
-                .contains("pool by session");
+                .contains("use session mode");
     }
 
     @ParameterizedTest

@@ -92,7 +92,7 @@ final class TermDataSourceTest {
                 if (!term.isHeld()) {
                     assertThatThrownBy(database::getConnection)
                             .isInstanceOf(SQLException.class)
-                            .hasMessageContaining("another node may run");
+                            .hasMessageContaining("another node may start");
                     seen.add("no connection any more");
                 }
                 throw e;

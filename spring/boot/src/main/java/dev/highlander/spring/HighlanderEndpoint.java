@@ -107,7 +107,7 @@ public final class HighlanderEndpoint {
         try {
             found.forEach(singleton -> singleton.stepDown(standAside));
         } catch (IllegalArgumentException e) {
-            throw invalid(String.valueOf(e.getMessage()), "standAside has to be a duration from 0s to 1d, such as 30s");
+            throw invalid(String.valueOf(e.getMessage()), "standAside must be a duration from 0s to 1d, such as 30s");
         }
         return report(found);
     }
@@ -153,17 +153,21 @@ public final class HighlanderEndpoint {
         if (job != null && !isOfJob) { // a pause of one job would stop all jobs of its key
             throw invalid(
                     "The action " + action + " takes no job.",
-                    "job is only for the actions start, stop and acknowledge");
+                    "the field job is only for the actions start, stop and acknowledge");
         }
         if (to != null && isOfJob) {
-            throw invalid("A job runs on the holder of its key, not on " + to + ".", "to is only for the action move");
+            throw invalid(
+                    "A job runs on the holder of its key, not on " + to + ".",
+                    "the field to is only for the action move");
         }
         try {
             return switch (action) {
                 case "step-down" -> Request.stepDown(Key.parse(name));
                 case "move" -> {
                     if (to == null || to.isBlank()) {
-                        throw invalid("There is no instance to move " + name + " to.", "give its name as to");
+                        throw invalid(
+                                "There is no instance to move " + name + " to.",
+                                "give the instance's name in the field to");
                     }
                     yield Request.move(Key.parse(name), to);
                 }
@@ -178,10 +182,10 @@ public final class HighlanderEndpoint {
                 default ->
                     throw invalid(
                             "There is no action " + action + ".",
-                            "action has to be step-down, move, drain, undrain, pause, resume, start, stop or acknowledge");
+                            "action must be step-down, move, drain, undrain, pause, resume, start, stop or acknowledge");
             };
         } catch (IllegalArgumentException e) {
-            throw invalid(String.valueOf(e.getMessage()), "name has to be a key, or the name of an instance");
+            throw invalid(String.valueOf(e.getMessage()), "name must be a key, or the name of an instance");
         }
     }
 

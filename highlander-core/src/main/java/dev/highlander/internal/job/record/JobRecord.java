@@ -234,7 +234,7 @@ public record JobRecord(
     public static Optional<String> aheadOfClock(long time, long now) {
         return time - now <= TOLERATED_SKEW_MILLIS
                 ? Optional.empty()
-                : Optional.of("The job's record is ahead of the clock, up to " + Instant.ofEpochMilli(time)
+                : Optional.of("The job's record has times in the future, up to " + Instant.ofEpochMilli(time)
                         + ". Check the clocks of all nodes.");
     }
 

@@ -44,7 +44,7 @@ public record KeyRecords(KeyShelf shelf, Map<String, String> texts) {
                         what + " is stored beside the records of jobs. "
                                 + KeyShelf.absenceForWriter(store)
                                         .map(Problem::toString)
-                                        .orElse("This lock service has no place for it."),
+                                        .orElse("This lock service can't store it."),
                         null));
     }
 

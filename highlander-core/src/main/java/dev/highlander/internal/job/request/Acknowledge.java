@@ -60,7 +60,7 @@ public final class Acknowledge {
         }
         records.acknowledge(job, Acknowledgement.of(last, asker));
         String message = "Acknowledged the failure of " + label + " at "
-                + last.lastTick().truncatedTo(ChronoUnit.SECONDS) + ". Its next failure is a problem again.";
+                + last.lastTick().truncatedTo(ChronoUnit.SECONDS) + ". Its next failure will be reported again.";
         return new Receipt(Outcome.DONE, message, List.of(), List.of(), List.of(), List.of(), true);
     }
 }

@@ -82,7 +82,7 @@ public final class Forget {
         if (!silent.isEmpty()) {
             return failure(
                     Outcome.NOT_DONE,
-                    "Nothing was removed, because a silent node may have the job. Ask again.",
+                    "Nothing was removed, because a node that did not answer may still have the job. Try again.",
                     silent);
         }
         List<String> done = name.isEmpty() ? retire(snapshot) : new ArrayList<>();
@@ -178,7 +178,7 @@ public final class Forget {
                         && snapshot.entries(key).findAny().isEmpty());
         List<String> dead = gone.deadAgents().getOrDefault(key.normal(), List.of());
         List<String> done = new ArrayList<>();
-        last.ifPresent(term -> done.add("Retired " + key + ", so nobody misses it until a node holds it again."));
+        last.ifPresent(term -> done.add("Retired " + key + ", so it is no longer reported as missing."));
         if (!dead.isEmpty()) {
             done.add(key + " is no longer expected on " + Sentences.list(dead) + ".");
         }

@@ -166,13 +166,13 @@ public record History(
             } catch (UnsupportedOperationException e) {
                 if (unstored.isPresent()) {
                     gaps.add(
-                            "This lock service stores no records and carries no messages, so other nodes can't be asked.");
+                            "This lock service supports neither job records nor messages, so the jobs of other nodes are unknown.");
                 }
             } catch (LocksUnavailableException e) {
                 if (unstored.isPresent()) {
                     throw e;
                 }
-                gaps.add("Nodes that store no records can't be asked. " + e.getMessage());
+                gaps.add("The jobs of nodes without stored records can't be fetched. " + e.getMessage());
             }
         }
 

@@ -114,7 +114,8 @@ final class KnownJobs {
             problem = Optional.of(
                     offer.node() + " stores the record, and this program can't read it. " + whyUnread.get());
         } else if (offer.kept() == Kept.TOLD && known.record.term() == 0) {
-            problem = Optional.of(offer.node() + " has a record that has not arrived, or can't be read. Ask again.");
+            problem = Optional.of(
+                    offer.node() + " has a record that did not arrive in time or can't be read. Try again.");
         }
         byId.put(blank.id(), new Known(known.record, known.stamp, known.stored || stored, problem));
     }

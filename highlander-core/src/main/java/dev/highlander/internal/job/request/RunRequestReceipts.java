@@ -28,7 +28,9 @@ final class RunRequestReceipts {
         String message = switch (decision) {
             case BEGINS -> job + " begins on " + node + ".";
             case WAITS -> job + " begins on " + node + " when the present run has ended.";
-            case ALREADY_WAITS -> job + " already waits on " + node + " for an earlier request. This one adds no run.";
+            case ALREADY_WAITS ->
+                job + " already waits on " + node
+                        + " because of an earlier request, so this request starts no further run.";
             case STOPS ->
                 node + " has accepted the stop, but the run of " + job + " was not seen to end within a minute."
                         + " The stop stays in force. Check the status, and stop the run again or restart " + node + ".";
@@ -50,14 +52,14 @@ final class RunRequestReceipts {
                 refuses + "it obeys only stored requests, and stores no records of jobs."
                         + " Ask on that node, or let the nodes store these records.";
             case NOT_FOR_ANYBODY ->
-                refuses + "it stores no records of jobs, so nothing checks this program's right."
+                refuses + "it stores no records of jobs, so it can't check that you are allowed to do this."
                         + " Let the nodes store these records,"
                         + (isStop
                                 ? ""
                                 : " allow it with JobSpec.startedByAnybody() (in a job file: started-by-anybody),")
                         + " or ask from a node that has the job, for example on its page.";
             case OTHER_LOGIN ->
-                refuses + "the request came from another login than its own, and it stores no records of jobs."
+                refuses + "the request came from a different database user, and it stores no records of jobs."
                         + " Ask on that node, or let the nodes store these records.";
         };
         if (decision == Decision.STOPS) {
@@ -73,7 +75,7 @@ final class RunRequestReceipts {
         String message = node + " did not answer the request. "
                 + (isWithdrawn
                         ? "The request is withdrawn, so " + job + " is not " + done + " for it."
-                        : job + " may have been " + done + ", or may be within half a minute. The history tells.");
+                        : job + " may have been " + done + ", or may be within half a minute. Check the history.");
         return new Receipt(
                 isWithdrawn ? Outcome.NOT_DONE : Outcome.LATE,
                 message,
@@ -128,7 +130,7 @@ final class RunRequestReceipts {
             message = holder.get() + " holds the key " + key + " and does not answer" + nothing;
         } else if (hasJobs) {
             message = holder.get() + " holds the key " + key + " and does not run its jobs at the moment" + nothing
-                    + " It is settling or stopping, or has another version of the application. Ask again later.";
+                    + " It is still waiting to start, is stopping, or has another version of the application. Ask again later.";
         } else {
             message = holder.get() + " runs no job with a schedule under the key " + key + nothing
                     + (isStop

@@ -124,7 +124,7 @@ public final class Unreserve {
                 .map(holder -> holder.node() + " has the lock of " + record.key()
                         + (holder.token().isPresent()
                                 ? ", so its run may be alive. If that node has just died, ask again."
-                                : ", and is settling or does not answer. Ask again in a moment."));
+                                : ", and is waiting to start or does not answer. Ask again in a moment."));
     }
 
     private static String changed(Reservation record, String text) {

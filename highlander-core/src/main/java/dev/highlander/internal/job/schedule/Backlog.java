@@ -96,7 +96,7 @@ class Backlog {
             }
         }
         if (isTooLate(timeOfOwed(next.retryAt()), false, now)) {
-            actions.add(new JobAction.Warn("is not retried, because no node could do that in time."));
+            actions.add(new JobAction.Warn("is not retried, because no node was available in time."));
             next = next.withRetryAt(NEVER);
         }
         return next;

@@ -92,7 +92,7 @@ public final class Cron {
             case "@daily", "@midnight" -> "0 0 * * *";
             case "@hourly" -> "0 * * * *";
             case "@reboot" ->
-                throw new IllegalArgumentException("names no time, because a cluster does not boot as a whole. "
+                throw new IllegalArgumentException("is not supported, because a cluster does not boot as a whole. "
                         + "Use a singleton without a schedule, or Schedule.oncePerTerm() in Java.");
             default ->
                 throw new IllegalArgumentException(

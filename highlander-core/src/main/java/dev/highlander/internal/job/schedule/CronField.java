@@ -29,7 +29,7 @@ enum CronField {
         BitSet values = new BitSet();
         for (String item : field.split(",", -1)) {
             if (item.isEmpty()) {
-                throw wrong(field, "Remove the comma that has no value beside it.");
+                throw wrong(field, "Remove the extra comma.");
             }
             add(item, values);
         }
@@ -46,7 +46,10 @@ enum CronField {
             last = 7; // fri-sun
         }
         if (first > last) {
-            throw wrong(item, "A range runs upwards, so write " + first + "-" + most + "," + least + "-" + last + ".");
+            throw wrong(
+                    item,
+                    "A range must go from low to high, so write " + first + "-" + most + "," + least + "-" + last
+                            + ".");
         }
         int step = rangeAndStep.length == 1 ? 1 : number(rangeAndStep[1]);
         int longestStep = most - least + 1;

@@ -247,7 +247,8 @@ public class JobMachine {
             isSuperseded = true;
             abandon(true);
         } else if (isOlder) { // this term has had the key throughout, so it knows what has begun
-            actions.add(new JobAction.Warn("has an old record in the store, or none. This node writes it again."));
+            actions.add(new JobAction.Warn(
+                    "has an outdated or missing record in the lock service, so this node writes it again."));
             dirty = true;
         } else if (!hasWritten) { // a write of an earlier term has arrived late
             Found first = Objects.requireNonNull(found);
@@ -484,7 +485,7 @@ public class JobMachine {
         } else if (before.retryAt() <= now) {
             RunRecord last = before.lastRunOfATick().orElse(null);
             if (last == null) {
-                actions.add(new JobAction.Warn("is not retried, because its record has no room left for the run."));
+                actions.add(new JobAction.Warn("is not retried, because its record is full."));
                 change(before.withRetryAt(NEVER));
             } else {
                 RunRecord retry = term.begun(last.tick().toEpochMilli(), last.attempt() + 1, false, now, "");

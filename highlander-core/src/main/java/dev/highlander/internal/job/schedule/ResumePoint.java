@@ -72,8 +72,7 @@ public class ResumePoint {
         boolean complete = isComplete(found);
         JobRecord record = withoutOpenRun(before, now, actions);
         if (record.retryAt() != NEVER && !complete) {
-            actions.add(
-                    new JobAction.Warn("is not retried, because nothing shows whether another node has done that."));
+            actions.add(new JobAction.Warn("is not retried, because another node may already have retried it."));
             record = record.withRetryAt(NEVER);
         }
         long former = found.former().orElse(NEVER) < now + HOUR ? found.former().getAsLong() : NEVER;
@@ -81,8 +80,8 @@ public class ResumePoint {
                 !found.stored() && found.record().isEmpty() && term.previous().isPresent();
         if (isForgotten && former == NEVER && !schedule.isAnewEachTerm()) {
             actions.add(
-                    new JobAction.Warn("counts as a new job, because no node has a record of it from the term before."
-                            + " If it is not new, a tick may be lost, or a rate or a delay begins anew."));
+                    new JobAction.Warn(
+                            "counts as a new job, because no node has a record of its earlier runs. If it is not new, it may miss a run, and a fixed rate or delay starts over."));
         }
         if (schedule.isAnewEachTerm() || before.schedule().isEmpty()) {
             record = record.withDue(firstTick(record, Math.min(former, term.expected() - 1), now))
@@ -191,10 +190,10 @@ public class ResumePoint {
                 + Instant.ofEpochMilli(due) + ".";
         if (isCalendar && due <= ticks.after(now + FURTHEST_AHEAD)) {
             actions.add(new JobAction.Warn(
-                    what + " It waits, so that no tick begins twice. Check the clocks of all nodes."));
+                    what + " It waits until then, so that no run is repeated. Check the clocks of all nodes."));
             return record.withWaited(ticks.from(ticks.after(now), due - 1).last());
         }
-        actions.add(new JobAction.Warn(what + " It goes on by this node's clock. Check the clocks of all nodes."));
+        actions.add(new JobAction.Warn(what + " It follows this node's clock instead. Check the clocks of all nodes."));
         return record.withDue(ticks.after(now)).withRetryAt(NEVER);
     }
 }

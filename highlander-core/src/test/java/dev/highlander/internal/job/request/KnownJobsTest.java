@@ -118,7 +118,7 @@ class KnownJobsTest {
         known.offered(
                 new Offer("7", new Ticket("8", 5), "a", KEY, "invoices", true, Kept.TOLD, true, Optional.empty()),
                 Optional.empty());
-        assertThat(only().problem().orElseThrow()).contains("has not arrived");
+        assertThat(only().problem().orElseThrow()).contains("did not arrive");
 
         known.offered(
                 new Offer("7", new Ticket("8", 5), "b", KEY, "invoices", true, Kept.STORED, true, Optional.empty()),

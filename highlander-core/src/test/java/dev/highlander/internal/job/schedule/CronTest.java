@@ -112,7 +112,7 @@ class CronTest {
             assertRefused("0 0 " + days.replace(" ", " * "), "Only Spring and Quartz know L, W and #");
         }
         assertRefused("5/10 * * * *", "A step needs a range, so write 5-59/10.");
-        assertRefused("0 22-2 * * *", "A range runs upwards, so write 22-23,0-2.");
+        assertRefused("0 22-2 * * *", "A range must go from low to high, so write 22-23,0-2.");
     }
 
     @Test
@@ -128,8 +128,8 @@ class CronTest {
         for (String minute : List.of("*/0", "*/", "*/90", "*/-1", "*/2/2", "*/99999999999")) {
             assertRefused(minute + " * * * *", "Use a step from 1 to 60");
         }
-        assertRefused("1,,2 * * * *", "Remove the comma");
-        assertRefused("1, * * * *", "Remove the comma");
+        assertRefused("1,,2 * * * *", "Remove the extra comma");
+        assertRefused("1, * * * *", "Remove the extra comma");
     }
 
     @Test

@@ -220,7 +220,7 @@ class ResumePointTest {
     void a_record_of_a_clock_that_was_days_ahead_does_not_block_the_job() {
         OneJob job = new OneJob(EACH_MINUTE).leapTo(864_030).termAt(50).until(60);
         assertThat(job.started).containsExactly("60");
-        assertThat(job.warnings).singleElement().asString().contains("goes on by this node's clock");
+        assertThat(job.warnings).singleElement().asString().contains("follows this node's clock");
     }
 
     @Test

@@ -82,7 +82,7 @@ class CommandLineIT {
 
         // These run while the second node waits for the lease and the settle.
         assertThat(highlander("explain", "--lease", "8s").outputAfterExit(0))
-                .contains("the folder " + folder, "Never two", "18.3 s");
+                .contains("the folder " + folder, "never run at once", "18.3 s");
         assertThat(highlander("step-down", "relay").outputAfterExit(64)).contains("carries no messages");
         awaitTick("2");
         assertThat(Files.readAllLines(ticks)).isSorted();

@@ -19,47 +19,50 @@ final class ClusterExplanation extends Explanation {
 
     @Override
     public String afterOneCopy() {
-        return hasQuorum() ? ", none where too few nodes see each other" : ", one on each side of a split";
+        return hasQuorum()
+                ? ". It stops if its node sees fewer nodes than the quorum"
+                : ". During a network split, each side runs one";
     }
 
     @Override
     public String afterOverlap() {
-        return hasQuorum() ? "" : ": until a split heals. --quorum excludes it";
+        return hasQuorum() ? "" : ", until a split heals. Set --quorum to prevent that";
     }
 
     @Override
     public List<Case> cases() {
         return List.of(
-                cleanStop("It is stopped, or is told to leave", "at once when its command has ended"),
+                cleanStop("The node is shut down, or asked to give up the key", "as soon as the old copy has ended"),
                 crash(takeover(Mishap.CRASH)),
                 hang(takeover(Mishap.HANG) + " after its last sign of life"),
                 new Case(
                         "partition",
-                        "It is cut off from the others",
-                        hasQuorum() ? "dead before the next one starts" : "goes on, until the split heals",
+                        "The node is cut off from the others",
+                        hasQuorum() ? "stopped before the next copy starts" : "keeps running until the split heals",
                         takeover(Mishap.PARTITION) + " after its last sign of life, "
                                 + (hasQuorum()
-                                        ? "where as many nodes as the quorum see each other"
-                                        : "on the other side"),
+                                        ? "if the other nodes still form a quorum"
+                                        : "on the other side of the split"),
                         Mishap.PARTITION));
     }
 
     @Override
     public List<String> costs() {
-        return List.of("A connection between any two nodes, and on each a few small messages a second.");
+        return List.of("Each pair of nodes has one connection, which carries a few small messages a second.");
     }
 
     @Override
     public List<String> assumptions() {
         return hasQuorum()
                 ? List.of(
-                        "Never as many as two nodes for each one of the quorum at once.",
-                        "Clock rates within 10 % of each other; wall clocks within a lease, for tokens that never go back.",
-                        "No pause that the machine's own clocks do not see.",
+                        "The quorum must always be more than half of all nodes, also during a deployment.",
+                        "The clocks of all nodes must run at the same speed, within 10 %.",
+                        "Their times must differ by less than a lease, or a token may go down.",
+                        "If a virtual machine is paused, its clock must show the pause.",
                         COMMAND_DIES)
                 : List.of(
-                        "The nodes reach each other: each side of a split runs one, and after it one is stopped.",
-                        "A node that is merely slow is not taken for dead; --detection says how long one may be silent.",
+                        "All nodes must reach each other. Otherwise each side of the split runs a copy.",
+                        "No node may be silent for longer than --detection allows, or the others take it for dead.",
                         COMMAND_DIES);
     }
 
@@ -68,9 +71,8 @@ final class ClusterExplanation extends Explanation {
         Duration worst = guarantee().bounds().takeoverAfter(Mishap.HANG).orElseThrow();
         return worst.compareTo(limit) <= 0
                 ? Optional.empty()
-                : Optional.of(atMost(worst) + " until a silent node is given up"
-                        + (hasQuorum() ? " and 1.25 leases have passed" : "") + " ≤ " + atMost(limit)
-                        + " does not hold. Allow more time, or give a quicker --detection"
+                : Optional.of("A takeover can take " + atMost(worst) + ", but you allow " + atMost(limit)
+                        + ". Allow more time, or set a quicker --detection"
                         + (hasQuorum() ? " or a shorter --lease." : "."));
     }
 }

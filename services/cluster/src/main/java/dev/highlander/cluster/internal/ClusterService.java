@@ -63,7 +63,7 @@ final class ClusterService implements LockService {
         String inUrl = url.location().replaceAll("^//|/$", "");
         if (inUrl.matches(".*(:\\d+|[@&=]).*")) {
             throw new IllegalArgumentException(
-                    "The URL of a cluster has only its name after the slashes. Write addresses"
+                    "The URL of a cluster may have only the cluster's name after the slashes. Write addresses"
                             + " and settings after a question mark, as in cluster://name?peers=host:7800&quorum=2.");
         }
         String name = url.get("name").orElse(inUrl);

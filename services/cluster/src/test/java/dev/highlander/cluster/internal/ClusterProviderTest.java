@@ -45,8 +45,8 @@ class ClusterProviderTest {
     /** Each of these would otherwise start a cluster that is alone, or one without its quorum. */
     @ParameterizedTest
     @CsvSource({
-        "cluster://10.0.0.5:7800, only its name",
-        "cluster://orders&quorum=2, only its name",
+        "cluster://10.0.0.5:7800, only the cluster's name",
+        "cluster://orders&quorum=2, only the cluster's name",
         "cluster://, name is empty",
         "cluster://orders?name=billing, one name in its URL",
         "cluster://orders?qourum=2, no setting \"qourum\"",

@@ -48,7 +48,7 @@ final class TermConnection {
     static final System.Logger LOG = System.getLogger("dev.highlander.postgres");
 
     static final String ADVICE =
-            "The child can't end while it waits there, so use TermDataSource.ofPool(dataSource) unless"
+            "The task can't end while it waits there, so use TermDataSource.ofPool(dataSource) unless"
                     + " the connections are bound to a thread.";
 
     /**
@@ -278,11 +278,12 @@ final class TermConnection {
 
     SQLException ended(@Nullable SQLException cause) {
         String why = isCutByOutage
-                ? "its call has had no answer through an outage of the database. The run under the key " + term.key()
+                ? "its call got no answer during an outage of the database. The run under the key " + term.key()
                         + " goes on, and may take a new connection."
                 : term.isKilled()
                         ? "the work under the key " + term.key() + " was stopped."
-                        : "the term of the key " + term.key() + " is over and another node may run its child.";
+                        : "this node no longer holds the key " + term.key()
+                                + ", and another node may start the same work.";
         return new Ended(why, cause);
     }
 
@@ -336,7 +337,10 @@ final class TermConnection {
         try {
             return Objects.requireNonNullElse(connection.getMetaData().getURL(), "");
         } catch (SQLException | RuntimeException e) {
-            LOG.log(Level.DEBUG, "A connection does not tell its URL, so it is not aborted after an outage.", e);
+            LOG.log(
+                    Level.DEBUG,
+                    "A connection does not report its URL, so Highlander can't abort it after an outage.",
+                    e);
             return "";
         }
     }
@@ -400,8 +404,7 @@ final class TermConnection {
         } catch (SQLException | RuntimeException e) {
             LOG.log(
                     calls.isEmpty() ? Level.DEBUG : Level.WARNING,
-                    "The statement of the child of " + term.key()
-                            + " can't be cancelled. The server may go on with it.",
+                    "A statement of the singleton " + term.key() + " can't be cancelled. The server may go on with it.",
                     e);
         }
         cancelled.complete(true);
@@ -420,7 +423,7 @@ final class TermConnection {
                                         + " still has no answer: aborting its connection, because that server may be gone."
                                 : (term.isKilled() ? "The time for the work under the key " : "The term of the key ")
                                         + term.key()
-                                        + " is over: aborting a database connection that its child still uses.");
+                                        + " is over: aborting a database connection that its task still uses.");
                 if (closing) { // only the pool knows whether the driver's connection is still the child's
                     connection.abort(Runnable::run);
                 } else {
@@ -428,7 +431,7 @@ final class TermConnection {
                 }
             }
         } catch (SQLException | RuntimeException e) {
-            LOG.log(Level.WARNING, "A connection of the child of " + term.key() + " can't be aborted.", e);
+            LOG.log(Level.WARNING, "A connection of the singleton " + term.key() + " can't be aborted.", e);
         } finally {
             abortReturned.complete(true);
         }
@@ -440,9 +443,9 @@ final class TermConnection {
                     Level.WARNING,
                     "Neither a cancel nor an abort has ended "
                             + call.target.getClass().getName() + "." + call.method
-                            + "(), which the child of " + term.key() + " called. "
+                            + "(), which the singleton " + term.key() + " called. "
                             + (detached
-                                    ? "The child no longer waits for it, but the server may still carry it out."
+                                    ? "The task no longer waits for it, but the server may still carry it out."
                                     : ADVICE));
         }
     }

@@ -112,7 +112,8 @@ public final class TermDataSource implements DataSource {
         return new SQLNonTransientConnectionException(
                 (term.isKilled()
                                 ? "The work under the key " + term.key() + " was stopped. End it"
-                                : "The key " + term.key() + " is lost, so another node may run its child. End this one")
+                                : "The key " + term.key()
+                                        + " is lost, so another node may start the same work. End this copy")
                         + ": it gets no connection any more.",
                 "08003");
     }

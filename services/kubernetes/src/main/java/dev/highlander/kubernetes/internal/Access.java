@@ -80,8 +80,9 @@ public record Access(String server, String namespace, Optional<Path> tokenFile, 
             host = null;
         }
         if (host == null) {
-            throw new IllegalArgumentException("The address of the API server is not of the form https://HOST:PORT."
-                    + " Write kubernetes: alone in a pod, or a URL such as " + OUTSIDE + ".");
+            throw new IllegalArgumentException(
+                    "The address of the API server is not of the form https://HOST:PORT. In a pod, write only kubernetes: as the URL. Elsewhere, write a URL such as "
+                            + OUTSIDE + ".");
         }
         boolean isLoopback = host.matches("localhost|127(\\.\\d+){3}|\\[::1]");
         if (address.startsWith("http:") && (hasCa || (hasToken && !isLoopback))) {
@@ -96,7 +97,7 @@ public record Access(String server, String namespace, Optional<Path> tokenFile, 
         return tokenFile.map(file -> {
             String token = read(file, TOKEN_FILE);
             if (!token.matches("[!-~]+")) { // the HTTP client would quote it in its own message
-                throw unusable(file, TOKEN_FILE, "it does not contain one token");
+                throw unusable(file, TOKEN_FILE, "it does not contain exactly one bearer token");
             }
             return token;
         });

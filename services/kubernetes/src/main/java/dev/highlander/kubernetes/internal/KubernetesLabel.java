@@ -80,7 +80,7 @@ final class KubernetesLabel implements PodLabel {
 
     /** {@code attempt} returns false if a pod has changed since it was read. */
     private Optional<Problem> repeat(String action, BooleanSupplier attempt) {
-        Problem why = new Problem("CONFLICT", "Others keep changing the pods.", "Highlander tries again.");
+        Problem why = new Problem("CONFLICT", "Other programs keep changing the pods.", "Highlander tries again.");
         try {
             for (int tries = 0; tries < TRIES; tries++) {
                 if (attempt.getAsBoolean()) {

@@ -53,7 +53,7 @@ final class KubernetesService extends StoreService {
             String name = pair.substring(colon + 1).strip();
             if (colon < 1 || !name.matches(LEASE_NAME)) {
                 throw url.invalid(
-                        SHARE, "KEY:LEASE with the name of the other elector's Lease, and a comma between two pairs");
+                        SHARE, "comma-separated pairs KEY:LEASE, where LEASE names the Lease of the other elector");
             }
             String key = Key.parse(pair.substring(0, colon).strip()).normal().toString();
             if (shared.containsValue(name) || shared.put(key, name) != null) {
@@ -110,7 +110,7 @@ final class KubernetesService extends StoreService {
             @Override
             public List<String> costs() {
                 return List.of(
-                        "One watch, and one write every " + heartbeat
+                        "Each node has one watch, and sends one write every " + heartbeat
                                 + (shared.isEmpty()
                                         ? ", however many keys the node holds."
                                         : ", plus one for each shared Lease that it holds."),
@@ -120,11 +120,11 @@ final class KubernetesService extends StoreService {
             @Override
             public List<String> assumptions() {
                 List<String> all = new ArrayList<>(super.assumptions());
-                all.add("A restore of etcd keeps the API server unreachable for " + settle + ".");
-                all.add("Nobody puts back an old copy of a Lease while nodes run.");
-                all.add("All nodes have the same lease, if somebody deletes or edits Leases.");
+                all.add("A restore of etcd must keep the API server unreachable for at least " + settle + ".");
+                all.add("Nobody may put back an old copy of a Lease while nodes run.");
+                all.add("If somebody may delete or edit Lease objects, all nodes need the same --lease.");
                 if (!shared.isEmpty()) {
-                    all.add("Nobody deletes a shared Lease, and the other elector's lease duration is at least "
+                    all.add("Nobody may delete a shared Lease, and the other elector's lease duration must be at least "
                             + settle + ".");
                 }
                 return all;

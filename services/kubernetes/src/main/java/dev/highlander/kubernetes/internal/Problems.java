@@ -29,7 +29,7 @@ final class Problems {
                     "UNAUTHORIZED",
                     answer,
                     access.tokenFile()
-                            .map(file -> "Put a valid token into " + file
+                            .map(file -> "Put a valid bearer token into " + file
                                     + ", or restart the pod if its service account was deleted.")
                             .orElse("Give the setting " + Access.TOKEN_FILE
                                     + ", or log in again if this is kubectl proxy."));
@@ -53,10 +53,11 @@ final class Problems {
                 ? refusal(
                         REJECTED,
                         answer,
-                        "Check the cluster's quotas and admission policies for Leases. Highlander deletes those of ended nodes.")
+                        "Check the cluster's quotas and admission policies for Leases. Highlander deletes the Leases of nodes that have ended.")
                 : refusal(
                         "NOT_KUBERNETES",
-                        "The server at " + access.server() + " answers " + reply + ", but not as Kubernetes does.",
+                        "The server at " + access.server() + " answers " + reply
+                                + ", which is not an answer of Kubernetes.",
                         "Correct the address in the URL, or the proxy before the API server.");
     }
 
@@ -77,7 +78,7 @@ final class Problems {
             if (cause instanceof CertificateException) {
                 String what = "The certificate of " + access.server() + " is not trusted: " + cause.getMessage() + ".";
                 String remedy = "Give the setting " + Access.CA_FILE
-                        + " the cluster's authority, and use an address that the certificate names.";
+                        + " the cluster's CA certificate, and use an address that the certificate names.";
                 return StoreException.refusal(new Problem("UNTRUSTED", what, remedy), failure);
             }
         }

@@ -100,7 +100,7 @@ class UrlTest {
         Path two = Files.writeString(account.resolve("two"), "s3cret\nother");
 
         assertRefused("kubernetes:?token-file=" + account.resolve("none"), POD, "automountServiceAccountToken");
-        assertRefused("kubernetes:?token-file=" + two, POD, "does not contain one token");
+        assertRefused("kubernetes:?token-file=" + two, POD, "exactly one bearer token");
         assertRefused("kubernetes:?ca-file=" + two, POD, "no certificates");
     }
 

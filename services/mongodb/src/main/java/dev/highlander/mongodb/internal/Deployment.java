@@ -113,7 +113,7 @@ final class Deployment implements AutoCloseable {
 
     private MongoClient open() throws InterruptedException {
         if (!opening.tryLock(limit.toNanos(), TimeUnit.NANOSECONDS)) {
-            throw new MongoTimeoutException("An earlier request still waits for the name server.");
+            throw new MongoTimeoutException("An earlier request still waits for a DNS lookup.");
         }
         try {
             MongoClient open = client;

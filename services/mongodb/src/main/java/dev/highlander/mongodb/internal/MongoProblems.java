@@ -131,7 +131,7 @@ final class MongoProblems {
             return outage(
                     "NO_MAJORITY",
                     "has no primary that answers and reaches a majority in time",
-                    "If this outlasts an election, check rs.status() for members that are down or lag behind."
+                    "If this lasts longer than an election, check rs.status() for members that are down or lag behind."
                             + " Use a lease of at least five times the longest replication lag.",
                     asTimeoutIfLate(failure));
         }

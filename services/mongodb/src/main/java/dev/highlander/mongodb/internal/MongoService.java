@@ -57,16 +57,16 @@ final class MongoService extends StoreService {
             @Override
             public List<String> costs() {
                 return List.of(
-                        "A client for each 'highlander run', 5 writes in each lease, and about 3 reads each second while nothing happens.");
+                        "Each 'highlander run' opens one client. When idle, it writes 5 times per lease, and reads about 3 times a second.");
             }
 
             @Override
             public List<String> assumptions() {
                 List<String> all = new ArrayList<>(
                         List.of(
-                                "MongoDB keeps each write that a majority has in its journal: no forced reconfiguration.",
-                                "Nobody restores " + MongoStore.COLLECTION + " from a backup while nodes run.",
-                                "All nodes that use a key have the same lease; wall clocks within a lease, for tokens that never go back."));
+                                "Nobody may force a reconfiguration of the replica set, because that can lose confirmed writes.",
+                                "Nobody may restore " + MongoStore.COLLECTION + " from a backup while nodes run.",
+                                "All nodes of a key need the same lease. Their clocks must differ by less than a lease, or a token may go down."));
                 all.addAll(super.assumptions());
                 return all;
             }

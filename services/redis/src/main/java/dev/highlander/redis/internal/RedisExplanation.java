@@ -29,7 +29,7 @@ final class RedisExplanation extends Explanation {
     @Override
     public List<String> costs() {
         return List.of(
-                "2 connections for each 'highlander run', 5 writes and 5 reads in each lease, and a read whenever a key changes.");
+                "Each 'highlander run' opens 2 connections. It writes and reads 5 times per lease, and reads whenever a key changes.");
     }
 
     @Override
@@ -37,12 +37,12 @@ final class RedisExplanation extends Explanation {
         List<String> all = new ArrayList<>();
         all.add(
                 servers > 1
-                        ? "At most " + servers + " servers; nothing runs unless " + (servers / 2 + 1)
+                        ? "There must be at most " + servers + " servers. Nothing runs unless " + (servers / 2 + 1)
                                 + " of them acknowledge each write."
-                        : "One server at a time answers at this URL: not an old primary after a failover.");
-        all.add("Nobody puts an old copy of Highlander's keys into a running server, as RESTORE and SWAPDB can.");
+                        : "After a failover, the old primary must not answer at this URL.");
+        all.add("Nobody may put an old copy of Highlander's keys into a running server, as RESTORE and SWAPDB can.");
         all.add(
-                "All nodes that use a key have the same lease; wall clocks within a lease, for tokens that never go back.");
+                "All nodes of a key need the same lease. Their clocks must differ by less than a lease, or a token may go down.");
         all.addAll(super.assumptions());
         return all;
     }

@@ -66,7 +66,7 @@ final class RedisProblems {
             return refusal(
                     "CLIENT_CERTIFICATE",
                     who + " demands a client certificate that it trusts: " + reason.getMessage() + ".",
-                    "Give Highlander an SSLContext or an SSL bundle with one, or set tls-auth-clients no on the server.");
+                    "Give Highlander an SSLContext or an SSL bundle with a client certificate, or set tls-auth-clients no on the server.");
         }
         return outage(
                 "UNREACHABLE",

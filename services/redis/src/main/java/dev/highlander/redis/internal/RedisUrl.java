@@ -80,8 +80,7 @@ final class RedisUrl {
                 && password.isPresent()
                 && url.get("password").or(() -> url.get("password-file")).isPresent()) {
             throw new IllegalArgumentException(
-                    "A log-in without a colon counts as a password, and the URL has another one."
-                            + " For a user, write a colon after the name, or give the setting user.");
+                    "The URL has two passwords, because a log-in without a colon counts as one. To name a user, write a colon after the name, or give the setting user.");
         }
         login = login(
                 once("user", user, url.get("user")),
@@ -114,7 +113,7 @@ final class RedisUrl {
         }
         if (hasSentinels && master.isEmpty()) {
             throw new IllegalArgumentException(
-                    "The URL does not say by which name the Sentinels know the primary. Add a parameter such as master=mymaster.");
+                    "The URL lacks the name of the primary that the Sentinels monitor. Add a parameter such as master=mymaster.");
         }
         if (hasSentinels && servers == 1) {
             throw new IllegalArgumentException("The setting servers is 1, but Sentinels promote replicas."
@@ -153,7 +152,8 @@ final class RedisUrl {
             return Optional.of(URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8))
                     .filter(decoded -> !decoded.isEmpty());
         } catch (IllegalArgumentException quotesTheText) {
-            throw new IllegalArgumentException("The URL has a % that begins no escape. Write a percent sign as %25.");
+            throw new IllegalArgumentException(
+                    "The URL has a % that is not a valid escape. Write a percent sign as %25.");
         }
     }
 

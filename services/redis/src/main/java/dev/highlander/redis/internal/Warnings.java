@@ -101,7 +101,7 @@ final class Warnings {
                 "REPLICA_ATTACHED",
                 "A replica has attached to " + url
                         + ", or CONFIG RESETSTAT has reset its count of replicas."
-                        + " The locks are written anew, because a replica might have served another primary.",
+                        + " Highlander writes its locks again, because this could mean a failover.",
                 "If this repeats, find out why a replica loses its connection, or who resets the statistics.");
     }
 

@@ -106,7 +106,7 @@ class RedisUrlTest {
                 .filteredOn(each -> each.id().equals("crash"))
                 .singleElement()
                 .satisfies(
-                        crash -> assertThat(crash.next()).startsWith("at once").endsWith("else 20 s"));
+                        crash -> assertThat(crash.next()).startsWith("at once").endsWith("otherwise 20 s"));
     }
 
     @Test

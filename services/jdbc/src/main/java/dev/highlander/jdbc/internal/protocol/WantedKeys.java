@@ -114,7 +114,7 @@ final class WantedKeys {
     Contest contest(String key) {
         Contest contest = contests.get(key);
         if (contest == null) {
-            throw new IllegalStateException("Nobody here wants the key " + key + ".");
+            throw new IllegalStateException("This node has not claimed the key " + key + ".");
         }
         return contest;
     }

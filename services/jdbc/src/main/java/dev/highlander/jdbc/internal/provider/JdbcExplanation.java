@@ -27,7 +27,7 @@ final class JdbcExplanation extends Explanation {
     public List<Case> cases() {
         List<Case> cases = new ArrayList<>(super.cases());
         if (stop().listens()) {
-            String nudged = "at once when it has ended (a few round trips), if it listens too; else ";
+            String nudged = "at once if the next node has --listen too, and otherwise ";
             cases.replaceAll(
                     each -> each.mishap() == Mishap.CLEAN_STOP ? cleanStop(each.what(), nudged + each.next()) : each);
         }
@@ -36,17 +36,18 @@ final class JdbcExplanation extends Explanation {
 
     @Override
     public List<String> costs() {
-        return List.of("1 connection for each 'highlander run', and a few statements in each second."
-                + (isPortable ? " A node takes no key for 1.25 leases after each connect." : ""));
+        return List.of("Each 'highlander run' opens 1 connection, and sends a few statements a second."
+                + (isPortable ? " After each new connection, a node waits 1.25 leases before it takes a key." : ""));
     }
 
     @Override
     public List<String> assumptions() {
         return List.of(
-                "One server at a time confirms commits: not an old primary after a failover."
-                        + (isPortable ? " Each restart or failover breaks all connections." : ""),
-                "Clock rates within 10 % of each other; wall clocks within a lease, for tokens that never go back.",
-                "No pause that the machine's own clocks do not see.",
+                "After a database failover, the old primary must not accept commits."
+                        + (isPortable ? " Each restart or failover must break all connections." : ""),
+                "The clocks of all nodes must run at the same speed, within 10 %.",
+                "Their times must differ by less than a lease, or a token may go down.",
+                "If a virtual machine is paused, its clock must show the pause.",
                 COMMAND_DIES);
     }
 
@@ -57,8 +58,9 @@ final class JdbcExplanation extends Explanation {
                         .bounds()
                         .takeoverAfter(Mishap.RESTART)
                         .filter(worst -> worst.compareTo(limit) > 0)
-                        .map(worst -> atMost(worst) + " after a restart of the database ≤ " + atMost(limit)
-                                + " does not hold, since the tables allow other nodes a longer lease. Allow more time, or"
+                        .map(worst -> "After a restart of the database, a takeover can take " + atMost(worst)
+                                + ", but you allow " + atMost(limit)
+                                + ". The tables allow other nodes a longer lease. Allow more time, or"
                                 + " lower longest_lease_ms in highlander_server while all nodes are stopped."));
     }
 }

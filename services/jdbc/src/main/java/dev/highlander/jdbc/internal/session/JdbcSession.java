@@ -451,7 +451,7 @@ public final class JdbcSession {
             rights.denial()
                     .ifPresent(why -> LOG.log(
                             Level.INFO,
-                            "This node cannot obey reservations, so no run in its namespace outlasts an outage. {0}",
+                            "This node cannot read reservations, so no running job in its namespace survives a long outage. {0}",
                             why));
             handle(new Event.Rights(mayObey));
         }

@@ -75,7 +75,7 @@ final class JobLink {
 
     <T> T call(TablePlace place, Duration limit, Work<T> work) throws InterruptedException {
         if (closed) {
-            throw new LocksUnavailableException("These locks are closed. Open others.", null);
+            throw new LocksUnavailableException("These locks are closed. Open new ones.", null);
         }
         if (connector.borrows()) {
             Connection borrowed = borrow();

@@ -48,7 +48,7 @@ final class PostgresStatement {
             }
         } catch (ReflectiveOperationException e) {
             throw new SQLException(
-                    "Statements can't be limited with prepareThreshold=-1, so remove that option", "HY000", e);
+                    "Statement timeouts do not work with prepareThreshold=-1, so remove that option", "HY000", e);
         }
     }
 }

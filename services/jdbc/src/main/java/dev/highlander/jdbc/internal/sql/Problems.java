@@ -123,7 +123,7 @@ public final class Problems {
         return new Problem(
                 "NO_IDENTITY",
                 "This " + dialect.product()
-                        + " server does not tell when it was started, so a failover would go unnoticed: " + why + ".",
+                        + " server does not report when it was started, so a failover would go unnoticed: " + why + ".",
                 switch (dialect) {
                             case ORACLE -> "Grant this user select on sys.v_$database and sys.gv_$instance.";
                             case H2, HSQLDB -> "Let this user create the table highlander_here, or read it.";
@@ -139,7 +139,7 @@ public final class Problems {
                         + ", which this node does not use or"
                         + " may not read. With a second set of tables, two copies could run.",
                 "Name that schema with " + SCHEMA_SETTING + ", and grant this user usage on it and " + GRANTS
-                        + ". For an application that is apart on purpose, name a schema of its own.");
+                        + ". If this application is meant to be separate, give it its own schema.");
     }
 
     static Problem severalSets(Set<String> schemas) {
@@ -175,7 +175,7 @@ public final class Problems {
 
     static Problem noCertificates(Problem why) {
         return new Problem(
-                "NO_CERTIFICATES", "This node runs without certificates of death. " + why.what(), why.remedy());
+                "NO_CERTIFICATES", "Fast takeover (listen) is off on this node. " + why.what(), why.remedy());
     }
 
     public static Problem noJobConnection(String where, Duration limit) {
@@ -202,7 +202,7 @@ public final class Problems {
     public static Problem readsElsewhere(String where) {
         return new Problem(
                 "READS_ELSEWHERE",
-                "This node does not find again what it has written through " + where
+                "This node can't read back what it has written to " + where
                         + ", probably because reads reach another server than writes.",
                 "Connect to the primary server, not through a proxy that sends reads to replicas.");
     }
@@ -230,7 +230,7 @@ public final class Problems {
                                 .map(why -> " Creating them failed: " + text(why) + ".")
                                 .orElse(""),
                 "If they exist, grant this user usage on their schema, and " + GRANTS
-                        + ". Otherwise fix what keeps them from being created, or execute the SQL that"
+                        + ". Otherwise let this user create them, or execute the SQL that"
                         + " \"highlander schema --database " + database + "\" prints, or JdbcSchema.sql(\"" + database
                         + "\") returns" + (schema == null ? "." : ", in the schema " + schema + "."));
     }
@@ -300,31 +300,32 @@ public final class Problems {
         if (rowsAreLost) {
             return new Problem(
                     "FIRST_WAIT",
-                    what + "its rows were deleted or restored from a dump, and a copy from before may still run.",
+                    what + "its rows were deleted or restored from a dump, and an earlier copy may still run.",
                     "Stop all nodes before you restore or change Highlander's tables.");
         }
         if (isPortable) {
             return new Problem(
                     "FIRST_WAIT",
-                    what + "its new connection may lead to a server that has lost what others hold.",
+                    what
+                            + "its new connection may lead to another server, which may have lost the locks of other nodes.",
                     "There is nothing to do: this happens once for each connection.");
         }
         if (server.incarnationMayReturn()) {
             return new Problem(
                     "FIRST_WAIT",
-                    what + "the server may be replicated, and a failover may have lost what others hold.",
+                    what + "the server may be replicated, and a failover may have lost the locks of other nodes.",
                     "If the server has no replicas, say so with notReplicated() in Java, highlander.jdbc.not-replicated=true"
                             + " in Spring Boot, or --not-replicated on the"
                             + " command line.");
         }
         return new Problem(
                 "FIRST_WAIT",
-                what + "the server was started or replaced, and a copy from before may still run.",
+                what + "the server was started or replaced, and an earlier copy may still run.",
                 "There is nothing to do: this happens once after each start of the server.");
     }
 
     public static String vanishedRow(String key, Duration wait) {
-        return "This node leaves the key " + key + " alone for " + DurationText.of(wait)
+        return "This node does not take the key " + key + " for " + DurationText.of(wait)
                 + ", because its row or that of its holder"
                 + " has vanished, and a copy may still run. To move a key, use \"highlander step-down\" instead of deleting a row.";
     }

@@ -133,7 +133,7 @@ public final class TableDirectory {
     public static String checkSchema(String name) {
         if (name.isBlank() || !name.equals(name.strip())) {
             throw new IllegalArgumentException("The schema \"" + name
-                    + "\" is blank, or has blanks at its ends. Give its name alone, or leave the setting out.");
+                    + "\" is blank, or has blanks at its ends. Remove the blanks, or leave the setting out.");
         }
         return name;
     }

@@ -76,7 +76,7 @@ final class DefaultUse {
                 throw new LocksUnavailableException(refused.problem().toString(), refused);
             }
             throw new LocksUnavailableException(
-                    "Postgres has not answered whether it can store " + table.content()
+                    "Postgres has not answered the check whether it can store " + table.content()
                             + ". Check this node's connection.",
                     e);
         } catch (InterruptedException e) {

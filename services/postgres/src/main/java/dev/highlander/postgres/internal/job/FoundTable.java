@@ -98,7 +98,7 @@ final class FoundTable {
         if (ledger == null && needsLedger) {
             throw new RefusedException(new Problem(
                     "LEDGER_MISSING",
-                    "There is no ledger yet, so the place for " + content() + " is unknown.",
+                    "There is no ledger yet, so the schema for " + content() + " is unknown.",
                     "See the log for the reason why this node has not connected."));
         }
         TableAccess access = find(connection, ledger);
@@ -141,8 +141,8 @@ final class FoundTable {
             Problem problem = new Problem(
                     "TABLE_OWNER",
                     "This node stores " + content() + " in " + access.table() + ", whose owner " + owner
-                            + " has granted the role " + access.role() + " nothing by name."
-                            + " That owner can read and change the rows, and its triggers run with this role's rights.",
+                            + " has granted the role " + access.role()
+                            + " no explicit privileges. That owner can read and change the rows, and its triggers run with this role's rights.",
                     "If you trust that owner, let it grant " + TableAccess.WRITE + " on the table to this role."
                             + " Otherwise drop the table, or set job-records=false.");
             LOG.log(System.Logger.Level.WARNING, problem.toString());
@@ -164,7 +164,7 @@ final class FoundTable {
             return denied(access, hasLedger);
         }
         String why = access.creates()
-                ? ", and until its restart this node leaves it to the role that owned the last one."
+                ? ", and this node does not create it before a restart, because another role owned the previous one."
                 : ", and the role " + access.role() + " may not create it.";
         return missing(access, visitor ? "." : why);
     }
@@ -291,7 +291,8 @@ final class FoundTable {
     private Problem missing(TableAccess access, String why) {
         String what = "There is no table " + access.table() + " for " + content() + why;
         if (visitor) {
-            return new Problem("JOBS_NOT_STORED", what, "A node with a job creates it, or logs why it does not.");
+            return new Problem(
+                    "JOBS_NOT_STORED", what, "The first node with a job creates it. If that fails, its log says why.");
         }
         String sql = String.join("; ", kind.statements(access.table().schema(), List.of(access.role())));
         return new Problem(

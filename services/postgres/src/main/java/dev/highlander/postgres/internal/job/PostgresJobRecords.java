@@ -263,7 +263,8 @@ public final class PostgresJobRecords
 
     @Override
     public ReservationShelf reservations() {
-        return Objects.requireNonNull(reservations, "Only a node has reservations.");
+        return Objects.requireNonNull(
+                reservations, "Only a node can use reservations, not a program that only reads the status.");
     }
 
     @Override

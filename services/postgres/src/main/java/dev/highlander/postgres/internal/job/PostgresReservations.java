@@ -126,7 +126,8 @@ public final class PostgresReservations implements ReservationShelf {
                 Thread.sleep(SECOND_LOOK_MILLIS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new LocksUnavailableException("The look for nodes that ignore reservations was interrupted.", e);
+                throw new LocksUnavailableException(
+                        "The search for nodes that ignore reservations was interrupted.", e);
             }
             found = look(true);
         }

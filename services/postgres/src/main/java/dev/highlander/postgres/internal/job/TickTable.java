@@ -62,7 +62,7 @@ final class TickTable {
         if (rows.isPresent() && rows.get().isEmpty()) {
             throw new RefusedException(new Problem(
                     "TERM_OVER",
-                    "Term " + token + " of " + key + " is over: " + found + " has a row of a later one.",
+                    "Term " + token + " of " + key + " is over: " + found + " has a row with a higher token.",
                     "If no other node has held the key since, delete that row."));
         }
         return rows.map(one -> one.get(0));

@@ -11,7 +11,7 @@ public final class ProtocolProblems {
     public static Problem inRecovery() {
         return new Problem(
                 "IN_RECOVERY",
-                "The server is a standby or is recovering, so its locks do not count on the primary.",
+                "The server is a standby or is recovering, so its locks do not exclude nodes on the primary.",
                 "Connect to the primary (in a URL with several hosts: targetServerType=primary).");
     }
 
@@ -21,22 +21,20 @@ public final class ProtocolProblems {
                 "Another node in this namespace has a lease of " + Intervals.words(Duration.ofMillis(theirsMillis))
                         + ", and this one of " + Intervals.words(ours.length())
                         + ", so one of them would take over from the other too soon.",
-                "Give every node of the namespace the same lease; to change it, stop all nodes first, or use another"
-                        + " namespace for the new ones after the old ones are gone.");
+                "Give every node of the namespace the same lease. To change the lease, stop all nodes first.");
     }
 
     public static Problem lockGone() {
         return new Problem(
                 "LOCK_GONE",
                 "The server says that this session does not hold the locks that it was granted.",
-                "Find what runs DISCARD ALL or pg_advisory_unlock_all() on this node's session: a pooler between, or"
-                        + " foreign code that was given its connection.");
+                "Find what runs DISCARD ALL or pg_advisory_unlock_all() on this node's session, such as a pooler or other code that uses the same connection.");
     }
 
     public static Problem deaf() {
         return new Problem(
                 "DEAF",
                 "The server did not deliver this session's own notification.",
-                "Find what runs UNLISTEN or DISCARD ALL on this node's session, such as a pooler between.");
+                "Find what runs UNLISTEN or DISCARD ALL on this node's session, such as a connection pooler.");
     }
 }

@@ -18,20 +18,18 @@ import org.jspecify.annotations.Nullable;
 /** The guarantee of Postgres, in words. */
 final class PostgresExplanation extends Explanation {
     private static final List<String> ASSUMED = List.of(
-            "One lock authority: an old primary confirms nothing after a new one grants.",
-            "Clock rates within 10 % of each other; clocks may be wrong, and may jump.",
-            "No pause that the machine's own clocks do not see.",
+            "After a database failover, the old primary must no longer answer any node.",
+            "The clocks of all nodes must run at the same speed, within 10 %. They may show the wrong time, or jump.",
+            "If a virtual machine is paused, its clock must show the pause.",
             COMMAND_DIES,
-            "A session of its own: a direct connection, or a pooler in session mode; any other is refused.",
-            "Durable commits (fsync on), for tokens that never go back.");
+            "Each node needs a direct connection, or a pooler in session mode. Highlander refuses other poolers.",
+            "Postgres must run with fsync on, or a token may go down after a crash.");
 
     private static final String ANNOUNCED =
-            "A notification that announces each check of the node that runs it, while the"
-                    + " namespace has at most " + PostgresProtocol.MOST_ANNOUNCING_NODES
-                    + " nodes, the node has at most "
+            "Each heartbeat sends a NOTIFY, which gives the usual takeover times above. They need at most "
+                    + PostgresProtocol.MOST_ANNOUNCING_NODES + " nodes with at most "
                     + PostgresProtocol.MOST_ANNOUNCED_KEYS
-                    + " keys, and the database has room. Only a standby that stayed connected"
-                    + " can use it. Nodes before 0.3.0 neither send nor use it.";
+                    + " keys each, room in the notification queue, a standby node that stayed connected, and no node older than 0.3.0.";
 
     private final PostgresBounds bounds;
     private final boolean ledger;
@@ -55,8 +53,9 @@ final class PostgresExplanation extends Explanation {
             return "";
         }
         return !othersHaveLonger()
-                ? asked ? "" : " (the ledger may allow other nodes a longer one; --connect asks it)"
-                : " (other nodes: up to " + atMost(bounds.longest().length()) + ", says the ledger)";
+                ? asked ? "" : " (the ledger may allow other nodes a longer one, which --connect would show)"
+                : " (the ledger allows other nodes up to "
+                        + atMost(bounds.longest().length()) + ")";
     }
 
     private boolean othersHaveLonger() {
@@ -74,69 +73,63 @@ final class PostgresExplanation extends Explanation {
         boolean kills = stop().killedOnLoss();
         String grace = atMost(stop().graceOnLoss(lease));
         String onLoss = (kills ? "killed" : "told to stop") + " within " + atMost(bounds.stopBegins())
-                + " of the last check, " + (kills ? "" : "killed after " + grace + ", ") + "dead within "
-                + atMost(bounds.childIsDead());
-        String atOnce = kills ? "killed at once" : "told to stop at once, killed after " + grace;
+                + " of the last heartbeat" + (kills ? "" : ", and killed " + grace + " later");
+        String atOnce = kills ? "killed at once" : "told to stop at once, and killed after " + grace;
         String settled = atMost(bounds.takeoverAfterCrash());
-        String silence = quiet
-                ? atMost(bounds.takeoverAfterSilence()) + " after the last check"
-                : atMost(bounds.takeoverAfterAnnouncedSilence()) + " after the last check, if that was announced; else "
-                        + atMost(bounds.takeoverAfterSilence());
+        String silence = atMost(bounds.takeoverAfterSilence()) + " after the last heartbeat"
+                + (quiet ? "" : ", but usually within " + atMost(bounds.takeoverAfterAnnouncedSilence()));
         return List.of(
                 cleanStop(
-                        "It is stopped",
-                        "at once when it has ended (a few round trips); "
+                        "The node is shut down",
+                        "as soon as the old copy has ended"
                                 + (ledger
-                                        ? "the ledger tells it to a node that was not connected then"
-                                        : "a node that was not connected then: " + settled)),
-                crash(
-                        !stop().listens()
-                                ? settled
-                                : "at once when that is dead (a few round trips), if it listens too; else " + settled),
+                                        ? ""
+                                        : ", or " + settled + " if the next node was not connected at that time")),
+                crash((stop().listens() ? "at once if the next node has --listen too, and otherwise " : "") + settled),
                 new Case(
                         "hang",
-                        "Its process is frozen",
+                        "The node's process is frozen",
                         "killed by the guard within " + atMost(lease.length().minusNanos(lease.margin()))
-                                + " of the last check",
+                                + " of the last heartbeat",
                         silence,
                         Mishap.HANG),
                 new Case(
                         "reset",
-                        "Its machine is reset, or suspended",
-                        "gone; or stopped when the machine resumes",
+                        "The node's machine dies or is suspended",
+                        "dies with the machine, or is killed when the machine wakes up",
                         silence,
                         Mishap.HANG),
-                new Case("partition", "It is cut off from the database", onLoss, silence, Mishap.PARTITION),
+                new Case("partition", "The node is cut off from the database", onLoss, silence, Mishap.PARTITION),
                 new Case(
                         "restart",
-                        "Its session is ended, or the database restarts",
+                        "The database restarts, or closes the node's connection",
                         harmlessOutage().isPresent() ? inOutage(onLoss) : atOnce,
-                        takeover(Mishap.RESTART) + " after the database can be reached again",
+                        takeover(Mishap.RESTART) + " after the database is reachable again",
                         Mishap.RESTART),
                 new Case(
                         "promotion",
-                        "A standby of the database is promoted",
+                        "The database fails over to a replica",
                         inOutage(onLoss),
-                        takeover(Mishap.PROMOTION) + " after it accepts connections as the primary",
+                        takeover(Mishap.PROMOTION) + " after the new primary accepts connections",
                         Mishap.PROMOTION),
                 new Case(
                         "outage",
-                        "The database is out of reach for everybody",
+                        "The database is unreachable for all nodes",
                         inOutage(onLoss),
-                        takeover(Mishap.OUTAGE) + " after it is back",
+                        takeover(Mishap.OUTAGE) + " after the database is back",
                         Mishap.OUTAGE));
     }
 
     @Override
     public List<String> costs() {
         String unannounced = synchronous
-                ? "A flush of the log on the primary and its synchronous standbys with each check. Nothing runs while they are unavailable."
-                : "No notification with a check, because heartbeats are quiet.";
+                ? "Each heartbeat waits for a flush on the primary and its synchronous standbys. Nothing runs while they are unavailable."
+                : "Heartbeats send no NOTIFY, because of --quiet-heartbeats.";
         return List.of(
-                bounds.connections() + " connection for each 'highlander run'.",
+                "Each 'highlander run' opens " + bounds.connections() + " connection.",
                 String.format(
                         Locale.ROOT,
-                        "%.1f statements a second of the node that runs it, %.1f of one that stands by, when idle.",
+                        "The active node sends %.1f statements a second, and each standby %.1f.",
                         bounds.statementsPerSecondRunning(),
                         bounds.statementsPerSecondStandingBy()),
                 quiet ? unannounced : ANNOUNCED);
@@ -147,8 +140,8 @@ final class PostgresExplanation extends Explanation {
         List<String> all = new ArrayList<>(ASSUMED);
         all.add(
                 ledger
-                        ? "The ledger on all nodes of the namespace; a node without it is refused."
-                        : "The same lease on all nodes of the namespace; a node with another one is refused.");
+                        ? "All nodes of the namespace need --ledger. A node without it is refused."
+                        : "All nodes of the namespace need the same lease. A node with another one is refused.");
         return all;
     }
 
@@ -159,15 +152,16 @@ final class PostgresExplanation extends Explanation {
             return Optional.empty();
         }
         Duration longest = PostgresBounds.longestLeaseFor(limit);
-        return Optional.of("2.55 × lease " + atMost(bounds.longest().length())
-                + (othersHaveLonger() ? ", which the ledger allows other nodes," : "") + " + poll "
-                + atMost(bounds.longestPoll()) + " ≤ " + atMost(limit)
-                + " does not hold, since the left side is " + atMost(worst) + ". Give "
+        String lease = longest.toSeconds() < 2 ? longest.toMillis() + "ms" : longest.toSeconds() + "s";
+        return Optional.of("A takeover can take " + atMost(worst) + ", but you allow " + atMost(limit) + ". "
                 + (longest.compareTo(Lease.MIN) < 0
-                        ? "more time: the shortest lease, " + atMost(Lease.MIN) + ", takes over within "
-                                + atMost(new PostgresBounds(new Lease(Lease.MIN)).takeoverAfterSilence())
-                        : "a --lease of at most " + longest.toMillis() + "ms")
-                + ", the same on all nodes.");
+                        ? "Allow more time, because even the shortest lease, " + atMost(Lease.MIN) + ", needs "
+                                + atMost(new PostgresBounds(new Lease(Lease.MIN)).takeoverAfterSilence()) + "."
+                        : "Set --lease " + lease + " on all nodes.")
+                + (othersHaveLonger()
+                        ? " The ledger's longest lease counts, which is "
+                                + atMost(bounds.longest().length()) + "."
+                        : ""));
     }
 
     @Override

@@ -129,7 +129,8 @@ public interface Connector {
             public Link connect(long timeoutMillis) throws Exception {
                 Connection connection = source.call();
                 if (connection == null) {
-                    throw new RefusedException(Problems.noConnection("The function that makes connections gave null."));
+                    throw new RefusedException(
+                            Problems.noConnection("The function that creates connections returned null."));
                 }
                 return new Link(connection, Waker.NONE);
             }

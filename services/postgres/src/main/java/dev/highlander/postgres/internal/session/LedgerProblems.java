@@ -19,8 +19,7 @@ public final class LedgerProblems {
                 "LEDGER_KEPT",
                 "The nodes of this namespace keep a ledger in the table " + where
                         + ", and this node would not record its terms there.",
-                "Give this node the ledger as well: ledger() in the library, --ledger on the command line. To give the"
-                        + " ledger up, stop all nodes of the namespace and drop the table.");
+                "Give this node the ledger as well: ledger() in the library, --ledger on the command line. To stop using the ledger, stop all nodes of the namespace and drop the table.");
     }
 
     /** This node has no ledger, and has seen a node that keeps one. */
@@ -50,7 +49,7 @@ public final class LedgerProblems {
                         ? "There is no ledger " + wanted + ", and the role " + role
                                 + " may not create one in that schema."
                         : "There is no schema " + wanted.schema() + " for the ledger " + wanted + ".",
-                "Ask an administrator to execute what \"highlander schema\" prints, with the same namespace and schema and with"
+                "Ask an administrator to run the SQL that \"highlander schema\" prints, with the same namespace and schema and with"
                         + " --grant-to " + role + ".");
     }
 
@@ -59,7 +58,7 @@ public final class LedgerProblems {
                 "LEDGER_MISSING",
                 "There is no ledger " + name + ", and the role " + role
                         + " may not create one in any schema of its search path.",
-                "Ask an administrator to execute what \"highlander schema\" prints, with the same namespace and with --grant-to "
+                "Ask an administrator to run the SQL that \"highlander schema\" prints, with the same namespace and with --grant-to "
                         + role + ".");
     }
 
@@ -68,7 +67,7 @@ public final class LedgerProblems {
         return new Problem(
                 code,
                 "There is no table " + access.table() + ", and the role " + access.role() + " may not create it.",
-                "Ask an administrator to execute what \"highlander schema\" prints, with the same namespace and schema and with"
+                "Ask an administrator to run the SQL that \"highlander schema\" prints, with the same namespace and schema and with"
                         + " --grant-to " + access.role() + ".");
     }
 
@@ -91,15 +90,14 @@ public final class LedgerProblems {
         return new Problem(
                 "LEDGER_UNFIT",
                 "The ledger " + table + " is not an ordinary logged table, so its rows can't be relied on.",
-                "Stop all nodes of the namespace, drop it, and make it as \"highlander schema\" says.");
+                "Stop all nodes of the namespace, drop it, and create it with the SQL from \"highlander schema\".");
     }
 
     static Problem otherColumns(LedgerTable table, List<String> differences) {
         return new Problem(
                 "LEDGER_UNFIT",
                 "The ledger " + table + " was made for another version: " + String.join(", ", differences) + ".",
-                "Use the same version on all nodes; or stop all of them, drop the table, and make it as"
-                        + " \"highlander schema\" of this version says.");
+                "Use the same version on all nodes. Or stop all of them, drop the table, and create it with the SQL from this version's \"highlander schema\".");
     }
 
     static Problem mayNot(LedgerTable table, List<String> privileges, String role) {
@@ -113,22 +111,22 @@ public final class LedgerProblems {
         return new Problem(
                 "LEDGER_PRIVILEGE",
                 "This node's role has lost a privilege for the ledger " + table
-                        + ", so it can't take or give back a key.",
+                        + ", so it can't take or release a key.",
                 "Grant it USAGE on the schema, and " + String.join(", ", LedgerSchema.PRIVILEGES) + " on the table.");
     }
 
     static Problem locked(String detail) {
         return new Problem(
                 "LEDGER_LOCKED",
-                "Somebody has locked the ledger, so no key can be taken or given back: " + detail,
-                "End what has locked it, such as VACUUM FULL or ALTER TABLE, or what that itself waits for.");
+                "Somebody has locked the ledger, so no key can be taken or released: " + detail,
+                "End the statement that has locked it, such as VACUUM FULL or ALTER TABLE, or the transaction that blocks that statement.");
     }
 
     static Problem replaced(LedgerTable table) {
         return new Problem(
                 "LEDGER_REPLACED",
                 "The ledger " + table + " was dropped or restored from a dump, so it lacks the latest terms.",
-                "Nothing to do after a restore: this node connects again, and each key waits for a settle.");
+                "Nothing to do after a restore: this node connects again, and each key starts after a wait of 1.25 leases.");
     }
 
     public static Problem noHistory(String name) {
@@ -142,7 +140,8 @@ public final class LedgerProblems {
     public static Problem noNotes(Namespace namespace) {
         return new Problem(
                 NO_LEDGER,
-                "There is no table " + LedgerTable.nameOf(namespace) + " in this database, so no note can be stored.",
+                "There is no table " + LedgerTable.nameOf(namespace)
+                        + " in this database, so drains and pauses can't be stored.",
                 "Give all nodes of the namespace the ledger: ledger() in the library, --ledger on the command line.");
     }
 
@@ -168,7 +167,7 @@ public final class LedgerProblems {
                 "This node has a lease of " + Intervals.words(ours.length()) + "; the ledger " + table
                         + " is for leases of at most " + Intervals.words(ceiling.length())
                         + ".",
-                "Give this node a lease of at most that; or raise it first, with what \"highlander schema --lease "
+                "Give this node a shorter lease, or first raise the limit with the SQL that \"highlander schema --lease "
                         + ours.length().toMillis() + "ms\" prints.");
     }
 }

@@ -107,7 +107,7 @@ final class LedgerRequests {
         }
         connection.refuseWarnings(statement);
         if (view == null) {
-            throw new SQLException("The ledger gave no answer.");
+            throw new SQLException("The query of the ledger returned no result.");
         }
         return new Reply.Read(view);
     }

@@ -62,8 +62,8 @@ final class NotifyCapacity {
             LOG.log(
                     System.Logger.Level.INFO,
                     "node " + settings.node().name()
-                            + ": stops announcing its heartbeats, so a takeover from it settles in"
-                            + " full. It resumes with at most " + PostgresProtocol.MOST_ANNOUNCING_NODES + " nodes, "
+                            + ": stops announcing its heartbeats, so a takeover from it takes longer. It announces them again when there are at most "
+                            + PostgresProtocol.MOST_ANNOUNCING_NODES + " nodes, "
                             + PostgresProtocol.MOST_ANNOUNCED_KEYS
                             + " keys, and room in the server's notification queue and lock table.");
             hasSpares = false;

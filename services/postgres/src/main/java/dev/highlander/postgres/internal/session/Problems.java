@@ -30,8 +30,7 @@ public final class Problems {
     static Problem pooler() {
         return new Problem(
                 "POOLER",
-                "A connection pooler between this node and Postgres works in transaction or statement mode, so a "
-                        + "lock would not stay with its holder.",
+                "A connection pooler between this node and Postgres works in transaction or statement mode, so a lock would not stay with this node's connection.",
                 "Connect to Postgres directly, or switch the pooler to session mode for this database (PgBouncer:"
                         + " pool_mode=session in its line of [databases]). Or keep the keys of all nodes in SQL tables,"
                         + " with a URL that begins with tables:jdbc:postgresql:, or in Spring Boot with highlander.locks=jdbc.");
@@ -73,29 +72,29 @@ public final class Problems {
     static Problem readOnly() {
         return new Problem(
                 "READ_ONLY",
-                "The session is read-only, so this node can't tell other nodes what it does.",
+                "The session is read-only, so this node can't send notifications to other nodes.",
                 "Connect to the primary, and set default_transaction_read_only = off for this role.");
     }
 
     static Problem tooOld(String version) {
         return new Problem(
                 "SERVER_TOO_OLD",
-                "The server is Postgres " + version + ", which can't end the session of a node that fell silent.",
+                "The server is Postgres " + version
+                        + ", which can't end the session of a node that has stopped responding.",
                 "Use Postgres 14 or newer.");
     }
 
     static Problem notPostgres(String version) {
         return new Problem(
                 "NOT_POSTGRES",
-                "The server is not PostgreSQL but " + version
-                        + ". Nobody has checked whether its locks exclude anybody.",
+                "The server is not PostgreSQL but " + version + ". Highlander has not been tested with its locks.",
                 "Use PostgreSQL itself, or a service that runs it.");
     }
 
     static Problem locksHeld() {
         return new Problem(
                 "LOCKS_HELD",
-                "The new session already holds an advisory lock, so it is not a session of this node's own.",
+                "The new session already holds an advisory lock, so something else is using it or has used it.",
                 "Give Highlander a connection that nobody has used before and that no pooler shares.");
     }
 
@@ -138,8 +137,8 @@ public final class Problems {
     public static Problem warned(String warning) {
         return new Problem(
                 "WARNED",
-                "The server answered with a warning, so what it did can't be relied on: " + warning,
-                "If a wait for synchronous replication was cancelled, bring its standby back; else see the server's log.");
+                "The server answered with a warning, so the statement may not be durable: " + warning,
+                "If a wait for synchronous replication was cancelled, bring its standby back. Otherwise see the server's log.");
     }
 
     static Problem lockTableShare(int held) {
@@ -147,7 +146,7 @@ public final class Problems {
                 "LOCK_TABLE_SHARE",
                 "This node holds " + held
                         + " keys and leaves others unclaimed, because the server's shared lock table is nearly full.",
-                "Raise max_locks_per_transaction (the table holds it times max_connections) and restart the server, or run"
+                "Raise max_locks_per_transaction (the table's size is that value times max_connections) and restart the server, or run"
                         + " fewer keys.");
     }
 
@@ -156,7 +155,7 @@ public final class Problems {
         String detail = warning.getDetail() == null ? "" : " " + warning.getDetail();
         return new Problem(
                 "SERVER_WARNS",
-                "The server warns of trouble to come: " + warning.getMessage() + "." + detail,
+                "The server has sent a warning: " + warning.getMessage() + "." + detail,
                 warning.getHint() == null ? "See the server's log." : warning.getHint());
     }
 
@@ -164,7 +163,7 @@ public final class Problems {
         return new Problem(
                 "NO_CONNECTION",
                 withoutSecrets(what),
-                "Give Highlander a source that makes new connections to Postgres.");
+                "Give Highlander a data source that opens new connections to Postgres.");
     }
 
     /** The connection of a program that is not a node has failed after its log-in. */
@@ -183,14 +182,14 @@ public final class Problems {
         }
         return t instanceof SQLException e
                 ? of(e, where)
-                : noConnection("Making or using a connection failed: " + t + ".");
+                : noConnection("Opening or using a connection failed: " + t + ".");
     }
 
     static Problem formerSessionStays(SQLException e) {
         return new Problem(
                 "PRIVILEGE",
                 "This node could not end its earlier session, which may still have its keys: " + message(e),
-                "Let its role execute pg_terminate_backend, so that a reset connection stops no child.");
+                "Let its role execute pg_terminate_backend, so that a broken connection does not stop its singletons.");
     }
 
     // Errors of the server and the driver.
@@ -222,8 +221,8 @@ public final class Problems {
             case "08004" ->
                 new Problem(
                         "AUTHENTICATION",
-                        "Postgres at " + where + " and this node can't agree on a log-in: " + said,
-                        "Give the password that the server asks for, or an sslmode that it speaks; see its pg_hba.conf.");
+                        "Postgres at " + where + " and this node can't agree on how to log in: " + said,
+                        "Give the password that the server asks for, or an sslmode that it supports. See its pg_hba.conf.");
             case "3D000" ->
                 new Problem(
                         "NO_DATABASE",
@@ -277,7 +276,7 @@ public final class Problems {
                 new Problem(
                         "SESSION_IDLE",
                         "The server ended this session because it was silent for more than the lease.",
-                        "Nothing to do, if this process was frozen or overloaded; else look for what stopped it.");
+                        "This is expected if this process was frozen or overloaded. Otherwise check the network.");
             // A prepared statement belongs to another client, or ours is gone. So a pooler has changed the session.
             case "42P05", "26000" -> pooler();
             case "57P01", "57P02" ->
@@ -288,7 +287,7 @@ public final class Problems {
             case "0A000" ->
                 new Problem(
                         "UNSUPPORTED",
-                        "The server lacks what Highlander needs: " + said,
+                        "The server lacks a feature that Highlander needs: " + said,
                         "Use PostgreSQL 14 or newer itself, not a database that merely speaks its protocol.");
             default ->
                 state.startsWith("08") || state.isEmpty()
@@ -317,7 +316,7 @@ public final class Problems {
         return new Problem(
                 "LOCK_TABLE_FULL",
                 "The server's shared lock table is full: " + said,
-                "Raise max_locks_per_transaction (the table holds it times max_connections) and restart the server, or run"
+                "Raise max_locks_per_transaction (the table's size is that value times max_connections) and restart the server, or run"
                         + " fewer keys.");
     }
 
@@ -325,15 +324,14 @@ public final class Problems {
         return new Problem(
                 "OUT_OF_MEMORY",
                 "The server has no memory left: " + said,
-                "Give its machine more, or let it use less: see work_mem, shared_buffers and max_connections.");
+                "Add memory to its machine, or lower work_mem, shared_buffers and max_connections.");
     }
 
     private static Problem queueFull(String said) {
         return new Problem(
                 "NOTIFY_QUEUE_FULL",
                 "The server's queue of notifications is full: " + said,
-                "End the session that listens and has been in one transaction for the longest time; the queue can't be"
-                        + " emptied before.");
+                "End the listening session with the oldest open transaction, because it keeps the queue from being emptied.");
     }
 
     private static Problem wraparound(String said) {

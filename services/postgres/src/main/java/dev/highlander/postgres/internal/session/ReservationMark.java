@@ -44,8 +44,7 @@ public final class ReservationMark {
 
     static final Problem CHANGED = new Problem(
             "PRIVILEGE",
-            "The tables named highlander_jobs, or this node's rights on them, have changed. It starts and reserves nothing until"
-                    + " the other nodes must have noticed that.",
+            "The tables named highlander_jobs, or this node's rights on them, have changed. This node starts and reserves nothing until the other nodes have had time to notice the change.",
             "Wait for up to three leases. Its log names any right that is missing.");
 
     /** The longest wait for a locked table. It is short, because the checks and releases of all keys use the same connection. */
@@ -201,7 +200,7 @@ public final class ReservationMark {
     private void logLack(Problem why) {
         if (!why.equals(logged)) {
             logged = why;
-            log("can't obey reservations, so no job of its namespace outlasts a long outage. " + why);
+            log("can't obey reservations, so no running job in its namespace survives a long outage. " + why);
         }
     }
 

@@ -142,7 +142,7 @@ public final class ReservationTables {
         }
         throw new RefusedException(new Problem(
                 "SERVER_ERROR",
-                "The tables named highlander_jobs changed during each read.",
+                "The tables named highlander_jobs keep changing while this node reads them.",
                 "Wait until the migration has ended."));
     }
 

@@ -127,7 +127,7 @@ public record TableAccess(
     Problem unfit(String detail) {
         return new Problem(
                 "LEDGER_UNFIT",
-                "The table " + table + " has other columns than Highlander needs" + detail,
+                "The table " + table + " does not have the columns that Highlander needs" + detail,
                 "Rename or drop it, and let an administrator execute what \"highlander schema\" prints.");
     }
 

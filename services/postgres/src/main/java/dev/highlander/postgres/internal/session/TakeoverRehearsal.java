@@ -80,7 +80,7 @@ final class TakeoverRehearsal implements Claimant {
                     rehearsal.run();
                     rehearsal.close();
                 } catch (RefusedException e) {
-                    throw new IllegalStateException("Nobody is there to refuse anything.", e);
+                    throw new IllegalStateException("The warm-up of a takeover got an unexpected refusal.", e);
                 } catch (OutOfMemoryError | LinkageError e) {
                     // The application has ended meanwhile, or has no memory left. Nothing depends on the rehearsal.
                 }

@@ -48,7 +48,7 @@ public final class DataSourceSettings {
         try (Connection connection = settings.source().getConnection()) {
             return ContainerUrl.read(settings.url(), connection);
         } catch (SQLException e) {
-            throw PoolSettings.unreadable(settings.source(), "its container can't be asked where it is", e);
+            throw PoolSettings.unreadable(settings.source(), "the address of its container can't be read", e);
         }
     }
 

@@ -51,8 +51,8 @@ public final class DatabaseUrlParser {
     private static String unwrapped(String url) {
         String text = WrappingDrivers.removedFrom(url);
         if (!text.equals(url) && AWS_LOG_IN.matcher(url).matches()) {
-            throw new IllegalArgumentException("The database URL has the AWS wrapper make the password. Give Highlander"
-                    + " connections(...) that come from the same driver.");
+            throw new IllegalArgumentException(
+                    "The database URL uses the AWS wrapper to generate the password. Pass connections from that driver to connections(...) instead.");
         }
         return text;
     }
@@ -86,7 +86,7 @@ public final class DatabaseUrlParser {
             return "The database URL has the scheme \"" + other.group(1) + "\", which is not a Postgres scheme.";
         }
         if (ContainerUrl.isOne(text)) {
-            return "The database URL leads to a container, and only Testcontainers knows where that is. Give its data source,"
+            return "The database URL is for Testcontainers, and does not contain the container's address. Give its data source,"
                     + " or the container's own getJdbcUrl().";
         }
         Optional<String> wrapper = WrappingDrivers.unknownIn(text);

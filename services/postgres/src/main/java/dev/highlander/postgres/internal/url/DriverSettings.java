@@ -54,9 +54,9 @@ public final class DriverSettings {
         Duration login = seconds(given, PGProperty.LOGIN_TIMEOUT);
         Duration connect = least(seconds(given, PGProperty.CONNECT_TIMEOUT), Intervals.connectLimit(lease));
         if (hosts > 1 && !login.isZero() && login.compareTo(connect.multipliedBy(hosts)) < 0) {
-            throw refused("loginTimeout " + Intervals.words(login) + " ≥ " + hosts + " hosts × connectTimeout "
-                    + Intervals.words(connect)
-                    + " does not hold: after hosts that don't answer there would be no time left to try the last one."
+            throw refused("loginTimeout " + Intervals.words(login) + " is too short for " + hosts
+                    + " hosts with connectTimeout " + Intervals.words(connect)
+                    + ": if the first hosts don't answer, no time is left to try the last one."
                     + " Raise or remove loginTimeout, or lower connectTimeout.");
         }
     }
@@ -64,15 +64,16 @@ public final class DriverSettings {
     private void refuseServers() {
         String type = given(PGProperty.TARGET_SERVER_TYPE);
         if (type != null && type.toLowerCase(Locale.ROOT).matches("secondary|slave|prefersecondary|preferslave")) {
-            throw refused("targetServerType=" + type + " leads to a standby, whose locks exclude nobody. Use primary.");
+            throw refused("targetServerType=" + type
+                    + " leads to a standby, whose locks do not exclude other nodes. Use primary.");
         }
         if (hosts > 1 && "any".equalsIgnoreCase(type)) {
             throw refused(
-                    "targetServerType=any leads to whichever of the " + hosts + " hosts answers first, and the locks"
-                            + " of a standby exclude nobody. Use primary, or leave it out.");
+                    "targetServerType=any leads to whichever of the " + hosts
+                            + " hosts answers first, and the locks of a standby do not exclude other nodes. Use primary, or leave it out.");
         }
         if ("true".equalsIgnoreCase(given(PGProperty.READ_ONLY))) {
-            throw refused("readOnly=true makes a session that can't tell others what this node does. Remove it.");
+            throw refused("readOnly=true makes a session that can't send notifications to other nodes. Remove it.");
         }
         String replication = given(PGProperty.REPLICATION);
         if (replication != null && !replication.equalsIgnoreCase("false")) {
@@ -92,12 +93,12 @@ public final class DriverSettings {
             String needed = ours.get(name);
             if (needed != null && !needed.equals(each.group(2))) {
                 throw refused("options sets " + name + "=" + each.group(2) + ", which Highlander sets to " + needed
-                        + " on its session, as the lease asks for. Remove it from options.");
+                        + " on its session, because the lease needs that. Remove it from options.");
             }
             if (name.equals(READ_ONLY) && !List.of("off", "false", "0", "no").contains(each.group(2))) {
                 throw refused(
-                        "options sets " + name + "=" + each.group(2) + ", which makes a session that can't tell others"
-                                + " what this node does. Remove it from options.");
+                        "options sets " + name + "=" + each.group(2)
+                                + ", which makes a session that can't send notifications to other nodes. Remove it from options.");
             }
         }
     }
@@ -154,6 +155,6 @@ public final class DriverSettings {
     }
 
     private static IllegalArgumentException refused(String what) {
-        return new IllegalArgumentException("The settings of the connection contradict the guarantee. " + what);
+        return new IllegalArgumentException("The settings of the connection are unsafe for Highlander. " + what);
     }
 }

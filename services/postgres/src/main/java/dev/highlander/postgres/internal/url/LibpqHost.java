@@ -63,8 +63,8 @@ record LibpqHost(String name, String target, int port) {
 
     private static String numeric(@Nullable Setting setting, String address) {
         if (!LibpqToDriver.isNumericAddress(address)) {
-            throw new IllegalArgumentException(
-                    origin(setting) + " has a hostaddr that is not a numeric address. Write a name as host.");
+            throw new IllegalArgumentException(origin(setting)
+                    + " has a hostaddr that is not a numeric address. Put a host name into the parameter host.");
         }
         return address;
     }

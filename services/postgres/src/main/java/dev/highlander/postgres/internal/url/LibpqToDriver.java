@@ -156,7 +156,7 @@ final class LibpqToDriver {
         if (PGProperty.forName(ofDriver) == null) {
             throw new IllegalArgumentException(
                     setting.origin() + " has " + name
-                            + ", which this version of the Postgres driver can't follow. Use pgjdbc 42.7.11 or newer, or leave it out.");
+                            + ", which this version of the Postgres driver does not support. Use pgjdbc 42.7.11 or newer, or leave it out.");
         }
         properties.setProperty(ofDriver, setting.value());
     }
@@ -207,9 +207,9 @@ final class LibpqToDriver {
             case "any" -> PGProperty.TARGET_SERVER_TYPE.set(properties, "any");
             case "read-write", "primary" -> PGProperty.TARGET_SERVER_TYPE.set(properties, "primary");
             default ->
-                throw new IllegalArgumentException(type.origin()
-                        + " has a target_session_attrs that may lead to a server which can't be written"
-                        + " to, and such a server can't be relied on for locks. Use read-write or primary.");
+                throw new IllegalArgumentException(
+                        type.origin()
+                                + " has a target_session_attrs that may lead to a read-only server, whose locks are not safe. Use read-write or primary.");
         }
     }
 

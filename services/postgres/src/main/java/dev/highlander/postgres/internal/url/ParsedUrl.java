@@ -45,10 +45,10 @@ public record ParsedUrl(
         if (leftOut.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of("The database URL has parameters for other clients, which make no difference here: "
+        return Optional.of("The database URL has parameters for other clients, which Highlander ignores: "
                 + String.join(", ", leftOut) + "."
                 + (leftOut.contains("pgbouncer")
-                        ? " If it leads to a pooler, that has to pool by session, or Highlander needs a URL of its own."
+                        ? " If it leads to a pooler, use session mode, or give Highlander a direct URL."
                         : ""));
     }
 

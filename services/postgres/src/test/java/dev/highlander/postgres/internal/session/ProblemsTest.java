@@ -92,7 +92,7 @@ class ProblemsTest {
                         ProtocolProblems.lockGone(),
                         ProtocolProblems.deaf(),
                         Problems.warned("canceling wait for synchronous replication"),
-                        Problems.noConnection("The function that makes connections gave null.")),
+                        Problems.noConnection("The function that creates connections returned null.")),
                 Stream.of(
                                 "28P01", "28000", "08004", "3D000", "42501", "53300", "53200", "57P03", "57P05",
                                 "57P01", "57P02", "54000", "55000", "55P03", "0A000", "08006", "", "22012", "42P05",
@@ -114,8 +114,7 @@ class ProblemsTest {
         assertText(
                 Problems.pooler(),
                 "POOLER",
-                "A connection pooler between this node and Postgres works in transaction or statement mode, so a "
-                        + "lock would not stay with its holder.",
+                "A connection pooler between this node and Postgres works in transaction or statement mode, so a lock would not stay with this node's connection.",
                 "Connect to Postgres directly, or switch the pooler to session mode for this database (PgBouncer:"
                         + " pool_mode=session in its line of [databases]). Or keep the keys of all nodes in SQL tables,"
                         + " with a URL that begins with tables:jdbc:postgresql:, or in Spring Boot with highlander.locks=jdbc.");
@@ -175,7 +174,7 @@ class ProblemsTest {
         assertText(
                 ProtocolProblems.inRecovery(),
                 "IN_RECOVERY",
-                "The server is a standby or is recovering, so its locks do not count on the primary.",
+                "The server is a standby or is recovering, so its locks do not exclude nodes on the primary.",
                 "Connect to the primary (in a URL with several hosts: targetServerType=primary).");
     }
 
@@ -184,7 +183,7 @@ class ProblemsTest {
         assertText(
                 Problems.readOnly(),
                 "READ_ONLY",
-                "The session is read-only, so this node can't tell other nodes what it does.",
+                "The session is read-only, so this node can't send notifications to other nodes.",
                 "Connect to the primary, and set default_transaction_read_only = off for this role.");
     }
 
@@ -193,7 +192,7 @@ class ProblemsTest {
         assertText(
                 Problems.tooOld("12.4"),
                 "SERVER_TOO_OLD",
-                "The server is Postgres 12.4, which can't end the session of a node that fell silent.",
+                "The server is Postgres 12.4, which can't end the session of a node that has stopped responding.",
                 "Use Postgres 14 or newer.");
     }
 
@@ -202,7 +201,7 @@ class ProblemsTest {
         assertText(
                 Problems.locksHeld(),
                 "LOCKS_HELD",
-                "The new session already holds an advisory lock, so it is not a session of this node's own.",
+                "The new session already holds an advisory lock, so something else is using it or has used it.",
                 "Give Highlander a connection that nobody has used before and that no pooler shares.");
     }
 
@@ -223,8 +222,7 @@ class ProblemsTest {
                 "LEASE_DIFFERS",
                 "Another node in this namespace has a lease of 5 s, and this one of 10 s, so one of them would take over from"
                         + " the other too soon.",
-                "Give every node of the namespace the same lease; to change it, stop all nodes first, or use another"
-                        + " namespace for the new ones after the old ones are gone.");
+                "Give every node of the namespace the same lease. To change the lease, stop all nodes first.");
     }
 
     @Test
@@ -233,8 +231,7 @@ class ProblemsTest {
                 ProtocolProblems.lockGone(),
                 "LOCK_GONE",
                 "The server says that this session does not hold the locks that it was granted.",
-                "Find what runs DISCARD ALL or pg_advisory_unlock_all() on this node's session: a pooler between, or"
-                        + " foreign code that was given its connection.");
+                "Find what runs DISCARD ALL or pg_advisory_unlock_all() on this node's session, such as a pooler or other code that uses the same connection.");
     }
 
     @Test
@@ -243,7 +240,7 @@ class ProblemsTest {
                 ProtocolProblems.deaf(),
                 "DEAF",
                 "The server did not deliver this session's own notification.",
-                "Find what runs UNLISTEN or DISCARD ALL on this node's session, such as a pooler between.");
+                "Find what runs UNLISTEN or DISCARD ALL on this node's session, such as a connection pooler.");
     }
 
     @Test
@@ -251,8 +248,8 @@ class ProblemsTest {
         assertText(
                 Problems.warned("canceling the wait."),
                 "WARNED",
-                "The server answered with a warning, so what it did can't be relied on: canceling the wait.",
-                "If a wait for synchronous replication was cancelled, bring its standby back; else see the server's log.");
+                "The server answered with a warning, so the statement may not be durable: canceling the wait.",
+                "If a wait for synchronous replication was cancelled, bring its standby back. Otherwise see the server's log.");
     }
 
     /** What the server says of its own trouble is about no statement; all else may be. */
@@ -265,7 +262,7 @@ class ProblemsTest {
         assertText(
                 Problems.serverWarns(warning),
                 "SERVER_WARNS",
-                "The server warns of trouble to come: NOTIFY queue is 55% full.",
+                "The server has sent a warning: NOTIFY queue is 55% full.",
                 "See the server's log.");
     }
 
@@ -274,7 +271,7 @@ class ProblemsTest {
         assertText(
                 Problems.serverWarns(new ServerErrorMessage("SWARNING\0MIt fills up\0DBy 7.\0HEnd 7.\0")),
                 "SERVER_WARNS",
-                "The server warns of trouble to come: It fills up. By 7.",
+                "The server has sent a warning: It fills up. By 7.",
                 "End 7.");
     }
 
@@ -295,7 +292,7 @@ class ProblemsTest {
                 Problems.noConnection("It gave null."),
                 "NO_CONNECTION",
                 "It gave null.",
-                "Give Highlander a source that makes new connections to Postgres.");
+                "Give Highlander a data source that opens new connections to Postgres.");
     }
 
     private static void assertText(Problem problem, String code, String what, String remedy) {
@@ -306,15 +303,15 @@ class ProblemsTest {
     @CsvSource(delimiter = '|', textBlock = """
             28P01 | AUTHENTICATION       | Check user and password, and the server's pg_hba.conf.
             28000 | AUTHENTICATION       | Check user and password, and the server's pg_hba.conf.
-            08004 | AUTHENTICATION       | Give the password that the server asks for, or an sslmode that it speaks; see its pg_hba.conf.
+            08004 | AUTHENTICATION       | Give the password that the server asks for, or an sslmode that it supports. See its pg_hba.conf.
             3D000 | NO_DATABASE          | Create the database or correct its name in the URL.
             42501 | PRIVILEGE            | Grant it; Highlander needs CONNECT on the database, and with a ledger the use of its tables.
             53300 | TOO_MANY_CONNECTIONS | Raise max_connections, or the role's CONNECTION LIMIT; each node needs one connection, and a second for jobs.
-            53200 | LOCK_TABLE_FULL      | Raise max_locks_per_transaction (the table holds it times max_connections) and restart the server, or run fewer keys.
-            54000 | NOTIFY_QUEUE_FULL    | End the session that listens and has been in one transaction for the longest time; the queue can't be emptied before.
-            55P03 | LEDGER_LOCKED        | End what has locked it, such as VACUUM FULL or ALTER TABLE, or what that itself waits for.
+            53200 | LOCK_TABLE_FULL      | Raise max_locks_per_transaction (the table's size is that value times max_connections) and restart the server, or run fewer keys.
+            54000 | NOTIFY_QUEUE_FULL    | End the listening session with the oldest open transaction, because it keeps the queue from being emptied.
+            55P03 | LEDGER_LOCKED        | End the statement that has locked it, such as VACUUM FULL or ALTER TABLE, or the transaction that blocks that statement.
             57P03 | STARTING_OR_STOPPING | Nothing to do: nodes keep trying.
-            57P05 | SESSION_IDLE         | Nothing to do, if this process was frozen or overloaded; else look for what stopped it.
+            57P05 | SESSION_IDLE         | This is expected if this process was frozen or overloaded. Otherwise check the network.
             57P01 | SESSION_ENDED        | Nothing to do: this node connects again.
             57P02 | SESSION_ENDED        | Nothing to do: this node connects again.
             0A000 | UNSUPPORTED          | Use PostgreSQL 14 or newer itself, not a database that merely speaks its protocol.

@@ -25,8 +25,8 @@ final class DriverSettingsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            a,b | loginTimeout=5                       | loginTimeout 5 s ≥ 2 hosts × connectTimeout 3 s does not hold
-            a,b | loginTimeout=3&connectTimeout=2      | loginTimeout 3 s ≥ 2 hosts × connectTimeout 2 s does not hold
+            a,b | loginTimeout=5                       | loginTimeout 5 s is too short for 2 hosts with connectTimeout 3 s
+            a,b | loginTimeout=3&connectTimeout=2      | loginTimeout 3 s is too short for 2 hosts with connectTimeout 2 s
             a   | socketTimeout=soon                   | socketTimeout is not a number
             a   | targetServerType=secondary           | targetServerType=secondary leads to a standby
             a   | targetServerType=preferSecondary     | targetServerType=preferSecondary leads to a standby

@@ -281,7 +281,7 @@ public abstract class StoreContract {
         }
         follower.await("the last heartbeat", view -> {
             assertThat(written(view, key))
-                    .as("the key, which was written before the life")
+                    .as("the key's record, which was written before the node's record")
                     .isGreaterThanOrEqualTo(written(view, life));
             return written(view, life) == HEARTBEATS;
         });

@@ -35,7 +35,7 @@ final class SilentLives {
             Troubles.LOG.log(
                     System.Logger.Level.INFO,
                     "The last holder, " + life.node() + ", has sent no heartbeat since " + lastHeartbeat(life.item())
-                            + ". Its keys are free once a node has watched it for 1.25 leases, because clocks may differ.");
+                            + ". Another node can take its keys after it has seen no heartbeat for 1.25 leases.");
         }
         return isSilent;
     }

@@ -41,7 +41,7 @@ final class StoreReservations implements ReservationShelf {
         try {
             return session.store();
         } catch (IllegalStateException closed) {
-            throw new LocksUnavailableException("These locks are closed. Open others.", closed);
+            throw new LocksUnavailableException("These locks are closed. Open new ones.", closed);
         }
     }
 

@@ -115,7 +115,7 @@ final class Troubles {
                     ? Condition.connecting(
                             new Problem(
                                     "UNCONFIRMED",
-                                    "No recent heartbeat of this node is confirmed by " + where + ".",
+                                    "This node's recent heartbeats have not been confirmed by " + where + ".",
                                     "Highlander keeps trying. If this lasts, check the load of the server and of this machine."))
                     : Condition.connecting();
         }

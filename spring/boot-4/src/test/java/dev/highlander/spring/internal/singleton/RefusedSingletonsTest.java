@@ -51,7 +51,8 @@ class RefusedSingletonsTest {
 
     @Test
     void with_one_bean_for_each_use() {
-        assertRefused(Fakes.granted().withUserConfiguration(Prototype.class), "one for each use", "the default scope");
+        assertRefused(
+                Fakes.granted().withUserConfiguration(Prototype.class), "a new bean for each use", "the default scope");
     }
 
     @Test

@@ -107,10 +107,10 @@ public final class SingletonReports {
             case SETTLING ->
                 "The key was granted to this instance, and it starts"
                         + settling.map(left -> " in " + seconds(left)).orElse("")
-                        + ", when nothing of an earlier holder can still run.";
+                        + ", when any earlier copy must have stopped.";
             case STOPPING -> "It is being stopped here" + because + ".";
-            case STUCK -> "It ignores its stop, and keeps the key for as long as it goes on.";
-            case CLOSED -> "It is over on this instance" + because + ".";
+            case STUCK -> "It does not stop although it was told to, and keeps the key until it ends.";
+            case CLOSED -> "It has ended on this instance" + because + ".";
             case STANDBY -> whyStandby(standingAside, because, facts);
         };
     }

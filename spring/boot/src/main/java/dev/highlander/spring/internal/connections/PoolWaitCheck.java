@@ -79,8 +79,8 @@ public record PoolWaitCheck(Lease lease, boolean halts) {
         }
         return Optional.of("A singleton can wait " + DurationText.of(wait) + " for a connection of the data source \""
                 + name
-                + "\", but it has only " + DurationText.of(most) + " to end in when its key is lost. " + consequence()
-                + " Set the pool's connectionTimeout and validationTimeout (of spring.datasource.hikari, for Boot's own) to at"
+                + "\", but it has only " + DurationText.of(most) + " to stop when its key is lost. " + consequence()
+                + " Set the pool's connectionTimeout and validationTimeout (in spring.datasource.hikari for Boot's default pool) to at"
                 + " most " + most.toMillis() + " ms together, or raise highlander.lease, which is "
                 + DurationText.of(lease.length()) + ".");
     }

@@ -39,8 +39,8 @@ class CommandsVariableAnalyzer extends AbstractFailureAnalyzer<BindException> {
         }
         String variable = name.toUpperCase(Locale.ROOT).replace('.', '_');
         return new FailureAnalysis(
-                name + " has a value itself, and is a group of settings. The variable " + variable
-                        + ", which gives it one, is that of the highlander command.",
+                name + " is a group of settings, and can't have a value. The variable " + variable
+                        + " gives it one, and is meant for the highlander command.",
                 "Leave " + variable + " out of this application's environment, and set " + instead
                         + " if that is meant.",
                 cause);

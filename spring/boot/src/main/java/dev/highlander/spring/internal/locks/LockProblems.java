@@ -29,7 +29,7 @@ public final class LockProblems {
 
     static SetupException twoPlaces(String other) {
         return problem(
-                "Both highlander.url and " + other + " say where the locks are.",
+                "Both highlander.url and " + other + " name a lock service.",
                 "Remove one of them. All instances must use the same lock service.");
     }
 
@@ -129,7 +129,7 @@ public final class LockProblems {
     static SetupException inFile(String dataSource) {
         return noLocks(
                 "Highlander has no lock service: the data source \"" + dataSource + "\" is a file of this machine.",
-                "Set highlander.locks=local to use lock files, which reach as far as that file and disturb no transaction."
+                "Set highlander.locks=local to use lock files, which also cover one machine and do not block your transactions."
                         + " For instances on several machines, set highlander.url to a lock service that all of them reach.",
                 null);
     }
@@ -173,7 +173,7 @@ public final class LockProblems {
     static SetupException hiddenSettings(String name, String type) {
         return noLocks(
                 "The data source \"" + name + "\", a " + type
-                        + ", does not tell how it connects, and Highlander needs a connection of its own, outside of any pool.",
+                        + ", does not expose its connection settings, and Highlander needs a connection of its own, outside of any pool.",
                 "If it leads to a Postgres, set highlander.postgres.url, username and password to those of the data source."
                         + " For any other database, set highlander.locks=jdbc.",
                 null);
@@ -209,9 +209,8 @@ public final class LockProblems {
 
     public static SetupException badLease(IllegalArgumentException why) {
         return problem(
-                "Nothing can run under these locks: " + why.getMessage(),
-                "Raise highlander.lease, or in a cluster without one choose a slower highlander.cluster.detection, on all"
-                        + " instances; or set highlander.when-stuck=report if every singleton surely ends when it is"
+                "No singleton can run with these settings: " + why.getMessage(),
+                "Raise highlander.lease on all instances. In a cluster without that property, choose a slower highlander.cluster.detection. Or set highlander.when-stuck=report if every singleton is sure to end when it is"
                         + " interrupted.",
                 why);
     }

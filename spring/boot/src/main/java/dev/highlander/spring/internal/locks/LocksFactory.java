@@ -132,7 +132,7 @@ public final class LocksFactory {
         } else if (listen.isOn()) {
             LOG.log(
                     Level.INFO,
-                    "{0} has no effect, because the lock service \"{1}\" has no certificates of death.",
+                    "{0} has no effect, because the lock service \"{1}\" does not support fast takeover.",
                     LISTEN,
                     provider.name());
         }

@@ -21,7 +21,7 @@ final class TemporaryLocks {
         try {
             directory = Files.createTempDirectory("highlander-");
         } catch (IOException e) {
-            throw new UncheckedIOException("The application can't have a directory for its locks.", e);
+            throw new UncheckedIOException("A temporary directory for the locks can't be created.", e);
         }
         if (beans instanceof DefaultSingletonBeanRegistry registry) {
             // Registered before the locks, so Spring deletes the directory after it has closed them.

@@ -263,7 +263,7 @@ final class ScheduledJob {
             cancelledIn = term().map(Term::token).orElse(null);
             LOG.log(
                     Level.WARNING,
-                    "The task of {0} is cancelled, so its ticks are recorded as failed until the key {1} has a new term. To stop"
+                    "The task of {0} is cancelled, so its ticks are recorded as failed until the key {1} moves or is taken again. To stop"
                             + " the job on all instances, pause that key.",
                     method,
                     key);

@@ -80,7 +80,7 @@ final class RefreshedSchedule {
             singletons.replace(Optional.ofNullable(latest), next);
             latest = next.orElse(latest);
             schedules = present;
-            LOG.log(Level.INFO, "{0} follows its refreshed schedule.", origin);
+            LOG.log(Level.INFO, "{0} now uses its refreshed schedule.", origin);
             return Optional.empty();
         } catch (RuntimeException e) {
             String problem = "A refreshed schedule is ignored. " + e.getMessage();

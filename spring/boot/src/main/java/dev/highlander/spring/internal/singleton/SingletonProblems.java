@@ -50,20 +50,20 @@ final class SingletonProblems {
                 origin
                         + " is a @ClusterSingleton and a SmartLifecycle that starts by itself, so Spring would start it on"
                         + " every instance.",
-                "Return false from its isAutoStartup(), or set its autoStartup to false: Highlander starts it on one.");
+                "Return false from its isAutoStartup(), or set its autoStartup to false. Highlander then starts it on one instance.");
     }
 
     static SetupException startedWithItsUser(String origin, String user) {
         return problem(
                 origin + " is a @ClusterSingleton, but Spring also starts it on every instance, because the bean \""
                         + user + "\" starts by itself and depends on it.",
-                "Let it implement SmartLifecycle and return false from isAutoStartup(): Highlander starts it on one.");
+                "Let it implement SmartLifecycle and return false from isAutoStartup(). Highlander then starts it on one instance.");
     }
 
     static SetupException badParameters(String origin) {
         return problem(
-                origin + " is a @ClusterSingleton with parameters that nobody can give.",
-                "Let it have none, or a single dev.highlander.Term. A @Scheduled method may take a dev.highlander.job.Run instead.");
+                origin + " is a @ClusterSingleton with parameters that Highlander can't supply.",
+                "Give it no parameters, or a single dev.highlander.Term. A @Scheduled method may take a dev.highlander.job.Run instead.");
     }
 
     static SetupException notLockedByShedLock(String origin) {
@@ -134,7 +134,7 @@ final class SingletonProblems {
 
     static SetupException notOneBean(String origin) {
         return problem(
-                origin + " is a @ClusterSingleton, and there is not one bean of it but one for each use (its scope).",
+                origin + " is a @ClusterSingleton, but its scope creates a new bean for each use.",
                 "Make the bean a singleton of its application context, which is the default scope.");
     }
 
@@ -149,30 +149,29 @@ final class SingletonProblems {
     static SetupException notThroughProxy(String origin, IllegalStateException why) {
         return problem(
                 origin + " can't be called through the proxy of its bean: " + why.getMessage(),
-                "Don't make it private or final, and let the proxy be a subclass (proxyTargetClass), not one of interfaces.",
+                "Don't make it private or final, and use a class-based proxy (proxyTargetClass) instead of an interface proxy.",
                 why);
     }
 
     static SetupException overruled(String origin) {
         return problem(
                 origin
-                        + " is a ChildSpec, and its @ClusterSingleton has a restart, a grace or an expectProgress, which a"
-                        + " ChildSpec says itself.",
-                "Say that by the ChildSpec's restart(…), shutdown(…) and expectProgress(…), and leave the key in the"
+                        + " is a ChildSpec, and its @ClusterSingleton has a restart, a grace or an expectProgress, which must be set on the ChildSpec instead.",
+                "Use the ChildSpec's restart(…), shutdown(…) and expectProgress(…), and leave the key in the"
                         + " annotation.");
     }
 
     static SetupException runsBesides(String origin, String scheduled) {
         return problem(
-                origin + " is a @ClusterSingleton that can run as a whole, and also has @Scheduled methods, such as "
-                        + scheduled + "(). One key can't mean both.",
+                origin + " is a @ClusterSingleton that is itself runnable, and also has @Scheduled methods, such as "
+                        + scheduled + "(). One key can't cover both.",
                 "Move the @Scheduled methods to a bean of their own. There, @ClusterSingleton on the class runs them on one"
                         + " instance, and without it they run on every instance.");
     }
 
     static SetupException otherProcessor(String origin, String type) {
         return problem(
-                origin + " has @Scheduled, and the application has a processor of @Scheduled of its own, " + type
+                origin + " has @Scheduled, and the application has its own processor for @Scheduled, " + type
                         + ", which would run it on every instance.",
                 "Remove that bean and use @EnableScheduling.");
     }
@@ -197,7 +196,7 @@ final class SingletonProblems {
         String reason = String.valueOf(why.getMessage());
         return problem(
                 origin + " can't be run: " + reason + (reason.matches("(?s).*[.?]") ? "" : "."),
-                "Change what @ClusterSingleton or ChildSpec says.",
+                "Correct the attributes of @ClusterSingleton, or the ChildSpec.",
                 why);
     }
 

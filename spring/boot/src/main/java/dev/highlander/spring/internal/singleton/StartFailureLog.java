@@ -29,8 +29,7 @@ public final class StartFailureLog implements SingletonListener {
     static String description(Transition failed) {
         return "The singleton " + failed.key() + " could not be started on this instance: "
                 + failed.cause().map(Throwable::toString).orElse("no reason was given")
-                + ". It does not run now. All instances,"
-                + " this one too, try again. Correct what its start failed on. The rest of the application goes on, and its"
+                + ". It does not run now. All instances keep trying, including this one. Fix the cause of the failure. The rest of the application goes on, and its"
                 + " health does not fail for this: see /actuator/highlander, and the metric highlander.transitions with the"
                 + " reason start_failed.";
     }

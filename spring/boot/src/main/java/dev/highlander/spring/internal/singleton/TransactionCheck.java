@@ -36,8 +36,7 @@ final class TransactionCheck {
             LOG.log(
                     Level.WARNING,
                     "{0} is @Transactional, so it runs in one transaction from its start to its end. If it is a loop,"
-                            + " nobody sees what it writes until it is stopped, and the database can''t clear away what"
-                            + " is deleted meanwhile. Open a transaction for each step with a TransactionTemplate; if the"
+                            + " nobody sees what it writes until it is stopped, and the database can''t clean up deleted rows meanwhile. Open a transaction for each step with a TransactionTemplate; if the"
                             + " class has @Transactional, put @Transactional(propagation = Propagation.NOT_SUPPORTED) on"
                             + " this method.",
                     origin);
@@ -51,7 +50,7 @@ final class TransactionCheck {
         if (!missed.isEmpty()) {
             LOG.log(
                     Level.WARNING,
-                    "{0} calls {1} of the same bean, and the @Transactional of that has no effect: Spring begins a"
+                    "{0} calls {1} of the same bean, so the @Transactional of the called method has no effect: Spring begins a"
                             + " transaction only for calls from other beans. Begin it with a TransactionTemplate, or move the"
                             + " called method to another bean.",
                     origin,
