@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.highlander.internal.job.record.KeyRecords;
+import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.LockSettings;
@@ -72,6 +73,7 @@ final class JobRecordsTest {
         assertThat(visitorOf(database).visitJobRecords(JobRecords::absence)).isPresent();
 
         try (JdbcLocks locks = JdbcLocks.connect(database)) {
+            awaitConnection(locks);
             assertThat(locks.jobRecords().absence()).isEmpty();
             assertThat(locks.jobRecords().replace(ID, "", "text")).isTrue();
         }
@@ -144,6 +146,7 @@ final class JobRecordsTest {
                 throw new SQLException("Connection reset", "08S01");
             }
         }))) {
+            awaitConnection(locks);
             assertThatThrownBy(() -> locks.jobRecords().replace(ID, "", "text"))
                     .isInstanceOf(LocksUnavailableException.class);
             assertThat(locks.jobRecords().readAll()).isEqualTo(Map.of(ID, "text"));
@@ -223,6 +226,7 @@ final class JobRecordsTest {
     void a_call_that_waits_for_a_pool_delays_no_key_and_leaves_no_waiter() throws Exception {
         try (BasicDataSource pool = pool(1);
                 JdbcLocks locks = JdbcLocks.connect(pool)) {
+            awaitConnection(locks);
             Thread caller =
                     new Thread(() -> assertThatThrownBy(() -> locks.jobRecords().read(List.of(ID))));
             caller.start();
@@ -236,5 +240,10 @@ final class JobRecordsTest {
             await().atMost(Duration.ofMinutes(2))
                     .until(() -> pool.getConnectionPool().getNumWaiters() == 0);
         }
+    }
+
+    /** A call for records waits only 10 s for the node's first connection, which can take longer on a busy machine. */
+    private static void awaitConnection(JdbcLocks locks) {
+        Nodes.awaitCondition(locks, Condition::isReached);
     }
 }
