@@ -57,6 +57,7 @@ class ChosenLockServiceTest {
             --locks=redis://r/2?servers=1 DATABASE_URL=postgres://a/x    | Redis at r:6379/2
             --locks=kubernetes:http://127.0.0.1?kubernetes-namespace=n   | Kubernetes at http://127.0.0.1, namespace n
             """)
+    @NeedsUnix
     void chooses(String given, String place) throws IOException {
         assertThat(place(given)).hasToString(place);
     }
@@ -110,6 +111,7 @@ class ChosenLockServiceTest {
             local=true ledger=true                               | --ledger has no meaning
             local=true HIGHLANDER_QUIET_HEARTBEATS=true          | --quiet-heartbeats has no meaning
             """)
+    @NeedsUnix
     void refuses(String given, String reason) {
         assertThatThrownBy(() -> place(given))
                 .isInstanceOf(FailedException.class)

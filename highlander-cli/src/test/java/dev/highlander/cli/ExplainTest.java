@@ -135,7 +135,7 @@ class ExplainTest {
         assertThat(run("--local", "--directory", directory.toString(), "--connect"))
                 .isZero();
 
-        assertThat(out()).containsPattern("It answered in [0-9.]+ ms\\.\n");
+        assertThat(out()).containsPattern("It answered in [0-9.]+ ms\\.\\R");
     }
 
     @Test

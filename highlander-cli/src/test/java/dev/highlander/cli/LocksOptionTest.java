@@ -40,6 +40,7 @@ class LocksOptionTest {
             file:///var/lock/app                             | --local --directory /var/lock/app
             file:                                            | --local
             """)
+    @NeedsUnix
     void a_url_means_what_its_short_form_means(String url, String shortForm) {
         Result byUrl = run(Map.of(), "explain --locks " + url);
 

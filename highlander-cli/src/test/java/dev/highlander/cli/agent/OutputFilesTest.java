@@ -2,6 +2,7 @@ package dev.highlander.cli.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.cli.NeedsUnix;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Namespace;
 import java.nio.file.Path;
@@ -9,6 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@NeedsUnix
 class OutputFilesTest {
     @Test
     void a_reader_finds_the_output_of_the_unit_for_crontabs(@TempDir Path logs) {

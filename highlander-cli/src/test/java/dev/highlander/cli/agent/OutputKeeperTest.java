@@ -3,6 +3,7 @@ package dev.highlander.cli.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.highlander.cli.NeedsUnix;
 import dev.highlander.cli.jobfile.JobDefinition;
 import dev.highlander.cli.jobfile.JobFile;
 import dev.highlander.cli.log.LogFormat;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@NeedsUnix
 class OutputKeeperTest {
     private final Narrator narrator = new Narrator(System.err, false, LogFormat.TEXT, Map.of(), false);
 

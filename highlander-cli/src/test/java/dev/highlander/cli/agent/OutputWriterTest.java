@@ -3,6 +3,7 @@ package dev.highlander.cli.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.cli.NeedsUnix;
 import dev.highlander.internal.job.record.LastOutput;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Namespace;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The order, the rate and the failures of writes, on a real folder. */
 @Execution(ExecutionMode.CONCURRENT)
+@NeedsUnix
 class OutputWriterTest {
     private static final Key KEY = Key.of("backup");
     private static final Duration PATIENCE = Duration.ofMinutes(2);

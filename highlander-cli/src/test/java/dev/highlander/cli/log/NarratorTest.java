@@ -18,7 +18,7 @@ class NarratorTest {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
     private String written() {
-        return err.toString(StandardCharsets.UTF_8);
+        return err.toString(StandardCharsets.UTF_8).replace(System.lineSeparator(), "\n");
     }
 
     private Narrator narrator(boolean terminal) {

@@ -69,7 +69,7 @@ class StatusWatchTest {
     }
 
     private String written() {
-        String text = out.toString(StandardCharsets.UTF_8);
+        String text = out.toString(StandardCharsets.UTF_8).replace(System.lineSeparator(), "\n");
         out.reset();
         return text;
     }
@@ -115,7 +115,8 @@ class StatusWatchTest {
         watch.look();
 
         assertThat(written().lines()).hasSize(2).allMatch(line -> line.startsWith("{") && line.endsWith("}"));
-        assertThat(err.toString(StandardCharsets.UTF_8)).isEqualTo(AT + " Postgres can't be reached.\n");
+        assertThat(err.toString(StandardCharsets.UTF_8))
+                .isEqualToNormalizingNewlines(AT + " Postgres can't be reached.\n");
     }
 
     @Test

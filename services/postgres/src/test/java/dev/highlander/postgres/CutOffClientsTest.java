@@ -42,7 +42,9 @@ final class CutOffClientsTest {
 
     @AfterEach
     void close() throws SQLException {
-        database.close();
+        if (database != null) { // null if the test was skipped
+            database.close();
+        }
     }
 
     private List<String> sessions(String where) throws SQLException {

@@ -2,11 +2,13 @@ package dev.highlander.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -188,6 +190,8 @@ class DatabaseUrlTest {
             postgres://h/a%ffb             | The database in the database URL is not UTF-8 when percent-decoded. Encode it as UTF-8.
             """)
     void a_message_says_what_is_wrong(String url, String expected) {
+        assumeFalse(
+                OS.WINDOWS.isCurrentOs() && expected.contains("/none/"), "Windows has this file in another folder.");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> DatabaseUrl.parse(url, ENVIRONMENT))
                 .withMessageStartingWith(expected)

@@ -34,7 +34,9 @@ final class PostgresNotesTest {
 
     @AfterEach
     void close() throws SQLException {
-        database.close();
+        if (database != null) { // null if the test was skipped
+            database.close();
+        }
     }
 
     private static <T> T get(CompletionStage<T> stage) {

@@ -35,7 +35,9 @@ final class RosterTest {
 
     @AfterEach
     void close() throws SQLException {
-        database.close();
+        if (database != null) { // null if the test was skipped
+            database.close();
+        }
     }
 
     private PostgresLocks connected(String node) throws Exception {

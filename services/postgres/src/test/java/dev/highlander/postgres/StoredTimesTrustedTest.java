@@ -32,7 +32,9 @@ final class StoredTimesTrustedTest {
 
     @AfterEach
     void close() throws SQLException {
-        database.close();
+        if (database != null) { // null if the test was skipped
+            database.close();
+        }
     }
 
     @Test
