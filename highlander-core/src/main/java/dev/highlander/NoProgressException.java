@@ -9,6 +9,6 @@ public final class NoProgressException extends RuntimeException {
 
     NoProgressException(long silence) {
         super("The task reported no progress for " + DurationText.of(Duration.ofNanos(silence))
-                + ". Fix what it waits for, call Term.progress() more often, or expect progress less often.");
+                + ". Fix what it waits for, call Term.progress() more often, or allow more time between progress reports.");
     }
 }

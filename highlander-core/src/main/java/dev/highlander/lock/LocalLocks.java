@@ -215,7 +215,7 @@ public final class LocalLocks implements Locks {
                                 "The result of LocalLocks.Builder." + setting
                                         + "() was discarded, so these locks ignore that"
                                         + " setting and use " + real + " with the namespace " + namespace.name()
-                                        + ". Continue with the builder that the method returns, in all processes at once.");
+                                        + ". Use the builder that the method returns, and make this change in all processes at once.");
                     }
                 });
                 setLater.add(each.changedSetting);

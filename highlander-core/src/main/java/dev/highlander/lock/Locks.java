@@ -89,7 +89,7 @@ public interface Locks extends AutoCloseable {
         return JobRecords.none(new Condition.Problem(
                 "JOBS_NOT_STORED",
                 "This lock service stores no records of jobs.",
-                "Keep the keys in a database to store them."));
+                "Use a database as the lock service to store them."));
     }
 
     /** Lists the holder and the standbys of each key. Empty by default, for a service that can't list its keys. */

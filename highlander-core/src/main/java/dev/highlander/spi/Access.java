@@ -40,7 +40,7 @@ public interface Access extends AutoCloseable {
         return work.apply(JobRecords.none(new Problem(
                 "JOBS_NOT_STORED",
                 "This lock service stores no records of jobs.",
-                "Keep the keys in a database to store them.")));
+                "Use a database as the lock service to store them.")));
     }
 
     /**

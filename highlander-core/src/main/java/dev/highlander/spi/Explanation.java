@@ -206,7 +206,7 @@ public class Explanation {
         Optional<Duration> silent = guarantee.bounds().takeoverAfter(Mishap.HANG);
         if (silent.isEmpty()) {
             return Optional.of(
-                    "With this lock service, no node ever takes over from a frozen process. Leave the option out, or keep the key in a database.");
+                    "With this lock service, no node ever takes over from a frozen process. Leave the option out, or use a database as the lock service.");
         }
         return silent.filter(worst -> worst.compareTo(limit) > 0)
                 .map(worst -> "A takeover can take " + atMost(worst) + ", but you allow " + atMost(limit)

@@ -88,7 +88,7 @@ public abstract class ServiceHold implements Hold {
     public final long token() {
         long known = token;
         if (known == UNKNOWN) {
-            throw new IllegalStateException("The token of " + key + " is not known until the holder may start.");
+            throw new IllegalStateException("The token of " + key + " is not known yet, because this node is not yet allowed to start the work.");
         }
         return known;
     }

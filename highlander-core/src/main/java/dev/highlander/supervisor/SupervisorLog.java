@@ -57,7 +57,7 @@ final class SupervisorLog {
         log(
                 Level.ERROR,
                 "Supervisor " + name + " could not carry out " + action
-                        + ". It goes on without that; please report this.",
+                        + ". The supervisor skips this step and continues; please report this.",
                 cause);
     }
 

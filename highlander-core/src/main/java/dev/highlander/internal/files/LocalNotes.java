@@ -176,7 +176,7 @@ public final class LocalNotes implements NoteBoard.Store {
                                     .map(other -> "the process " + other.pid())
                                     .orElse("another process")
                             + " has locked the drains and pauses in " + folder.path() + " for " + WRITER_WAIT_SECONDS
-                            + " s. If it is frozen, end it or let it continue, and ask again.",
+                            + " s. If that process is frozen, end it or let it continue, and repeat the request.",
                     null);
         }
     }
@@ -221,7 +221,7 @@ public final class LocalNotes implements NoteBoard.Store {
             String why = e instanceof LockFile.Unusable file ? file.problem().what() : e + ".";
             answer.completeExceptionally(new LocksUnavailableException(
                     "The user " + user() + " can't write the drains and pauses in " + folder.path() + ": " + why
-                            + " Run this as the owner of that folder, or let this user write there"
+                            + " Drains and pauses are saved as files in that folder. Run this as the owner of that folder, or let this user write there"
                             + Windows.endOfAdvice("-R g+rwX,o-t"),
                     e));
         } catch (RuntimeException e) {

@@ -41,7 +41,7 @@ final class GoneJobs {
             if (RunRequestHandler.isSame(other.key(), job.key()) && !isOpen.test(other.id())) {
                 JobLog.warn(
                         job.label(),
-                        "is new, and its key has the record of the job " + other.name()
+                        "is new, and its key still has the saved state of the job " + other.name()
                                 + ", which this node does not have. If the job was renamed, it may repeat or miss a run."
                                 + " Remove the old record with: highlander "
                                 + Request.forget(other.key(), other.name()));

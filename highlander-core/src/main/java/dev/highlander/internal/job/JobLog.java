@@ -54,9 +54,9 @@ public final class JobLog {
         if (run.byHand()) {
             log(Level.INFO, job, "runs now, " + run.detail() + ".");
         } else if (run.attempt() > 1) {
-            log(Level.INFO, job, "retries its tick of " + run.tick() + " (attempt " + run.attempt() + ").");
+            log(Level.INFO, job, "retries the run that was due at " + run.tick() + " (attempt " + run.attempt() + ").");
         } else if (run.tick().isBefore(termBegan)) {
-            log(Level.INFO, job, "runs late for its tick of " + run.tick() + ", because no node has started it yet.");
+            log(Level.INFO, job, "runs late for its tick of " + run.tick() + ", because that time has passed and no node has started the run yet.");
         } else {
             log(Level.DEBUG, job, "runs for its tick of " + run.tick() + ".");
         }
@@ -104,7 +104,7 @@ public final class JobLog {
     static void leftOut(String job, long skipped, long missed, RunRecord latest) {
         warn(
                 job,
-                "has left out more ticks in the last minute: " + skipped + " skipped and " + missed
+                "has left out more scheduled runs in the last minute: " + skipped + " skipped and " + missed
                         + " missed. It last left out " + ticks(latest) + ", because " + latest.detail() + ".");
     }
 
@@ -129,12 +129,12 @@ public final class JobLog {
     }
 
     static String missesStore(Key key) {
-        return "The record will be stored once this node has taken the key anew, which it does when all jobs of the key are idle. If they never are, or if one has anewEachTerm, use "
+        return "The job's state will be saved once this node has released the key and taken it again, which it does when all jobs of the key are idle. If they are never all idle, or if one of them uses anewEachTerm, use "
                 + Sentences.command("step-down " + Sentences.word(key)) + ".";
     }
 
     static void renews(String job) {
-        log(Level.INFO, job, "can store its record now, so this node releases its key and takes it again.", null);
+        log(Level.INFO, job, "can save its state in the lock service now, so this node releases its key and takes it again.", null);
     }
 
     static void endedByInterrupt(String job, Throwable failure) {
@@ -149,7 +149,7 @@ public final class JobLog {
                                 "is overdue, because its run of " + run.began().orElse(run.tick()) + " on " + run.node()
                                         + " has not ended. Check on that node whether it hangs.")
                         .orElseGet(
-                                () -> "is overdue: its tick of "
+                                () -> "is overdue: the run that was due at "
                                         + status.next().map(Instant::toString).orElse("")
                                         + " has not begun. "
                                         + status.problem()
@@ -167,8 +167,8 @@ public final class JobLog {
 
     static void behind() {
         warn(
-                "This node is behind with its jobs, because more ticks are due than the lock service can record at once. They begin late,"
-                        + " in turn. To avoid that, spread their times, or spread their keys over more nodes.");
+                "This node is behind with its jobs, because more runs are due than the lock service can record at once. These runs begin late,"
+                        + " in turn. To avoid that, schedule the jobs at different times, or spread their keys over more nodes.");
     }
 
     static void unstored(String job, RunRecord run) {
@@ -195,7 +195,7 @@ public final class JobLog {
         if (failure == null) {
             LOG.log(Level.INFO, "The records of jobs can be used again.");
         } else {
-            warn("The records of jobs can't be used, and no tick begins without its record. " + failure);
+            warn("The records of jobs can't be used, so scheduled runs have to wait: no tick begins without its record. " + failure);
         }
     }
 

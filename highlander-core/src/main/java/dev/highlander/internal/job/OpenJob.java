@@ -466,7 +466,7 @@ public final class OpenJob {
             isWarned = true;
             JobLog.warn(
                     label(),
-                    "has catchUp, but its record is not stored. So it can't catch up on runs that were due while all nodes were down.");
+                    "has catchUp set, but its state is not stored in the lock service. So it can't catch up on runs that were due while all nodes were down.");
         }
     }
 

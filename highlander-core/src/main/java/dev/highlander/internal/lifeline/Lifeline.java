@@ -111,7 +111,7 @@ public final class Lifeline {
             throws IOException {
         if (!wanted.isHere()) {
             throw new IOException("Highlander can't listen at " + wanted
-                    + ", since this machine has no such address. Give one that it has.");
+                    + ", since this machine has no such address. Give one of this machine's own addresses.");
         }
         LifelineProof.answer(
                 run,

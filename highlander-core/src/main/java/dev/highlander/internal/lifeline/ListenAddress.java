@@ -30,7 +30,7 @@ public record ListenAddress(InetAddress address, int port) {
         }
         if (address.isMulticastAddress()) {
             throw new IllegalArgumentException(
-                    address.getHostAddress() + " is a multicast address. Give one of this machine alone.");
+                    address.getHostAddress() + " is a multicast address. Give an address that belongs only to this machine.");
         }
         if (address.isLinkLocalAddress()) {
             throw new IllegalArgumentException(address.getHostAddress()

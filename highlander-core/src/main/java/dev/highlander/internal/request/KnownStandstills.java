@@ -59,7 +59,7 @@ public record KnownStandstills(Map<String, Standstill> byId, Set<String> unreada
     Optional<Standstill> of(Subject subject) {
         String id = subject.id();
         if (unreadable.contains(id)) {
-            String asker = "a request whose note " + id + " can't be read";
+            String asker = "a request whose stored entry " + id + " can't be read";
             return Optional.of(new Standstill(subject.kind(), subject.name(), asker, Instant.EPOCH, true));
         }
         return Optional.ofNullable(byId.get(id));

@@ -69,7 +69,7 @@ record MoveVerdict(RequestFindings before, MoveMachine machine, boolean stillSto
         Optional<Contends> refuser = machine.refuser();
         if (refuser.isPresent()) {
             return refuser.get().node() + " keeps " + key
-                    + ", because it obeys only requests that the lock service has stored. If drains are stored, use "
+                    + ", because it obeys only requests that the lock service has stored. If your lock service stores drains, use "
                     + Sentences.command("drain " + Sentences.word(refuser.get().node()))
                     + ". Otherwise stop that node.";
         }

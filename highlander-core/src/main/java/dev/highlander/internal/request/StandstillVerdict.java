@@ -86,7 +86,7 @@ record StandstillVerdict(
         String begun = before.isNode() ? " is drained." : " is paused.";
         String ended = before.isNode() ? " claims its keys again." : " may run again.";
         String waited = hasWaited
-                ? " The request took one lease longer, because a disconnected holder might still have been running."
+                ? " The request took longer, by the length of one lease, because a disconnected holder might still have been running."
                 : "";
         return receipt(Outcome.DONE, name() + (before.begins() ? begun : ended) + waited);
     }

@@ -87,7 +87,7 @@ final class LabelKeeper {
                 report(new Problem(
                         "LABEL_NOT_REMOVED",
                         "The label " + label + " was not removed from this pod within "
-                                + DurationText.of(Duration.ofNanos(nanos)) + ", so the key is released without that.",
+                                + DurationText.of(Duration.ofNanos(nanos)) + ", but the key is released anyway. This pod may still carry the label.",
                         "Check the API server of Kubernetes; the next holder removes the label too."));
             }
             stopWaiting();
@@ -138,7 +138,7 @@ final class LabelKeeper {
         Problem found = new Problem(
                 "LABEL_FAILED",
                 "The label " + label + " could not be changed: " + why + ".",
-                "Highlander tries again; please report this if it lasts.");
+                "Highlander tries again; please report this if it keeps failing.");
         decisions.execute(() -> done(number, found));
     }
 

@@ -140,7 +140,7 @@ final class LogLines {
                                 + ", which has reserved the key. Starting when that run ends, or in "
                                 + DurationText.of(wait) + " if " + detail
                                 + " stays silent." + (status.endsByRestart() ? Sentences.RESTART_ENDS_WAIT : "")
-                                + " A shorter outlast shortens such waits. If you develop on a database of your own,"
+                                + " A lower value of the setting outlast shortens such waits. If you develop on a database of your own,"
                                 + " restart with lock files (highlander.locks=local in Spring Boot). Elsewhere, if you know that"
                                 + " the node is dead, use "
                                 + Sentences.command("unreserve " + Sentences.word(key.toString()) + " --force") + ".";

@@ -306,7 +306,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         return standstill()
                 .map(what -> "It obeys this: " + what + ".")
                 .or(() -> runner.standingAside()
-                        .map(time -> "It stands aside after a step-down or a failure. Try again in "
+                        .map(time -> "It stands aside for other nodes after a step-down or a failure. Try again in "
                                 + (time.toSeconds() + 1) + " s."));
     }
 

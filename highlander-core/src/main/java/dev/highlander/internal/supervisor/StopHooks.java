@@ -86,7 +86,7 @@ public final class StopHooks {
         try {
             hook.accept(why);
         } catch (Throwable t) {
-            LOG.log(Level.WARNING, "A stop hook of " + child + " failed. The stop goes on without it.", t);
+            LOG.log(Level.WARNING, "A stop hook of " + child + " failed. The stop continues anyway.", t);
         }
         if (unfinished.decrementAndGet() == 0) {
             finish();

@@ -27,7 +27,7 @@ final class JobRules {
     private static final String AWAITS_START =
             "The job can't start until a node has taken its key. For the cause, see the other entries about this key, or the log of a waiting node.";
     private static final String RUNS_AGAIN = "A new run is under way, so wait for its outcome.";
-    private static final String AT_REST = "The job is paused, so this can wait until it should run again.";
+    private static final String AT_REST = "The job is paused, so you can leave this until you want to resume the job.";
 
     private final JobStatus job;
     private final KeyFacts facts;
@@ -95,7 +95,7 @@ final class JobRules {
     }
 
     private String ifNeeded() {
-        return runsAgain ? RUNS_AGAIN : "Check whether its work is done. If not, " + runNow() + ".";
+        return runsAgain ? RUNS_AGAIN : "Check whether the work of that run was done. If not, " + runNow() + ".";
     }
 
     /**
@@ -134,7 +134,7 @@ final class JobRules {
         if (toldToEnd.isPresent()) {
             return toldToEnd.map(run -> PROBLEM.of(
                     "A run" + of + " goes on after its " + (Entries.isStopped(run) ? "stop" : "time limit")
-                            + ". No later tick can begin until it ends.",
+                            + ". No later run of the job can begin until this one ends.",
                     "If the run does not end soon, restart " + run.node()
                             + ". Change the job so that it ends when it is told to stop."));
         }
@@ -179,14 +179,14 @@ final class JobRules {
                                 last + " timed out.",
                                 KeyRules.readFailure(facts) + ". If this duration is normal, raise its time limit. "
                                         + fix);
-                    case MISSED -> PROBLEM.of("The last tick" + of + " was missed" + detail, ifNeeded);
+                    case MISSED -> PROBLEM.of("The last scheduled run" + of + " was missed" + detail, ifNeeded);
                     case LOST -> WARNING.of(last + " was lost" + detail, ifNeeded);
                     case UNKNOWN ->
                         isNew()
                                 ? NOTE.of(
-                                        "A tick" + of + " was due before the job's first start, and may not have run.",
+                                        "A scheduled run" + of + " was due before the job's first start, and may not have run.",
                                         ifNeeded)
-                                : WARNING.of("It is unknown whether the last tick" + of + " ran.", ifNeeded);
+                                : WARNING.of("It is unknown whether the last scheduled run" + of + " took place.", ifNeeded);
                 });
     }
 }

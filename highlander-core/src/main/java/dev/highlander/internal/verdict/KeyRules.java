@@ -197,7 +197,7 @@ final class KeyRules {
                                 .map(it -> it.describe(successors, reading, true))
                                 .orElse(what),
                         isTakingOver
-                                ? "The holder is dead, frozen, cut off or very busy. It keeps the key if it recovers in time."
+                                ? "The unreachable node is dead, frozen, cut off or very busy. If it answers again in time, the takeover is cancelled."
                                 : "It is frozen, cut off or very busy. If no standby takes over, restart it.");
             }
             case WANTED -> {
@@ -270,7 +270,7 @@ final class KeyRules {
             add(
                     NOTE,
                     takeover.get().describe(state == KeyState.HELD ? facts.holders() : successors, reading, false),
-                    "The new node waits until the old copy must have stopped. You need not do anything.");
+                    "The new node waits until the old copy is certain to have stopped. The takeover is automatic.");
         } else {
             add(
                     NOTE,
@@ -319,7 +319,7 @@ final class KeyRules {
             add(
                     PROBLEM,
                     "Several nodes hold the key: " + Sentences.list(facts.holders()) + ".",
-                    "One may have just woken from a freeze. If this lasts, the cluster is split: repair the network.");
+                    "One of these nodes may have just woken from a freeze. If this lasts, the cluster is split: repair the network.");
         }
         List<String> dead = reading.departures().deadAgents().getOrDefault(facts.key.normal(), List.of());
         if (!dead.isEmpty() && !facts.holders().isEmpty() && !reading.lacks(Gap.Part.NODES) && !mayReplaceDeadAgent()) {
@@ -327,7 +327,7 @@ final class KeyRules {
             add(
                     isLast ? WARNING : NOTE,
                     Sentences.list(dead) + (dead.size() == 1 ? " is" : " are") + " unreachable, "
-                            + (isLast ? "so no standby is left." : "but another standby is left."),
+                            + (isLast ? "so no standby is left." : "so fewer nodes can take over, but another standby is left."),
                     "Restart " + Sentences.list(dead) + ". If a node is gone for good, use "
                             + Sentences.command("forget --node " + Sentences.word(dead.get(0)))
                             + Sentences.likewise(dead));
@@ -336,7 +336,7 @@ final class KeyRules {
                 .filter(term -> term.lost() && !isOver(term.ended().orElse(Instant.EPOCH), LATELY))
                 .count();
         if (losses > MOST_LOSSES && !facts.isPaused()) { // such a key is running in most readings
-            add(WARNING, "Nodes keep losing the key.", "They crash, hang or lose their connections. Read their logs.");
+            add(WARNING, "Nodes keep losing the key.", "These nodes crash, hang or lose their connections. Read their logs.");
         }
     }
 

@@ -77,7 +77,7 @@ final class NodeRules {
         reading.files().agents().stream()
                 .filter(JobFiles.Agent::noticesFail)
                 .forEach(agent -> all.add(WARNING.of(
-                        agent.node() + " can't send a notice of mail-to or on-failure, so a failure may reach nobody.",
+                        agent.node() + " can't send a notice of mail-to or on-failure, so a failure may go unreported.",
                         "Its log names the job and the cause. Fix that, and reload the agent.")));
         List<String> silent = new ArrayList<>(reading.nodes().silent());
         silentHolders(keys).forEach(silent::remove); // the concerns of their keys name them

@@ -126,7 +126,7 @@ final class ReservationRules {
         if (record.isDamaged() || successor.filter(ReservationReport::isDamaged).isPresent()) {
             return Optional.of(WARNING.of(
                     "The record of its reservation is damaged.",
-                    wait + ", and then replaces it. If no run is open, use " + unreserve + "."));
+                    wait + ", and then replaces it. If the job is not running anywhere, use " + unreserve + "."));
         }
         if (successor.isEmpty() && (record.isFree() || hasTerm)) {
             return Optional.empty();

@@ -101,7 +101,7 @@ public final class Forget {
                     && access.withJobRecords(store -> remove(store, record, texts.getOrDefault(id, "")))) {
                 removed.add(record);
             } else {
-                kept.add(labels(List.of(record)) + " keeps its record, because " + users.getOrDefault(id, "a node")
+                kept.add(labels(List.of(record)) + " keeps its saved state, because " + users.getOrDefault(id, "a node")
                         + " has that job.");
             }
         }

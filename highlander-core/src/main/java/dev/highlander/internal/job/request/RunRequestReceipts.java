@@ -40,9 +40,9 @@ final class RunRequestReceipts {
                         + " has already ended, or none has begun."
                         + " To end background work or to prevent further runs, pause the key.";
             case NOT_HERE ->
-                node + " is giving up the key, so " + job + " was not " + done + ". Ask again after the handover.";
+                node + " is giving up the key, so " + job + " was not " + done + ". Repeat the request when another node has taken over.";
             case EXPIRED ->
-                "The request reached " + node + " too late, so " + job + " was not " + done + ". Ask again.";
+                "The request reached " + node + " too late, so " + job + " was not " + done + ". Repeat the request.";
             case NEEDS_RECORD -> refuses + "this program could not store the request. " + detail;
             case RECORD_NOT_FOUND ->
                 refuses + "it does not find the stored request. Another request for this job has replaced it,"
@@ -50,7 +50,7 @@ final class RunRequestReceipts {
             case STORE_FAILED -> refuses + "it can't check the stored request. " + detail;
             case ONLY_STORED ->
                 refuses + "it obeys only stored requests, and stores no records of jobs."
-                        + " Ask on that node, or let the nodes store these records.";
+                        + " Send the request from that node itself, or let the nodes store these records.";
             case NOT_FOR_ANYBODY ->
                 refuses + "it stores no records of jobs, so it can't check that you are allowed to do this."
                         + " Let the nodes store these records,"
@@ -60,7 +60,7 @@ final class RunRequestReceipts {
                         + " or ask from a node that has the job, for example on its page.";
             case OTHER_LOGIN ->
                 refuses + "the request came from a different database user, and it stores no records of jobs."
-                        + " Ask on that node, or let the nodes store these records.";
+                        + " Send the request from that node itself, or let the nodes store these records.";
         };
         if (decision == Decision.STOPS) {
             return new Receipt(Outcome.LATE, message, List.of(), List.of(node), List.of(node), List.of(), false);
@@ -130,12 +130,12 @@ final class RunRequestReceipts {
             message = holder.get() + " holds the key " + key + " and does not answer" + nothing;
         } else if (hasJobs) {
             message = holder.get() + " holds the key " + key + " and does not run its jobs at the moment" + nothing
-                    + " It is still waiting to start, is stopping, or has another version of the application. Ask again later.";
+                    + " It is still waiting to start, is stopping, or has another version of the application. Repeat the request later.";
         } else {
             message = holder.get() + " runs no job with a schedule under the key " + key + nothing
                     + (isStop
                             ? " Give the key of the job itself, or pause this key to stop a task, a service or a command."
-                            : " Tasks, services and commands can't be started by a request.");
+                            : " Only jobs with a schedule can be started on request.");
         }
         String unseen = isStop && hasJobs ? " If the status shows a run, its node is cut off or did not answer." : "";
         return failure(Outcome.NOT_DONE, message + unseen, silent);

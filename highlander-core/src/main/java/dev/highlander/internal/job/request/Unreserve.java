@@ -123,15 +123,15 @@ public final class Unreserve {
                 .findFirst()
                 .map(holder -> holder.node() + " has the lock of " + record.key()
                         + (holder.token().isPresent()
-                                ? ", so its run may be alive. If that node has just died, ask again."
-                                : ", and is waiting to start or does not answer. Ask again in a moment."));
+                                ? ", so the job may be running there. If that node has just died, repeat this command."
+                                : ", and is waiting to start or does not answer. Repeat this command in a moment."));
     }
 
     private static String changed(Reservation record, String text) {
         Reservation present = Reservation.stored(record.key(), text);
         return present.isFree() || present.token() != record.token()
                 ? "that reservation of " + record.key() + " has ended meanwhile."
-                : record.node() + " still renews the reservation of " + record.key() + ", so its run is alive.";
+                : record.node() + " still renews the reservation of " + record.key() + ", so the job is still running there.";
     }
 
     private static Receipt free(List<Reservation> group, Map<String, String> watched, KeyShelf shelf) {
@@ -145,7 +145,7 @@ public final class Unreserve {
                 String done = i == 0 ? "" : " Freed only " + keysOf(group.subList(0, i)) + ".";
                 return failure(
                         Outcome.NOT_DONE,
-                        "The reservation of " + key + " has just changed, so its run may be alive." + done,
+                        "The reservation of " + key + " has just changed, so the job may be running." + done,
                         List.of());
             }
         }

@@ -81,7 +81,7 @@ public class ResumePoint {
         if (isForgotten && former == NEVER && !schedule.isAnewEachTerm()) {
             actions.add(
                     new JobAction.Warn(
-                            "counts as a new job, because no node has a record of its earlier runs. If it is not new, it may miss a run, and a fixed rate or delay starts over."));
+                            "counts as a new job, because no node has a record of its earlier runs. If the job has in fact run before, it may miss a run, and a schedule with a fixed rate or delay starts over."));
         }
         if (schedule.isAnewEachTerm() || before.schedule().isEmpty()) {
             record = record.withDue(firstTick(record, Math.min(former, term.expected() - 1), now))
