@@ -37,10 +37,10 @@ import picocli.CommandLine.Parameters;
             "You need the right to write the records of jobs.%n",
         },
         exitCodeList = {
-            "0:the key or node is retired, or the record is removed",
+            "0:the key, node or job is removed from the status",
             "1:there is nothing to forget, the node is alive, a running node has the job, or a node of the key does not answer",
             "64:the command line, a variable or the configuration file is wrong",
-            "69:the lock service is unreachable, or you may not write the records",
+            "69:the lock service is unreachable, or you may not write the records of jobs",
             "70:a bug in highlander",
         },
         footer = {
@@ -63,7 +63,7 @@ final class ForgetCommand extends RequestCommand implements Settings.Aware {
             names = "--node",
             paramLabel = "NAME",
             order = 2,
-            description = "The node or machine to retire. Can't be set by a variable or a file.")
+            description = "The node or machine to forget. Can't be set by a variable or a file.")
     private @Nullable Node node;
 
     @Mixin

@@ -24,10 +24,10 @@ import picocli.CommandLine.Parameters;
         header = "Shows the runs of jobs, and which node ran which key.",
         description = {
             "Shows each job, and then the latest runs. A run's OUTCOME is running, succeeded, failed, timed_out, lost (its"
-                    + " node crashed or lost the key, or somebody stopped it) or unknown (no end is recorded, and no node shows the run). A tick that did not run is skipped (on"
+                    + " node crashed or lost the key, or somebody stopped it) or unknown (no end is recorded, and no node shows the run). A scheduled run that did not start is skipped (on"
                     + " purpose), missed or unknown. Where no records are stored, only running nodes know their jobs.",
             "",
-            "With a ledger, a table of the latest terms comes first. A term's OUTCOME is held (it has not ended, as"
+            "With --ledger, a table of the latest terms comes first. A term is a period in which one node held a key. A term's OUTCOME is held (it has not ended, as"
                     + " far as the ledger knows), clean (the command had stopped before the key was released), failed,"
                     + " skipped, or lost (the node crashed, hung or was cut off, and a later term began). STATUS is the exit"
                     + " status of the command. A - means unknown.%n",
@@ -116,7 +116,7 @@ final class HistoryCommand extends PlaceCommand {
                 tellIfUnstored(history);
                 throw e;
             } else if (!isAbsent) {
-                tell("WARN", "The history of holders can't be read. " + e.getMessage());
+                tell("WARN", "The history of which node held which key can't be read. " + e.getMessage());
             }
         }
         print(terms, place.withCheckedRuns(history.jobs(), gap -> tell("WARN", gap)), history.gaps());

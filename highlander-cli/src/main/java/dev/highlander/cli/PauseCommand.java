@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
         header = "Stops the command of a key on all nodes, until 'resume'.",
         description = {
             "The pause also applies to nodes that start later. The pause outlasts a restart of all nodes with SQL tables, Kubernetes,"
-                    + " Redis, MongoDB, lock files, and a Postgres that has a ledger or the records of scheduled jobs.%n",
+                    + " Redis, MongoDB, lock files, and a Postgres that has --ledger or stores the state of jobs.%n",
         },
         exitCodeList = {
             "0:the command has stopped on all nodes",

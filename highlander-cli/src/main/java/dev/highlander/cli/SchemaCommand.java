@@ -27,10 +27,8 @@ import picocli.CommandLine.Option;
             "Give the statements to your database administrator, or to Flyway or Liquibase. This command"
                     + " does not connect.",
             "",
-            "Without --database these are the statements for the ledger of a namespace on Postgres, and"
-                    + " for the tables beside it. You can execute them again, even while nodes run: they keep"
-                    + " existing data, and only raise the longest lease. With --database the statements create the"
-                    + " SQL tables that keep the keys. Execute those once.",
+            "Without --database these are the statements for the Postgres tables of a namespace: the ledger, which lists the holders of keys, and the tables beside it. You can execute them again, even while nodes run: they keep"
+                    + " existing data, and only raise the longest lease. With --database the statements create the SQL tables that hold the locks. Execute those once.",
             "",
             "With --database kubernetes the output is a Role and its RoleBindings, for kubectl apply in the"
                     + " namespace of the pods. With --database redis it is a command that gives an ACL user the least rights.%n",
@@ -86,7 +84,7 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
             names = "--job-records",
             order = 4,
             description =
-                    "Print only the table highlander_jobs, for nodes without a ledger. Can't be set by a variable or a file.")
+                    "Print only the table highlander_jobs, for nodes without a ledger (no --ledger). Can't be set by a variable or a file.")
     private boolean jobRecords;
 
     @Option(
@@ -101,7 +99,7 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
             paramLabel = "NAME",
             order = 5,
             description =
-                    "Print the tables that keep keys in this database: mysql, mariadb, postgres or h2, or the untested"
+                    "Print the lock tables for this database: mysql, mariadb, postgres or h2, or the untested"
                             + " sqlserver or oracle. With other, print standard SQL. With kubernetes, print the Role for Leases."
                             + " With redis or valkey, print the ACL rule.")
     private @Nullable String database;
@@ -204,7 +202,7 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
     private String tables(String name) {
         if (settings.origin("job-records") == Origin.COMMAND_LINE) {
             throw FailedException.usage(
-                    "--job-records is not needed with --database, whose tables have the records of jobs."
+                    "--job-records is not needed with --database, because its tables already hold the records of jobs."
                             + " Leave it out.");
         }
         for (String option : List.of("namespace", "schema", "grant-to")) {

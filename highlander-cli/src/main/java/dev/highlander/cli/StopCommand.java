@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
         header = "Stops the present run of a job, and waits for its end.",
         description = {
             "Java code is interrupted, and all processes of a command get TERM, and KILL"
-                    + " after the grace or at a second stop. Its tick is not retried, and the schedule goes on.",
+                    + " after the grace or at a second stop. The stopped run is not retried, and the schedule goes on.",
             "",
             "You need the right to write the records of jobs, even for a job that anybody may start.%n",
         },

@@ -23,16 +23,16 @@ import picocli.CommandLine.Parameters;
             "A run reserves its key, so after a crash the next holder waits for up to four minutes. This command watches the"
                     + " reservation for 1.25 leases, and then frees the key. It refuses if the node renews the reservation or has the lock.",
             "",
-            "A node that is only cut off looks dead too, and its run would go on beside the next one. So first make sure that the"
+            "A node that is only cut off looks dead too, and its run would go on beside the next one, on two nodes at once. So first make sure that the"
                     + " node and its commands have ended.",
             "",
             "For jobs with same-machine, it frees the key that they share. You need the right to write the records of jobs.%n",
         },
         exitCodeList = {
             "0:the key is freed",
-            "1:the key is not reserved, or its run may be alive",
+            "1:the key is not reserved, or its job may be running",
             "64:--force is missing, or the command line, a variable or the configuration file is wrong",
-            "69:the lock service is unreachable, or you may not write the records",
+            "69:the lock service is unreachable, or you may not write the records of jobs",
             "70:a bug in highlander",
         },
         footer = "  highlander unreserve backup --force")

@@ -39,7 +39,7 @@ final class AgentPage implements StatusServer.Page {
                 () -> parts.keeper().problems().isEmpty() ? 0 : 1);
         metrics.gauge(
                 "highlander.agent.notices.failing",
-                "1 while a notice of mail-to or on-failure can't be sent",
+                "1 while a notification (mail-to or on-failure) can't be sent",
                 () -> agent.noticeProblems().isEmpty() ? 0 : 1);
         metrics.counter(
                 "highlander.agent.dropped.lines",

@@ -64,7 +64,7 @@ record Changes(
     /** The log's line about an unfit job. */
     String complaint(Key key) {
         return (running.containsKey(key)
-                        ? "the new version can't run on this machine, so the earlier one goes on. "
+                        ? "the new version can't run on this machine, so the job keeps its earlier settings. "
                         : "can't run on this machine. ")
                 + Objects.requireNonNull(unfit.get(key)).getMessage();
     }

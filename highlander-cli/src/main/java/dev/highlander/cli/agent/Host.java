@@ -100,7 +100,7 @@ public final class Host {
         try {
             Setup setup = setUp(job);
             return isClosed(setup.directory().toString(), setup.user())
-                    ? Optional.of("Its user can't enter " + setup.directory()
+                    ? Optional.of("The job's user can't enter " + setup.directory()
                             + ". Change the rights of that directory, or give another working-directory.")
                     : Optional.empty();
         } catch (UnfitException e) {
@@ -141,7 +141,7 @@ public final class Host {
         try {
             job.outlast().ifPresent(time -> Reservation.checkSetting(time, Optional.of(lease)));
         } catch (IllegalArgumentException e) {
-            throw new UnfitException("its setting outlast is shorter than the lease", String.valueOf(e.getMessage()));
+            throw new UnfitException("its outlast setting is shorter than the lease", String.valueOf(e.getMessage()));
         }
         Account user = job.user().isEmpty() ? own : account(job.user().get());
         checkTexts(job, user);
@@ -179,7 +179,7 @@ public final class Host {
     private static void checkTexts(JobDefinition job, Account user) throws UnfitException {
         if (user.home().indexOf('\ufffd') >= 0) {
             throw new UnfitException(
-                    "its home is not in UTF-8", "The name of its user's home is not in UTF-8. Rename that directory.");
+                    "its home is not in UTF-8", "The home directory of the job's user has a name that is not UTF-8. Rename that directory.");
         }
         List<String> texts = new ArrayList<>(job.words());
         texts.addAll(job.child().meaning());
@@ -191,7 +191,7 @@ public final class Host {
         if (!texts.stream().allMatch(charset.newEncoder()::canEncode)) {
             throw new UnfitException(
                     "it has a character that can't be passed to its command",
-                    "Its name, a command or a path has a character that Java would replace. "
+                    "The job's name, a command or a path has a character that Java would replace. "
                             + (WRITES_UTF_8
                                     ? "Correct the Unicode escape, which is half of a surrogate pair."
                                     : "Install the locale C.UTF-8, and start the agent with LC_ALL=C.UTF-8."));

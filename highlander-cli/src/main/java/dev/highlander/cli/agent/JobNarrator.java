@@ -29,7 +29,7 @@ record JobNarrator(Narrator narrator, String program, boolean isDaemon) implemen
                                             + " was killed and has not ended. It may hang in the kernel, on a network file system for example.",
                                     details)));
         } else if (change.to() == State.STOPPING && !lost.isEmpty()) {
-            narrator.say(lost + (isDaemon ? "stopping " + program : "stopping its run, if it has one"), details);
+            narrator.say(lost + (isDaemon ? "stopping " + program : "stopping the job, if it is running"), details);
         } else if (isDaemon) {
             ofDaemon(change, details);
         }

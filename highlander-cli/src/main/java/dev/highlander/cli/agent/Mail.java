@@ -65,7 +65,7 @@ public record Mail(String subject, String facts) {
         Instant tick = suspicion.tick().truncatedTo(ChronoUnit.SECONDS);
         return switch (suspicion.kind()) {
             case HANGS -> new Mail(key + " on " + node + ": hangs", """
-                    The run that began at %1$s has not ended, and no later tick can begin until it does.
+                    The run that began at %1$s has not ended, and no later run can begin until it does.
                     This mail is repeated on each day on which the job skips a run because of it.
                     If this duration is normal, give the job a time-limit. Otherwise read its output, and end it:
 
@@ -73,12 +73,12 @@ public record Mail(String subject, String facts) {
                       highlander stop %2$s""".formatted(since, Sentences.word(key)));
             case OUTAGE -> new Mail(node + " can't use the lock service", """
                     %s was due at %s, but %s has been unable to use the lock service since %s.
-                    None of its jobs runs, unless another agent has taken over. This is its only mail about this outage.
-                    Its log has the cause. After the repair, see which ticks were missed:
+                    None of its jobs runs, unless another agent has taken over. This agent sends no further mail about this outage.
+                    The agent's log has the cause. After the repair, see which runs were missed:
 
                       highlander history""".formatted(key, tick, node, since));
             case OVERDUE -> new Mail(key + " on " + node + ": overdue", """
-                    No agent has begun the tick of %s, for example because all are drained. See why:
+                    No agent has started the run that was due at %s, for example because all agents are drained. See why:
 
                       highlander status --key %s""".formatted(tick, Sentences.word(key)));
         };

@@ -99,7 +99,7 @@ final class NoticeSender {
     void send(Channel channel, Start start) {
         try {
             if (!offer(channel, start)) {
-                failed(channel, "Too many earlier notices are still waiting.");
+                failed(channel, "Too many earlier notifications are still waiting to be sent.");
             }
         } catch (OutOfMemoryError e) {
             failed(channel, "No thread is available.");
@@ -125,7 +125,7 @@ final class NoticeSender {
             try {
                 start.get().process().ifPresent(process -> await(channel, process));
             } catch (IOException | RuntimeException | OutOfMemoryError e) {
-                failed(channel, "Its program can't be started: " + e.getMessage());
+                failed(channel, "The program that sends it can't be started: " + e.getMessage());
             }
         }
     }
@@ -141,9 +141,9 @@ final class NoticeSender {
 
     private void await(Channel channel, Process process) {
         if (!Program.endsWithin(process, limitSeconds)) {
-            failed(channel, "Its program was killed after " + limitSeconds + " s.");
+            failed(channel, "The program that sends it was killed after " + limitSeconds + " s.");
         } else if (process.exitValue() != 0) {
-            failed(channel, "Its program ended with status " + process.exitValue() + ".");
+            failed(channel, "The program that sends it ended with status " + process.exitValue() + ".");
         } else {
             mark(channel, false);
         }

@@ -198,7 +198,7 @@ final class OutputWriter {
             }
         }
         throw new LocksUnavailableException(
-                "Something else keeps changing the output of " + key + ". Check who writes there.", null);
+                "Another process keeps overwriting the stored output of " + key + ". Check what else writes to the lock service.", null);
     }
 
     private static long tokenOf(String version) {

@@ -35,8 +35,8 @@ enum GuardChoice {
     /** Describes what happens to the command when a machine resumes after a freeze longer than the lease. */
     String afterFreeze() {
         return switch (this) {
-            case CGROUP, NAMESPACE -> "kills all its processes at once";
-            case PORTABLE, AUTO -> "kills it at once, followed by the processes that it has started";
+            case CGROUP, NAMESPACE -> "kills all processes of the old copy at once";
+            case PORTABLE, AUTO -> "kills it at once, followed by the processes that the old copy started";
         };
     }
 

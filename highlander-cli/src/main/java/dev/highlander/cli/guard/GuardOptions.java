@@ -34,7 +34,7 @@ public final class GuardOptions implements Settings.Aware {
                     + " process with the right to change groups can escape. namespace uses a process id namespace,"
                     + " which no process can escape. The command then sees only its own processes, under other ids,"
                     + " and an ordinary user also gets a user namespace. portable finds processes by their"
-                    + " environment, their parents and a mark in their limits. Without prlimit it misses a process"
+                    + " environment, their parents and a marker in their ulimits. Without prlimit it misses a process"
                     + " that both replaces its environment and leaves its parent. Default: auto, which is cgroup if"
                     + " available, and otherwise portable.")
     private GuardChoice choice = GuardChoice.AUTO;

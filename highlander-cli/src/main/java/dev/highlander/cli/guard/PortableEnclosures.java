@@ -145,7 +145,7 @@ final class PortableEnclosures implements Enclosures {
         return "portable: processes are identified by their environment, "
                 + (mark.isEmpty()
                         ? "and their parents, since prlimit can't mark them"
-                        : "a marker in their limits, and their parents");
+                        : "a marker in their resource limits, and their parents");
     }
 
     /** The processes that carry {@code mark}. */

@@ -105,7 +105,7 @@ final class CrontabReader {
     private void remarkOnAll(List<String> lines) {
         if (jobs.stream().anyMatch(ImportedJob::isScheduled)) {
             remark(
-                    "Unlike cron, a job skips a tick while its previous run goes on, so give each job a time-limit. A job also"
+                    "Unlike cron, a job skips a run while its previous run goes on, so give each job a time-limit. A job also"
                             + " gets USER and HIGHLANDER_*, and its failure is reported even without output.");
         }
         if (lines.stream()
@@ -194,7 +194,7 @@ final class CrontabReader {
         } else if (OF_CRON.contains(name)) {
             remarks.add(
                     line,
-                    name + " reaches only the commands. "
+                    name + " reaches only the commands, and has no effect on the agent. "
                             + (name.equals("RANDOM_DELAY")
                                     ? "Jobs start without a random delay, so change the minutes to spread them."
                                     : "The agent's mail comes from the job's user, as plain text."));
@@ -277,7 +277,7 @@ final class CrontabReader {
                     && !text.contains("--single-transaction")
                     && !text.contains("--skip-lock-tables")) {
                 said.add(
-                        "This dump locks its tables. If Highlander uses that database, add --single-transaction. Otherwise a long dump stops all jobs, including this one.");
+                        "This database dump locks the tables that it reads. If Highlander uses that database, add --single-transaction. Otherwise a long dump stops all jobs, including this one.");
             }
             if (text.contains("\\\\")) {
                 said.add(
@@ -330,7 +330,7 @@ final class CrontabReader {
                 .filter(any -> BOURNE_SHELL.matcher(shell()).matches());
         if (rewritten.isPresent()) {
             said.add(
-                    "The line's test && is rewritten as an if statement, so that the job succeeds when it has nothing to do.");
+                    "The line's test && is rewritten as an if statement ('test && work' becomes 'if test; then work; fi'), so that the job succeeds when it has nothing to do.");
         } else if (LeadingTest.isSuspected(script)) {
             said.add(
                     "A line like test && work counts as failed whenever the test is false. To avoid that, write: if test; then work; fi");
@@ -382,7 +382,7 @@ final class CrontabReader {
         String script = unwrapped.map(Unwrapped::script).orElse(line.script());
         if (unwrapped.isPresent() && script.matches("(?s).*[^&\\\\]&")) {
             script = script.substring(0, script.length() - 1).strip();
-            said.add("The & at the end is dropped, because it has put highlander run into the background.");
+            said.add("The & at the end is dropped, because it only served to put highlander run into the background.");
         }
         job.key = options.getOrDefault("key", LineName.of(script).whole());
         job.suffixes = LineName.suffixes(LineName.publicWords(script), line);
@@ -429,7 +429,7 @@ final class CrontabReader {
         said.add(remark
                 + (wrapper.isWhole()
                         ? ""
-                        : " The part of the line before it now also runs on only one node, so check it."));
+                        : " The part of the line before highlander run now also runs on only one node, so check that part."));
     }
 
     private static boolean isUser(String name) {

@@ -26,7 +26,7 @@ final class ImportedNames {
                     job.line,
                     job.hasGivenKey
                             ? "Another line has the same key, so this job is called " + job.key
-                                    + ". The two can now run at the same time: join them if they must not."
+                                    + ". The two can now run at the same time: if they must not, merge them into one job."
                             : "Another line has the same name, so this job is called " + job.key
                                     + ". That name depends on the other lines, so always import again with --names-from.");
         }

@@ -120,7 +120,7 @@ final class JobEntry {
         if (own.has(Setting.EVERY) && own.has(Setting.SCHEDULE)) {
             refuse(Setting.EVERY, "and schedule both say when the job runs. Keep one of them.");
         } else if (own.has(Setting.EVERY) && own.get(Setting.ZONE).isPresent()) {
-            refuse(Setting.ZONE, "has no effect with the setting every, which ignores the time of day. Remove it.");
+            refuse(Setting.ZONE, "has no effect with the setting 'every', which ignores the time of day. Remove it.");
         }
         for (Setting<?> setting : Setting.BY_NAME.values()) {
             if (own.get(setting).isPresent() && !setting.appliesTo(isScheduled)) {

@@ -47,7 +47,7 @@ public final class NextTicks {
         DateTimeFormatter time = TIME.withZone(zone);
         Optional<Instant> tick = schedule.next(now);
         if (tick.isEmpty()) {
-            text.append("  never, because the zone skips this time\n");
+            text.append("  never, because the time zone skips this time when its clocks change\n");
         }
         for (int i = 0; i < TICKS && tick.isPresent(); i++) {
             text.append("  ").append(time.format(tick.get())).append('\n');

@@ -23,7 +23,7 @@ final class ClusterOptions {
             names = "--cluster",
             paramLabel = "NAME",
             order = 15,
-            description = "Short for --locks cluster://NAME: keep keys among the nodes themselves, without a server.")
+            description = "Short for --locks cluster://NAME: the nodes hold the locks themselves, without a server.")
     private @Nullable String cluster;
 
     @Option(

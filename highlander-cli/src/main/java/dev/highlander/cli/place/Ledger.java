@@ -60,7 +60,7 @@ public final class Ledger {
         try {
             return allRuns().ofTerms(terms.stream().map(LedgerTerm::token).toList());
         } catch (UnavailableException e) {
-            gap.accept("The history lacks the exit statuses. " + e.getMessage());
+            gap.accept("The history is shown without the exit statuses of commands. " + e.getMessage());
             return List.of();
         }
     }

@@ -42,7 +42,7 @@ public final class PlaceOptions implements Settings.Aware {
             names = "--postgres",
             paramLabel = "URL",
             order = 10,
-            description = "Like --locks, for a Postgres: postgres://user@host:5432/database or"
+            description = "Keep the locks in this Postgres: postgres://user@host:5432/database or"
                     + " jdbc:postgresql://host:5432/database.")
     private @Nullable String postgres;
 
@@ -64,7 +64,7 @@ public final class PlaceOptions implements Settings.Aware {
             names = "--jdbc",
             paramLabel = "URL",
             order = 12,
-            description = "Like --locks, for tables of any SQL database, such as jdbc:mysql://host/database.")
+            description = "Keep the locks in tables of this SQL database, such as jdbc:mysql://host/database.")
     private @Nullable String jdbc;
 
     @Option(

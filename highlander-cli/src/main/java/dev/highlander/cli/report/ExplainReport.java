@@ -129,13 +129,14 @@ public record ExplainReport(
                         + DurationText.of(length) + (outlast.isPresent() ? "." : " (--outlast)."),
                 "In return, if its node is killed, frozen or cut off during a run, the takeover takes up to "
                         + DurationText.of(Reservation.waitingTime(length)) + " longer.",
-                "That delays all jobs of the key, and --takeover-within does not count it.",
-                "The wait ends early if --listen proves that the process is dead.",
-                "On Linux, it also ends one lease after a Java application (not an agent) restarts on the same machine or pod.",
+                "All jobs that share the key wait for this extra time. The check of --takeover-within does not include it.",
+                "With --listen, the next node skips the extra time if it can confirm over the network that the process of the old node is dead.",
+                "If a crashed Java application (not an agent) restarts on the same Linux machine or pod, the extra time ends one lease after the restart.",
                 "Reservations need job records on Postgres, SQL tables, Kubernetes, MongoDB or "
                         + (outlast.isPresent() ? "Redis." : "a durable Redis."),
                 "During a long outage, a second copy can start if a node is older than 0.5.0, if the lock service loses the reservation, or if somebody ends it with 'highlander unreserve'.",
-                "For Java jobs, clones of a running machine need different host names, and subprocesses must die with the JVM.");
+                "If you clone a running machine that has Java jobs, give each clone its own host name.",
+                "If a Java job starts subprocesses, make sure that they die with the JVM.");
     }
 
     private List<String> promises() {
@@ -172,7 +173,7 @@ public record ExplainReport(
         texts.cases()
                 .forEach(each -> lines.add(
                         each.what() + ".\n      Old copy: " + each.copy() + ".\n      Takeover: " + each.next() + "."));
-        lines.add("All times are upper limits. Add about " + atMost(START)
+        lines.add("To each takeover, add about " + atMost(START)
                 + " for the command to start, and more on a busy machine.");
         return lines;
     }
@@ -225,7 +226,7 @@ public record ExplainReport(
                                 + ". A node may work that long without an answer from the lock service.")
                 + "\nThe grace is " + atMost(stop.grace) + ". The command has that long to stop before it is killed."
                 + section("What is guaranteed", promises())
-                + section("What happens when the active node stops or fails", failures())
+                + section("What happens when the active node stops or fails (all times are upper limits)", failures())
                 + (texts.harmlessOutage().isPresent()
                         ? section(
                                 "What differs for scheduled jobs (not for daemons or 'highlander run')", jobs(outlast))

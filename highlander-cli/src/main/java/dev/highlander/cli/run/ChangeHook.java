@@ -172,7 +172,7 @@ public final class ChangeHook {
             } else if (process.exitValue() == AGAIN) {
                 if (!again) {
                     narrator.say("the script of --on-change ended with status " + AGAIN + ": repeating it every "
-                            + PAUSE_SECONDS + " s until it ends with another");
+                            + PAUSE_SECONDS + " s until it ends with another status");
                 }
                 repeat(change);
             } else if (process.exitValue() != 0) {

@@ -89,7 +89,7 @@ record EarlierRuns(
                 : JobRecord.blank(key, key.toString());
         Optional<Success> success = new OncePer(window, tick).doneBy(record, inLedger(key), Instant.now());
         if (absence != null) {
-            narrator.say("--once-per uses only the ledger. " + absence);
+            narrator.say("--once-per uses only the ledger (the table of --ledger) to find earlier runs. " + absence);
         }
         if (success.isEmpty()) {
             OncePer.inTheFuture(record, Instant.now())

@@ -37,7 +37,7 @@ public final class JobOptions {
             order = 25,
             description = {
                 "Skip the command, with status 0, if it has already succeeded on any node in a run that began less than this time ago.",
-                "You may give the interval of the cron line. Exits with 75 if the key is paused or this node is drained. It also does so if it waits longer than twice this time plus --time-limit plus three leases. Implies --job-records. Not"
+                "Under cron, you may give its interval. Exits with 75 if the key is paused or this node is drained. It also does so if it waits longer than twice this time plus --time-limit plus three leases. Implies --job-records. Not"
                         + " in a peer cluster."
             })
     private @Nullable Duration oncePer;

@@ -204,7 +204,7 @@ public final class Run {
                 + (options.job.ifFree()
                         ? "--if-free does not wait"
                         : standsStill
-                                ? "--once-per does not wait until that ends"
+                                ? "--once-per does not wait for a pause or drain to end"
                                 : "--once-per waits no longer. If its command hangs, stop it and give --time-limit");
         if (options.job.ifFree() && !standsStill) {
             narrator.mention(text);
