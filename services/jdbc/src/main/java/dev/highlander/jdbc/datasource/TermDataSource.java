@@ -111,7 +111,7 @@ public final class TermDataSource implements DataSource {
     private static SQLException over(Term term) {
         return new SQLNonTransientConnectionException(
                 (term.isKilled()
-                                ? "The work under the key " + term.key() + " was stopped. End it"
+                                ? "The work under the key " + term.key() + " was stopped. End this task"
                                 : "The key " + term.key()
                                         + " is lost, so another node may start the same work. End this copy")
                         + ": it gets no connection any more.",

@@ -46,7 +46,7 @@ final class JdbcExplanation extends Explanation {
                 "After a database failover, the old primary must not accept commits."
                         + (isPortable ? " Each restart or failover must break all connections." : ""),
                 "The clocks of all nodes must run at the same speed, within 10 %.",
-                "Their times must differ by less than a lease, or a token may go down.",
+                "Their times must differ by less than a lease, or a new copy may get a lower token than the old one.",
                 "If a virtual machine is paused, its clock must show the pause.",
                 COMMAND_DIES);
     }

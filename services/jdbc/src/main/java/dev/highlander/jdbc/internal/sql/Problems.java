@@ -92,7 +92,7 @@ public final class Problems {
                 new Problem(
                         "STATEMENT_REFUSED",
                         database + " refuses a statement" + said,
-                        "Grant this user " + GRANTS + ". If one is missing, create it as " + PRINTER + " prints it.");
+                        "Grant this user " + GRANTS + ". If a table is missing, create it as " + PRINTER + " prints it.");
             case UNREACHABLE ->
                 new Problem("UNREACHABLE", database + " is unreachable" + said, "Start it, or correct the URL.");
             case UNDONE, DUPLICATE, OTHER ->
@@ -114,8 +114,8 @@ public final class Problems {
         return new Problem(
                 "MAY_BE_REPLICA",
                 "The database at " + where
-                        + " replicates another server. It is accepted, because it may be the active one of"
-                        + " a pair.",
+                        + " replicates another server. Highlander uses it anyway, because it may be the active server of"
+                        + " two that replicate each other.",
                 "Make sure that all nodes connect to this one server, or two copies will run.");
     }
 
@@ -127,7 +127,7 @@ public final class Problems {
                 switch (dialect) {
                             case ORACLE -> "Grant this user select on sys.v_$database and sys.gv_$instance.";
                             case H2, HSQLDB -> "Let this user create the table highlander_here, or read it.";
-                            default -> "Keep keys in another database.";
+                            default -> "Use another database for Highlander's locks.";
                         }
                         + OR_PORTABLE);
     }
@@ -162,15 +162,15 @@ public final class Problems {
         return new Problem(
                 "HELD_ELSEWHERE",
                 "This node does not take the key " + key
-                        + ", because a session holds its advisory lock, as PostgresLocks do.",
+                        + ", because a session holds its advisory lock, probably on a node that uses PostgresLocks.",
                 "Use either PostgresLocks or JdbcLocks on all nodes. A mix of both can run a key twice.");
     }
 
     static Problem hintsUnreadable(String table) {
         return new Problem(
                 "TABLES_UNREADABLE",
-                "This node can't read the table " + table + ", so it misses addresses, moves, drains or pauses.",
-                "Grant this user " + GRANTS + ". If one is missing, create it as " + PRINTER + " prints it.");
+                "This node can't read the table " + table + ", so it may miss the addresses of other nodes, or requests to move a key, drain a node or pause a key.",
+                "Grant this user " + GRANTS + ". If a table is missing, create it as " + PRINTER + " prints it.");
     }
 
     static Problem noCertificates(Problem why) {
@@ -189,7 +189,7 @@ public final class Problems {
         return new Problem(
                 "JOBS_NO_CONNECTION",
                 "The records of jobs need a second connection, and this node has never got one. " + why.what(),
-                "Make the pool, or the limit of this user's connections, one larger.");
+                "Allow one more connection in the pool, or in this user's connection limit.");
     }
 
     public static Problem untested(Dialect dialect) {
@@ -268,14 +268,14 @@ public final class Problems {
         return new Problem(
                 "IGNORES_CASE",
                 "The database at " + where
-                        + " ignores case when it compares texts, so a node could overwrite a changed record.",
+                        + " ignores case when it compares texts, so a node could overwrite a job record that another node has changed in the meantime.",
                 "Use a database with a case-sensitive collation.");
     }
 
     static Problem onDisk() {
         return new Problem(
                 "HSQLDB_ON_DISK",
-                "HSQLDB loses its last commits in a crash, and nothing shows that afterwards.",
+                "HSQLDB loses its last commits in a crash, and Highlander can't detect the loss, so two copies could run.",
                 "Use a jdbc:hsqldb:mem: database for tests, and another database where several processes share keys.");
     }
 
@@ -300,7 +300,7 @@ public final class Problems {
         if (rowsAreLost) {
             return new Problem(
                     "FIRST_WAIT",
-                    what + "its rows were deleted or restored from a dump, and an earlier copy may still run.",
+                    what + "Highlander's rows were deleted or restored from a dump, and an earlier copy may still run.",
                     "Stop all nodes before you restore or change Highlander's tables.");
         }
         if (isPortable) {
@@ -326,7 +326,7 @@ public final class Problems {
 
     public static String vanishedRow(String key, Duration wait) {
         return "This node does not take the key " + key + " for " + DurationText.of(wait)
-                + ", because its row or that of its holder"
+                + ", because the table row of that key or of the node that held it"
                 + " has vanished, and a copy may still run. To move a key, use \"highlander step-down\" instead of deleting a row.";
     }
 

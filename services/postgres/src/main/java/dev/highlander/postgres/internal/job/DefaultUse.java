@@ -76,7 +76,7 @@ final class DefaultUse {
                 throw new LocksUnavailableException(refused.problem().toString(), refused);
             }
             throw new LocksUnavailableException(
-                    "Postgres has not answered the check whether it can store " + table.content()
+                    "Postgres has not answered this node's check of whether it can store " + table.content()
                             + ". Check this node's connection.",
                     e);
         } catch (InterruptedException e) {
@@ -114,7 +114,7 @@ final class DefaultUse {
                         "TABLE_PUBLISHED",
                         "The publication " + publication + " would send the new table " + access.table()
                                 + " to its subscribers, which stop if they lack it.",
-                        "Create it on the subscribers and then here, with the statements of \"highlander schema "
+                        "Create the table on the subscribers and then in this database, with the statements of \"highlander schema "
                                 + table.option() + "\"."));
             }
             String limited = isAgent && access.exists() ? null : Query.one(on, LIMITED);

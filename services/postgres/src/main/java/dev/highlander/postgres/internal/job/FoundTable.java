@@ -164,7 +164,7 @@ final class FoundTable {
             return denied(access, hasLedger);
         }
         String why = access.creates()
-                ? ", and this node does not create it before a restart, because another role owned the previous one."
+                ? ", and this node does not create it before its own next restart, because another role owned the previous table."
                 : ", and the role " + access.role() + " may not create it.";
         return missing(access, visitor ? "." : why);
     }
@@ -186,7 +186,7 @@ final class FoundTable {
         return new Problem(
                 denied.code(),
                 denied.what(),
-                exposes + "If another application uses it, give this one " + own
+                exposes + "If another application uses it, give this application " + own
                         + ". Otherwise use the existing table. " + denied.remedy());
     }
 

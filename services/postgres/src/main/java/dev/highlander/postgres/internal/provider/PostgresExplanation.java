@@ -23,13 +23,13 @@ final class PostgresExplanation extends Explanation {
             "If a virtual machine is paused, its clock must show the pause.",
             COMMAND_DIES,
             "Each node needs a direct connection, or a pooler in session mode. Highlander refuses other poolers.",
-            "Postgres must run with fsync on, or a token may go down after a crash.");
+            "Postgres must run with fsync on, or a new copy may get a lower token than the old one after a crash.");
 
     private static final String ANNOUNCED =
-            "Each heartbeat sends a NOTIFY, which gives the usual takeover times above. They need at most "
+            "Each heartbeat sends a NOTIFY, so that a standby can take over sooner. The times marked 'usually' above apply only with at most "
                     + PostgresProtocol.MOST_ANNOUNCING_NODES + " nodes with at most "
                     + PostgresProtocol.MOST_ANNOUNCED_KEYS
-                    + " keys each, room in the notification queue, a standby node that stayed connected, and no node older than 0.3.0.";
+                    + " keys each. They also need room in the notification queue, a standby node that stayed connected, and no node older than 0.3.0.";
 
     private final PostgresBounds bounds;
     private final boolean ledger;
@@ -84,7 +84,7 @@ final class PostgresExplanation extends Explanation {
                         "as soon as the old copy has ended"
                                 + (ledger
                                         ? ""
-                                        : ", or " + settled + " if the next node was not connected at that time")),
+                                        : ", or " + settled + " after the next node connects, if it was not connected during the shutdown")),
                 crash((stop().listens() ? "at once if the next node has --listen too, and otherwise " : "") + settled),
                 new Case(
                         "hang",
@@ -114,9 +114,9 @@ final class PostgresExplanation extends Explanation {
                         Mishap.PROMOTION),
                 new Case(
                         "outage",
-                        "The database is unreachable for all nodes",
+                        "The database is unreachable for all nodes, but does not restart",
                         inOutage(onLoss),
-                        takeover(Mishap.OUTAGE) + " after the database is back",
+                        takeover(Mishap.OUTAGE) + " after the network is back, because the old node's session may have to time out first",
                         Mishap.OUTAGE));
     }
 
@@ -129,7 +129,7 @@ final class PostgresExplanation extends Explanation {
                 "Each 'highlander run' opens " + bounds.connections() + " connection.",
                 String.format(
                         Locale.ROOT,
-                        "The active node sends %.1f statements a second, and each standby %.1f.",
+                        "The active node sends %.1f statements a second, and each standby %.1f statements a second.",
                         bounds.statementsPerSecondRunning(),
                         bounds.statementsPerSecondStandingBy()),
                 quiet ? unannounced : ANNOUNCED);
@@ -159,7 +159,7 @@ final class PostgresExplanation extends Explanation {
                                 + atMost(new PostgresBounds(new Lease(Lease.MIN)).takeoverAfterSilence()) + "."
                         : "Set --lease " + lease + " on all nodes.")
                 + (othersHaveLonger()
-                        ? " The ledger's longest lease counts, which is "
+                        ? " For this time, the ledger's longest lease counts, which is "
                                 + atMost(bounds.longest().length()) + "."
                         : ""));
     }

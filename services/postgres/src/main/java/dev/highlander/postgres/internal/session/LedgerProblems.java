@@ -18,7 +18,7 @@ public final class LedgerProblems {
         return new Problem(
                 "LEDGER_KEPT",
                 "The nodes of this namespace keep a ledger in the table " + where
-                        + ", and this node would not record its terms there.",
+                        + ", and this node has the ledger turned off, so it would not record there which keys it holds.",
                 "Give this node the ledger as well: ledger() in the library, --ledger on the command line. To stop using the ledger, stop all nodes of the namespace and drop the table.");
     }
 
@@ -28,7 +28,7 @@ public final class LedgerProblems {
                 "LEDGER_KEPT",
                 "Another node in this namespace, with a lease of "
                         + Intervals.words(Duration.ofMillis(theirsMillis))
-                        + ", keeps a ledger, and this node would not record its terms there.",
+                        + ", keeps a ledger, and this node has the ledger turned off, so it would not record there which keys it holds.",
                 "Give this node the ledger as well: ledger() in the library, --ledger on the command line.");
     }
 
@@ -38,8 +38,8 @@ public final class LedgerProblems {
                 "LEDGER_NOT_KEPT",
                 "Another node in this namespace, with a lease of "
                         + Intervals.words(Duration.ofMillis(theirsMillis))
-                        + ", keeps no ledger, so its terms would be missing from the ledger.",
-                "Restart that node with the ledger; this one waits until the last node without it is gone.");
+                        + ", keeps no ledger, so the ledger would not show which keys that node holds.",
+                "Restart that node with the ledger turned on. This node waits until the last node without it is gone.");
     }
 
     static Problem missing(LedgerTable wanted, boolean schemaIsThere, String role) {
@@ -83,7 +83,7 @@ public final class LedgerProblems {
         return new Problem(
                 "LEDGER_ELSEWHERE",
                 "The ledger of this namespace is in the schema " + schema + ", not in " + wanted.schema() + ".",
-                "Name the schema " + schema + ", or none. To move it, stop all nodes of the namespace first.");
+                "Name the schema " + schema + ", or leave the setting out. To move the ledger, stop all nodes of the namespace first.");
     }
 
     static Problem noTable(LedgerTable table) {
@@ -125,7 +125,7 @@ public final class LedgerProblems {
     static Problem replaced(LedgerTable table) {
         return new Problem(
                 "LEDGER_REPLACED",
-                "The ledger " + table + " was dropped or restored from a dump, so it lacks the latest terms.",
+                "The ledger " + table + " was dropped or restored from a dump, so it no longer shows which nodes held the keys last.",
                 "Nothing to do after a restore: this node connects again, and each key starts after a wait of 1.25 leases.");
     }
 
@@ -133,7 +133,7 @@ public final class LedgerProblems {
         return new Problem(
                 NO_LEDGER,
                 "There is no table " + name + " in this database, so no history of terms is kept.",
-                "To record terms, give all nodes of the namespace the ledger: ledger() in the library, --ledger on the"
+                "To record terms, which say who held a key and when, give all nodes of the namespace the ledger: ledger() in the library, --ledger on the"
                         + " command line. The history of jobs needs no ledger.");
     }
 

@@ -114,7 +114,7 @@ public final class Problems {
         return new Problem(
                 "BESIDE_TABLES",
                 "The node " + node
-                        + " keeps its keys in tables of this database, and this node in advisory locks, so a key"
+                        + " keeps its keys locked in tables of this database, but this node uses advisory locks, so a key"
                         + " that both claim may run twice.",
                 ONE_SERVICE);
     }
@@ -130,7 +130,7 @@ public final class Problems {
     static Problem tablesUnreadable(SQLException e) {
         return new Problem(
                 "TABLES_UNREADABLE",
-                "This node can't see whether JdbcLocks holds its keys in the table highlander_key: " + message(e),
+                "This node can't see whether a node with JdbcLocks holds the same keys in the table highlander_key: " + message(e),
                 ONE_SERVICE);
     }
 
@@ -188,7 +188,7 @@ public final class Problems {
     static Problem formerSessionStays(SQLException e) {
         return new Problem(
                 "PRIVILEGE",
-                "This node could not end its earlier session, which may still have its keys: " + message(e),
+                "This node could not end its earlier session, which may still hold this node's locks: " + message(e),
                 "Let its role execute pg_terminate_backend, so that a broken connection does not stop its singletons.");
     }
 
@@ -202,7 +202,7 @@ public final class Problems {
             return new Problem(
                     "CERTIFICATE",
                     "The certificate of Postgres at " + where + " is not trusted by this node: " + reason(e),
-                    "Name the authority that signed it in sslrootcert, and connect to a host that it names. Or use a "
+                    "Set sslrootcert to the certificate of the authority that signed it, and connect to a host name that the server's certificate lists. Or use a "
                             + "weaker sslmode.");
         }
         if (causedBy(e, FileNotFoundException.class)) {

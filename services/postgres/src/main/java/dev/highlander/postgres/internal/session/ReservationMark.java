@@ -45,7 +45,7 @@ public final class ReservationMark {
     static final Problem CHANGED = new Problem(
             "PRIVILEGE",
             "The tables named highlander_jobs, or this node's rights on them, have changed. This node starts and reserves nothing until the other nodes have had time to notice the change.",
-            "Wait for up to three leases. Its log names any right that is missing.");
+            "Wait for up to three leases. This node's log names any right that is missing.");
 
     /** The longest wait for a locked table. It is short, because the checks and releases of all keys use the same connection. */
     private static final long LOCK_MILLIS = 100;

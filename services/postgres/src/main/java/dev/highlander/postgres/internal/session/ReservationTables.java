@@ -114,7 +114,7 @@ public final class ReservationTables {
         return new Problem(
                 denied.code(),
                 denied.what(),
-                "If another application uses that table, give this one its own instead of a grant. " + denied.remedy());
+                "If another application uses that table, give this application a table of its own instead of a grant. " + denied.remedy());
     }
 
     /** The result comes from the tables that the {@link #mark} names afterwards. */
@@ -142,8 +142,8 @@ public final class ReservationTables {
         }
         throw new RefusedException(new Problem(
                 "SERVER_ERROR",
-                "The tables named highlander_jobs keep changing while this node reads them.",
-                "Wait until the migration has ended."));
+                "This node could not read the reservations of jobs, because tables named highlander_jobs were created or dropped during each of three attempts.",
+                "If a schema migration is running, wait until it has ended."));
     }
 
     /** Builds no string with {@code +} and uses no lambda, because their first use is slow and may be during a handover. */
@@ -261,7 +261,7 @@ public final class ReservationTables {
             throw new RefusedException(
                     new Problem(
                             "JOBS_MISSING",
-                            "There is no table highlander_jobs for the reservation.",
+                            "There is no table highlander_jobs, so a job can't reserve its key.",
                             "If the database was emptied, run your migrations, and the node then creates the table."
                                     + " Otherwise let an administrator execute what \"highlander schema --job-records\" prints."));
         }

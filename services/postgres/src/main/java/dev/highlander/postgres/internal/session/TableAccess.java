@@ -139,6 +139,6 @@ public record TableAccess(
                                 ? "another session, as a whole or in some rows"
                                 : String.join(" and ", blockers))
                         + ".",
-                "End what has locked it, such as an open transaction or VACUUM FULL, or what that itself waits for.");
+                "End what has locked it, such as an open transaction or VACUUM FULL. If that session is blocked too, end the one that blocks it.");
     }
 }

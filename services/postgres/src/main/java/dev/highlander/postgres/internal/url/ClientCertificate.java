@@ -48,7 +48,7 @@ public final class ClientCertificate {
             return Optional.of(new Problem(
                     CODE,
                     "The client certificate " + certificate + " is not sent, because of sslrootcert=system.",
-                    "If the server asks for it, name a file of authorities as sslrootcert, such as"
+                    "If the server asks for it, name a file of CA certificates as sslrootcert, such as"
                             + " /etc/ssl/certs/ca-certificates.crt."));
         }
         boolean readsPem = PGProperty.forName(KEY_ALGORITHM) != null;

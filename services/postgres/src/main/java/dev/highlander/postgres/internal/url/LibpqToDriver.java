@@ -263,7 +263,7 @@ final class LibpqToDriver {
                         "REVOCATIONS",
                         "The Java driver does not read " + revoked
                                 + ", so it accepts a server whose certificate is revoked there.",
-                        "If one is revoked, replace its authority and name the new one as sslrootcert."));
+                        "If a server's certificate is revoked, replace the certificate authority that signed it, and name the new authority as sslrootcert."));
             }
         }
         if (settings.value("sslcertmode").equals("require")) {
