@@ -532,7 +532,7 @@ public final class FakeLocks implements Locks {
         public long token() {
             synchronized (FakeLocks.this) {
                 if (!startable) {
-                    throw new IllegalStateException("The hold of " + claim.key + " is not startable yet.");
+                    throw new IllegalStateException("The key " + claim.key + " is held, but is not startable yet: its singleton may not start, so it has no token.");
                 }
                 return number;
             }

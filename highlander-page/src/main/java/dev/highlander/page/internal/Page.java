@@ -110,7 +110,7 @@ public final class Page implements AutoCloseable {
                             () -> Reply.error(
                                     404,
                                     "No output of " + name
-                                            + " is available here. For Java code, only the last exception is kept, and only on the node that ran it. Read the page or the log of the node that ran it."));
+                                            + " is available here. For Java code, only the last exception is kept, and only on the node that ran it. Read the page or the log of that node."));
         });
     }
 

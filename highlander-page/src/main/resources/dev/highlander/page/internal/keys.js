@@ -123,7 +123,7 @@ function keyCells(row) {
 }
 
 function standbys(key) {
-  if (!key.standbys) return key.holder && h('span.faint', { title: 'Neither the lock service nor the nodes list all standbys.' }, 'unknown');
+  if (!key.standbys) return key.holder && h('span.faint', { title: 'Some standby nodes may be missing, because no complete list is available.' }, 'unknown');
   return key.standbys.length ? h('div', some(key.standbys, 3, node => h('bdi', node))) : faint('nobody');
 }
 

@@ -6,10 +6,10 @@ const ACTIONS = {
   stop: ['Stop run', 'The current run is stopped, and is not retried. Later runs happen as scheduled.'],
   acknowledge: ['Acknowledge', 'The last failure is no longer reported as a problem. The next failure will be.'],
   pause: ['Pause', 'Everything under this key stops on all nodes, until somebody resumes it.'],
-  resume: ['Resume', 'The nodes claim the key again.'],
-  move: ['Move', 'The holder stops its copy or finishes its runs, and the chosen node starts one.'],
+  resume: ['Resume', 'The pause ends, and a node can run this again.'],
+  move: ['Move', 'The current node stops the singleton or finishes its job runs. Then the chosen node takes over.'],
   drain: ['Drain', 'The node hands all its keys over, and takes none while the drain lasts.'],
-  undrain: ['Undrain', 'The node claims its keys again. Running copies stay where they are.'],
+  undrain: ['Undrain', 'The node can take keys again. Work that runs on other nodes stays there.'],
 };
 
 // Another site could hide the page under its own buttons.

@@ -15,7 +15,7 @@ function timeline(keys, isOneKey) {
     h('div.heading', h('h2', { id: 'timeline' }, 'Timeline'),
       !isOneKey && choice('Rows', [['By key', false], ['By node', true]], state.byNode, value => { state.byNode = value; }),
       choice('Time shown', SPANS.map(span => [span[0], span]), SPANS.find(span => span[1] === length), span => { state.span = span; })),
-    h('div.chart', { role: 'img', 'aria-label': 'A chart of terms and runs. The tables of each key have the same facts.' },
+    h('div.chart', { role: 'img', 'aria-label': 'A chart of which node held each key, and of job runs. The tables of each key have the same facts.' },
       groups.map(({ title, lanes }) => [
         title && h('div.group', title),
         lanes.map(({ label, marks }) => h('div.lane', h('div.label', label), h('div.track', unknownPast(scale), marks))),
@@ -121,9 +121,9 @@ function axis(scale, step) {
 function limitsOfHistory() {
   const { storesTerms, storesRuns, seenSince, shortened } = state.picture.history;
   const sentences = [
-    !storesTerms && `Only Postgres with a ledger stores past holders. This page shows those that it has seen since ${clock(seenSince)}, and may miss brief ones.`,
+    !storesTerms && `Past holders are stored only in Postgres, with the ledger tables switched on. This page shows those that it has seen since ${clock(seenSince)}, and may miss brief ones.`,
     !storesRuns && state.picture.keys.some(key => key.jobs.length) && 'Runs are not stored: only the running nodes remember them.',
-    shortened && 'Older terms and runs are left out here. Open a key to see more.',
+    shortened && 'Older holders and runs are left out here. Open a key to see more.',
   ].filter(Boolean);
   return sentences.length > 0 && h('p.remark', sentences.join(' '));
 }

@@ -66,7 +66,7 @@ function keyView() {
     ['Address', key.holder?.address && h('bdi', key.holder.address)],
     ['Fencing token', key.holder?.token],
     ['Pause', key.pause && standstill('Paused', key.pause,
-      'The pause survives a restart of all nodes only if they store job records.')],
+      'The pause survives a restart of all nodes only if they save the state of jobs.')],
   ];
   return [
     back,

@@ -77,7 +77,11 @@ final class Demo {
                 nodes never run the loop at once. The loop takes a step every 5 ms, and calls ensureHeld() before each.
 
                 A node may keep working for one lease without an answer from the database. The lease here is %d s, to keep
-                the demo short. The default is %d s, so your takeovers will take longer. Each new start gets a higher token.
+                the demo short. The default is %d s, so your takeovers will take longer.
+                Each start of the loop gets a higher number, its token, so a database can reject late writes of an old loop.
+
+                A line with a bar counts the steps of the past second. If one node takes over from another within that
+                second, both get a line, although they ran one after the other.
                 """.formatted(
                         story.size(),
                         story.size() == 1 ? "fault" : "faults",

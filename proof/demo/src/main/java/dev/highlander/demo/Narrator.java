@@ -103,8 +103,9 @@ final class Narrator implements Listener {
             steps.forEach((process, count) -> paper.line(
                     two ? Ink.BAD : Ink.GOOD,
                     "  " + "#".repeat(Math.max(1, Math.min(10, count / 20)))
-                            + " ".repeat(10 - Math.max(1, Math.min(10, count / 20))) + "  " + process + " works: "
-                            + count + " steps" + (two && running.contains(process) ? "   <-- TWO AT ONCE" : "")));
+                            + " ".repeat(10 - Math.max(1, Math.min(10, count / 20))) + "  " + process + " took "
+                            + count + " steps in the past second"
+                            + (two && running.contains(process) ? "   <-- TWO AT ONCE" : "")));
         }
         steps.clear();
     }
@@ -112,7 +113,7 @@ final class Narrator implements Listener {
     private String why() {
         return contending.isEmpty()
                 ? ": none is connected to the database"
-                : ": the next one waits until any old loop must have stopped";
+                : ": waiting, in case an earlier loop is still running";
     }
 
     static String seconds(long nanos) {

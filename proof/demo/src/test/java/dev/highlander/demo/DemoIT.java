@@ -55,7 +55,7 @@ class DemoIT {
                 .doesNotContain("<-- TWO AT ONCE", "\033")
                 .containsPattern("node-\\d is connected")
                 .containsPattern("node-\\d starts the loop with token \\d+\n")
-                .containsPattern("node-\\d works: \\d+ steps")
+                .containsPattern("node-\\d took \\d+ steps in the past second")
                 .containsPattern("\nconnection closed .* never +for \\d+\\.\\d s\n");
         assertThat(chapters[0]).contains("The lease here is 8 s", "The default is 10 s");
         assertThat(status).isEqualTo(Demo.GOOD);

@@ -125,7 +125,7 @@ public final class ClusterBuilder {
     public ClusterBuilder secret(String shared) {
         if (shared.length() < SHORTEST_SECRET) {
             throw new IllegalArgumentException("The secret has " + shared.length() + " characters. Use "
-                    + SHORTEST_SECRET + " or more, drawn at random.");
+                    + SHORTEST_SECRET + " or more random characters.");
         }
         return secret(new ClusterSecret(shared));
     }
@@ -442,7 +442,7 @@ public final class ClusterBuilder {
         if (open && secret == null && !insecure) {
             throw new SettingsException(
                     setting -> "The address " + own + " is open to other machines, and there is no secret. Anybody who"
-                            + " reaches it could take every key. Give " + setting.secret() + ", or say "
+                            + " reaches it could take every lock. Give " + setting.secret() + ", or say "
                             + setting.insecure() + ".");
         }
         if (!names.isEmpty() || discovery != null) {
@@ -466,7 +466,7 @@ public final class ClusterBuilder {
                 throw new SettingsException(
                         setting -> "This node listens at " + own + " for other machines, but has no way"
                                 + " to find them. Such nodes never form a cluster, so each would run its own copy. Give "
-                                + setting.peers() + ", " + setting.lookUps() + ". The first node may name itself.");
+                                + setting.peers() + ", " + setting.lookUps() + ". The first node may list its own address as a peer.");
             }
             searchedPorts(own).forEach(port -> others.add(port.resolve("port")));
         }

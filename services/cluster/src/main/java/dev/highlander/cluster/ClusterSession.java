@@ -406,7 +406,7 @@ final class ClusterSession {
                     last.close();
                 }
             } catch (RuntimeException e) {
-                LOG.log(Level.WARNING, "The cluster was not left in an orderly way.", e);
+                LOG.log(Level.WARNING, "This node could not leave the cluster cleanly.", e);
             }
             tell(Condition.closed());
             telling.execute(() -> {

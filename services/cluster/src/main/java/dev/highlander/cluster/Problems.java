@@ -45,8 +45,7 @@ final class Problems {
         return new Problem(
                 NO_REGISTRY,
                 "The coordinator of this cluster, its oldest member, does not answer, so no key is granted.",
-                "Find out what keeps that process busy, or restart it. On a channel of your own, open locks on all of its"
-                        + " members.");
+                "Find out what keeps that process busy, or restart it. If you passed your own JGroups channel, open locks on all of its members.");
     }
 
     static Problem settingsDiffer(Who own, Who coordinator) {
@@ -76,14 +75,14 @@ final class Problems {
                         + terms.stream().map(Contender::node).collect(Collectors.joining(" and "))
                         + " at once, which the quorum should have prevented. All of them are stopped.",
                 "Check that there are always fewer than twice as many members as the quorum, that clocks run at the same"
-                        + " rate within 10 %, and that tasks end when they are told to.");
+                        + " rate within 10 %, and that tasks end when they are told to stop.");
     }
 
     static Problem notSealed(String from) {
         return new Problem(
                 WRONG_SECRET,
                 "A message from " + from
-                        + " is not sealed with this cluster's name and secret, and is dropped. These two nodes can't be in"
+                        + " is not encrypted with this cluster's name and secret, and is dropped. These two nodes can't be in"
                         + " one cluster.",
                 "Give all nodes of a cluster the same name and secret, and block other programs from its port.");
     }
@@ -126,7 +125,7 @@ final class Problems {
                 "This node (" + where + ") is not among the addresses of " + names
                         + ", and finds no other node. Others may start at the same moment, so no key is granted yet.",
                 "Wait until the name server lists this node. A headless service of Kubernetes needs"
-                        + " publishNotReadyAddresses: true. Otherwise bind to the address that the name has.");
+                        + " publishNotReadyAddresses: true. Otherwise bind to the address that the name resolves to.");
     }
 
     static Problem cannotJoin(String where, String why) {
@@ -140,7 +139,7 @@ final class Problems {
         return new Problem(
                 "JOBS_NOT_STORED",
                 "A peer cluster has no storage, so job records are lost when the last node stops.",
-                "Keep one node running during deployments, or keep the keys in Postgres or in SQL tables.");
+                "Keep one node running during deployments, or keep the locks in Postgres or in SQL tables.");
     }
 
     static Problem left() {
@@ -154,7 +153,7 @@ final class Problems {
     static Problem resolverFailed(ClusterKey key, String how) {
         return new Problem(
                 "RESOLVER_FAILED",
-                "The conflict resolver chose no winner for the key " + key + ": " + how + ". The oldest term wins.",
+                "The conflict resolver chose no winner for the key " + key + ": " + how + ". The node that has held the key longest wins.",
                 "Correct the resolver. It has to return one of the terms that it is given.");
     }
 }

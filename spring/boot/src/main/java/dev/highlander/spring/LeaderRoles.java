@@ -89,7 +89,7 @@ public final class LeaderRoles {
             });
             if (!failures.isEmpty()) {
                 throw new IllegalStateException(
-                        "A listener failed, so a part of the role " + role + " may still run.", failures.get(0));
+                        "A listener failed, so some work of the role " + role + " may still run.", failures.get(0));
             }
         }
 

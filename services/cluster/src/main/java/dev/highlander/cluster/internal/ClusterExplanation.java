@@ -57,12 +57,12 @@ final class ClusterExplanation extends Explanation {
                 ? List.of(
                         "The quorum must always be more than half of all nodes, also during a deployment.",
                         "The clocks of all nodes must run at the same speed, within 10 %.",
-                        "Their times must differ by less than a lease, or a token may go down.",
-                        "If a virtual machine is paused, its clock must show the pause.",
+                        "The clocks must differ by less than a lease, or a fencing token may go down.",
+                        "If a virtual machine is paused, its clock must count the paused time.",
                         COMMAND_DIES)
                 : List.of(
                         "All nodes must reach each other. Otherwise each side of the split runs a copy.",
-                        "No node may be silent for longer than --detection allows, or the others take it for dead.",
+                        "No node may be silent for longer than --detection allows, or the others treat it as dead.",
                         COMMAND_DIES);
     }
 

@@ -153,7 +153,7 @@ final class ClusterService implements LockService {
             return work.apply(JobRecords.none(new Problem(
                     "JOBS_NOT_STORED",
                     "A peer cluster stores nothing.",
-                    "Keep the keys in a database to store the records of jobs.")));
+                    "Use a database as the lock service to store the records of jobs.")));
         }
 
         @Override

@@ -121,7 +121,7 @@ final class KubernetesService extends StoreService {
             public List<String> assumptions() {
                 List<String> all = new ArrayList<>(super.assumptions());
                 all.add("A restore of etcd must keep the API server unreachable for at least " + settle + ".");
-                all.add("Nobody may put back an old copy of a Lease while nodes run.");
+                all.add("Nobody may restore an old copy of a Lease while nodes run.");
                 all.add("If somebody may delete or edit Lease objects, all nodes need the same --lease.");
                 if (!shared.isEmpty()) {
                     all.add("Nobody may delete a shared Lease, and the other elector's lease duration must be at least "

@@ -58,7 +58,7 @@ final class Problems {
                         "NOT_KUBERNETES",
                         "The server at " + access.server() + " answers " + reply
                                 + ", which is not an answer of Kubernetes.",
-                        "Correct the address in the URL, or the proxy before the API server.");
+                        "Correct the address in the URL, or the proxy in front of the API server.");
     }
 
     static StoreException whileStarting(Problem refusal) {
@@ -87,14 +87,14 @@ final class Problems {
     }
 
     static StoreException unreadable(IllegalArgumentException why) {
-        return refusal("CREDENTIALS", String.valueOf(why.getMessage()), "Highlander reads the file again by itself.");
+        return refusal("CREDENTIALS", String.valueOf(why.getMessage()), "Highlander reads the file again automatically, so no restart is needed.");
     }
 
     static Problem silentWatch(Access access) {
         return new Problem(
                 "SILENT_WATCH",
                 "Watches of " + access.server() + " report no changes, so this node keeps listing all Leases.",
-                "Switch off buffering in the proxy before the API server, or check the server's load.");
+                "Switch off buffering in the proxy in front of the API server, or check the server's load.");
     }
 
     private static StoreException refusal(String code, String what, String remedy) {

@@ -144,7 +144,7 @@ final class MongoProblems {
             return refusal(
                     "CERTIFICATE",
                     "has a certificate that is not trusted: " + root.getMessage(),
-                    "Give tlsCAFile or the SSL bundle the certificate of its authority, and use a host name that the certificate has.");
+                    "Give tlsCAFile or the SSL bundle the CA certificate, and use a host name that the server's certificate lists.");
         }
         return outage(
                 "UNREACHABLE",

@@ -86,7 +86,7 @@ final class MongoUrl {
             throw new IllegalArgumentException(
                     "The URL of MongoDB names "
                             + (database.isEmpty() ? "no database" : "the database local, which is not replicated")
-                            + ". Name your application's, as in mongodb://host/shop, and add ?authSource=admin if the user is defined in admin.");
+                            + ". Name your application's database, as in mongodb://host/shop, and add ?authSource=admin if the user is defined in admin.");
         }
     }
 

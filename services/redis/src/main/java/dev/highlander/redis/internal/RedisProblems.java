@@ -59,7 +59,7 @@ final class RedisProblems {
             return refusal(
                     "CERTIFICATE",
                     who + " has a certificate that is not trusted: " + reason.getMessage() + ".",
-                    "Give ca-file the certificate of its authority, and use a host name that the certificate has.");
+                    "Give ca-file the CA certificate, and use a host name that the server's certificate lists.");
         }
         if (reason instanceof SSLException
                 && String.valueOf(reason.getMessage()).matches(CERTIFICATE_ALERT)) {
@@ -140,7 +140,7 @@ final class RedisProblems {
     private StoreException replica() {
         return url.master.isPresent()
                 ? outage("REPLICA", url + " is a replica at the moment, as during a failover.", TRIES_AGAIN, null)
-                : refusal("REPLICA", url + " is a replica.", "Name the primary in the URL, or its Sentinels.");
+                : refusal("REPLICA", url + " is a replica.", "Point the URL at the primary, or at its Sentinels.");
     }
 
     StoreException noMajority(long servers) {

@@ -80,7 +80,7 @@ final class RedisUrl {
                 && password.isPresent()
                 && url.get("password").or(() -> url.get("password-file")).isPresent()) {
             throw new IllegalArgumentException(
-                    "The URL has two passwords, because a log-in without a colon counts as one. To name a user, write a colon after the name, or give the setting user.");
+                    "The URL has two passwords, because a log-in without a colon is read as a password. To name a user, write a colon after the name, or give the setting user.");
         }
         login = login(
                 once("user", user, url.get("user")),

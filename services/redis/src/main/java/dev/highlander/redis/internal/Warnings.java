@@ -79,7 +79,7 @@ final class Warnings {
                 .map(policy -> new Problem(
                         "EVICTION",
                         url + " has maxmemory-policy " + policy
-                                + ", so it may evict Highlander's records. That loses pauses and records of jobs.",
+                                + ", so it may evict Highlander's records. Pauses and the saved state of jobs would then be lost.",
                         "Set the policy to noeviction or a volatile one, or use another server."));
     }
 
@@ -93,7 +93,7 @@ final class Warnings {
                 "RECORDS_MAY_BE_OLD",
                 url + " has restarted, failed over or lost its keys."
                         + " Pauses, drains and records of jobs may be old or missing, and a recent tick may run again.",
-                "Check them with 'highlander status'. A single server keeps them with appendonly yes and appendfsync always.");
+                "Check them with 'highlander status'. A single server keeps them across restarts if it has appendonly yes and appendfsync always.");
     }
 
     private Problem replicaAttached() {
@@ -111,7 +111,7 @@ final class Warnings {
                 : Optional.of(new Problem(
                         "RECORDS_LOST",
                         url + " has evicted or deleted this namespace's pauses and drains, or its records of jobs."
-                                + " A paused singleton or a recent tick may run again.",
+                                + " A paused singleton may start, or a recent scheduled run may be repeated.",
                         "Check them with 'highlander status', and check the server's maxmemory-policy."));
     }
 

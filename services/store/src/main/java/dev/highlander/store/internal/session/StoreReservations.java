@@ -73,7 +73,7 @@ final class StoreReservations implements ReservationShelf {
                     .present()
                     .problem()
                     .map(Condition.Problem::toString)
-                    .orElse("Wait until it has connected.");
+                    .orElse("Wait until this node has connected.");
             return new LocksUnavailableException("This node has no current list of the other nodes. " + why, null);
         });
     }

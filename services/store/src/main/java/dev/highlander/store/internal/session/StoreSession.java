@@ -251,7 +251,7 @@ final class StoreSession {
         long now = time.nanos();
         String line = "The key " + key.key() + " is not taken for at least "
                 + DurationText.of(Duration.ofNanos(key.until() - now))
-                + ", because an earlier copy might still run. Its record is new, or something other than Highlander has written it.";
+                + ", because an earlier copy might still run. Its entry in the lock service is new, or something other than Highlander has written it.";
         Level level = now >= unsealedUntil ? Level.INFO : Level.DEBUG;
         telling.execute(() -> Troubles.LOG.log(level, line));
         unsealedUntil = Math.max(unsealedUntil, key.until());

@@ -92,7 +92,7 @@ final class Troubles {
                         "Another elector shares the key " + key + " with a lease duration of only " + seconds
                                 + " s, so it may lead while this node's copy still runs.",
                         "Use a lease of at most " + DurationText.of(Duration.ofMillis(seconds * 800))
-                                + ", or raise that elector's duration to 1.25 leases."));
+                                + ", or raise that program's lease duration to 1.25 times Highlander's lease."));
     }
 
     List<Problem> warningsWith(List<Problem> ofStore) {

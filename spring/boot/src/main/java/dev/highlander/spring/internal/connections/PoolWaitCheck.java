@@ -94,8 +94,8 @@ public record PoolWaitCheck(Lease lease, boolean halts) {
 
     private String consequence() {
         return halts
-                ? "If it still waits then, this JVM is halted."
-                : "If it still waits then, it may run beside its successor.";
+                ? "If the singleton is still waiting when it must have stopped, this JVM is halted."
+                : "If the singleton is still waiting when it must have stopped, it may run beside its successor.";
     }
 
     /** A separate class, because {@link TermDataSource} may be absent. */

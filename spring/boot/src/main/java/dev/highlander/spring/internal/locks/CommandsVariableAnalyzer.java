@@ -42,7 +42,7 @@ class CommandsVariableAnalyzer extends AbstractFailureAnalyzer<BindException> {
                 name + " is a group of settings, and can't have a value. The variable " + variable
                         + " gives it one, and is meant for the highlander command.",
                 "Leave " + variable + " out of this application's environment, and set " + instead
-                        + " if that is meant.",
+                        + " if you meant to configure the application.",
                 cause);
     }
 

@@ -23,7 +23,7 @@ public final class InitializedDatabase {
                     .log(
                             System.Logger.Level.WARNING,
                             "The initialization of the database depends on Highlander, so Highlander may create its tables"
-                                    + " first. If Flyway refuses a new database, give them a schema of their own.");
+                                    + " first. If Flyway refuses a new database, give Highlander's tables a schema of their own.");
         }
     }
 }

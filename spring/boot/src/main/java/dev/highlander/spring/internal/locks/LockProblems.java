@@ -95,7 +95,7 @@ public final class LockProblems {
     static SetupException ledgerWithoutPostgres(String dataSource, ApplicationDatabase database) {
         return noLocks(
                 "highlander.postgres.ledger is true, but the data source \"" + dataSource + "\" (" + database
-                        + ") does not lead to a Postgres. The ledger exists only there.",
+                        + ") does not lead to a Postgres. The ledger (Highlander's own tables) needs Postgres.",
                 "Remove highlander.postgres.ledger, or set highlander.postgres.url to a Postgres that all instances reach.",
                 null);
     }
@@ -128,7 +128,7 @@ public final class LockProblems {
 
     static SetupException inFile(String dataSource) {
         return noLocks(
-                "Highlander has no lock service: the data source \"" + dataSource + "\" is a file of this machine.",
+                "Highlander has no lock service: the data source \"" + dataSource + "\" is a file on this machine.",
                 "Set highlander.locks=local to use lock files, which also cover one machine and do not block your transactions."
                         + " For instances on several machines, set highlander.url to a lock service that all of them reach.",
                 null);

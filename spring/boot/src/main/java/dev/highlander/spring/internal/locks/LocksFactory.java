@@ -244,8 +244,8 @@ public final class LocksFactory {
             if (JdbcUrls.isFile(database.url())) {
                 LOG.log(
                         Level.WARNING,
-                        "The data source \"{0}\" is a file of this machine, so each machine runs its own copy of every singleton."
-                                + " Set highlander.locks=jdbc if that is right, or highlander.postgres.url to a Postgres that all"
+                        "The data source \"{0}\" is a file on this machine, so each machine runs its own copy of every singleton."
+                                + " Set highlander.locks=jdbc if that is intended, or highlander.postgres.url to a Postgres that all"
                                 + " instances reach.",
                         dataSource);
             }
@@ -268,7 +268,7 @@ public final class LocksFactory {
         if (lockProperties.isOn(LockProperties.SYNCHRONOUS)) {
             LOG.log(
                     Level.WARNING,
-                    "{0} has no effect, because the keys are in tables and not in advisory locks. Remove it.",
+                    "{0} has no effect, because the locks are kept in tables and not in advisory locks. Remove it.",
                     LockProperties.SYNCHRONOUS);
         }
     }

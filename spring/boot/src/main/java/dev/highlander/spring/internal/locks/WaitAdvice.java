@@ -15,7 +15,7 @@ public final class WaitAdvice {
 
     private static final String FOR_DEVELOPER =
             "Singletons may wait after a start, and for minutes after a hard stop during a run."
-                    + " If this database is your own, set highlander.locks=local in a development profile, and nothing waits."
+                    + " If only you use this database, set highlander.locks=local in a development profile, and nothing waits."
                     + " Do not deploy that setting, because each machine would then run every job.";
 
     private WaitAdvice() {}
@@ -37,7 +37,7 @@ public final class WaitAdvice {
         String first = locks.guarantee()
                 .lease()
                 .map(lease ->
-                        " The first start of each waits " + DurationText.of(Duration.ofNanos(lease.settle())) + ".")
+                        " The first start of each singleton waits " + DurationText.of(Duration.ofNanos(lease.settle())) + ".")
                 .orElse("");
         return "The singletons of this test share their keys with all applications on the same lock service,"
                 + " also with contexts that Spring keeps from earlier tests." + first

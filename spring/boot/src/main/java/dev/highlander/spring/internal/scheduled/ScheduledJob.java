@@ -164,7 +164,7 @@ final class ScheduledJob {
     @SuppressWarnings("ReferenceEquality")
     private void logUnlessHandled(Run run, Throwable error) {
         if (error != handled) {
-            LOG.log(Level.ERROR, method + " failed in its scheduler, for the tick of " + run.tick() + ".", error);
+            LOG.log(Level.ERROR, method + " failed in its scheduler, for the run scheduled at " + run.tick() + ".", error);
         }
         handled = null;
     }
@@ -263,7 +263,7 @@ final class ScheduledJob {
             cancelledIn = term().map(Term::token).orElse(null);
             LOG.log(
                     Level.WARNING,
-                    "The task of {0} is cancelled, so its ticks are recorded as failed until the key {1} moves or is taken again. To stop"
+                    "The task of {0} is cancelled, so its scheduled runs are recorded as failed until the key {1} moves or is taken again. To stop"
                             + " the job on all instances, pause that key.",
                     method,
                     key);

@@ -46,7 +46,7 @@ final class LifecycleService implements Service<Lifecycle> {
                 LOG.log(
                         Level.ERROR,
                         "The stop of the singleton " + started.getClass().getName()
-                                + " failed, and its isRunning() is still true. Its key is kept until that is false.",
+                                + " failed, and its isRunning() is still true. Its key is kept until isRunning() returns false.",
                         e);
             }
             while (started.isRunning()) {

@@ -49,7 +49,7 @@ final class LifecycleWatch {
                     Level.WARNING,
                     "The singleton " + bean.getClass().getName()
                             + " has stopped by itself: its isRunning() is false. This"
-                            + " instance keeps its key, so no other one runs it. Start it again, or let it step down.");
+                            + " instance keeps its key, so no other instance runs it. Start it again, or let it step down.");
             return;
         }
         begin();

@@ -69,7 +69,7 @@ public final class RetryGuard implements SmartInstantiationAwareBeanPostProcesso
         if (proxy.isFrozen()) {
             LOG.log(
                     Level.WARNING,
-                    "{0} has a frozen proxy, so Highlander can''t keep its advice from retrying a method after a key is lost."
+                    "{0} has a frozen proxy, so Highlander can''t keep the proxy''s retry advice from retrying a method after a key is lost."
                             + " Exclude InterruptedException from the retries, and begin the method with term.ensureHeld().",
                     annotations.origin());
         } else {

@@ -24,8 +24,8 @@ final class SingletonProblems {
 
     static SetupException expressionInKey(String origin, String key) {
         return problem(
-                origin + " has the key \"" + key + "\", with an expression after its start. Highlander 0.2.0 takes that"
-                        + " expression as text, so its value would be another key, and a rolling deployment would run two copies.",
+                origin + " has the key \"" + key + "\", with an expression that is not at the start of the key. Highlander 0.2.0 takes that"
+                        + " expression as text, so evaluating it would give another key, and a rolling deployment would run two copies.",
                 "Use a ${placeholder}, or begin the key with the expression, as in #{'report-' + @settings.region}. Stop all"
                         + " instances with the old key before you start one with the new key. To keep the old key, which is the"
                         + " same text everywhere, write \\#{ instead of #{.");
@@ -69,8 +69,7 @@ final class SingletonProblems {
     static SetupException notLockedByShedLock(String origin) {
         return problem(
                 origin
-                        + " has @SchedulerLock, but ShedLock's mode PROXY_SCHEDULER can't lock a @ClusterSingleton. Instances with"
-                        + " ShedLock alone would run it at the same time.",
+                        + " has @SchedulerLock, but ShedLock's mode PROXY_SCHEDULER can't lock a @ClusterSingleton. Instances that use only ShedLock would run it at the same time.",
                 "Set interceptMode = PROXY_METHOD in @EnableSchedulerLock, or remove @SchedulerLock if all instances run"
                         + " Highlander.");
     }
@@ -79,8 +78,8 @@ final class SingletonProblems {
         return problem(
                 origin + " is a @ClusterSingleton, but it " + why
                         + ", so it returns while its work still runs. Highlander"
-                        + " could not stop that work when the key is lost, and would start it again beside it.",
-                "Let it return when its work is done. Highlander calls it on a thread of its own.");
+                        + " could not stop that work when the key is lost, and would start a second copy while the first still runs.",
+                "Make the method return only when its work is done. Highlander calls it on a thread of its own.");
     }
 
     static SetupException suspends(String origin) {
@@ -142,7 +141,7 @@ final class SingletonProblems {
         return problem(
                 origin
                         + " is a @ClusterSingleton, or has one, in a parent or child context without Highlander. There, Spring runs"
-                        + " its @Scheduled methods on every instance, and nothing starts the others.",
+                        + " its @Scheduled methods on every instance, and nothing starts its other singletons.",
                 "Add @EnableAutoConfiguration to that context, or move the bean to a context that has it.");
     }
 

@@ -228,7 +228,7 @@ public final class SingletonsLifecycle
         if (grace != Long.MAX_VALUE && Duration.ofNanos(grace).compareTo(patience) > 0) {
             LOG.log(
                     Level.WARNING,
-                    "{0} may take {1} s to stop, and Spring closes what it uses after {2} s: raise"
+                    "{0} may take {1} s to stop, and Spring closes the beans that it uses after {2} s: raise"
                             + " spring.lifecycle.timeout-per-shutdown-phase, or let it stop sooner.",
                     singleton.origin(),
                     grace / 1_000_000_000,

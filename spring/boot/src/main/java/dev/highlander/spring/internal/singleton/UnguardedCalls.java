@@ -229,7 +229,7 @@ final class UnguardedCalls {
         return inferred || names(destroy, method)
                 ? Optional.of(new Call(
                         "it is the destroy method of its bean",
-                        "Give the method another name, or the bean another destroy method."))
+                        "Give the method another name, or give the bean another destroy method."))
                 : Optional.empty();
     }
 
