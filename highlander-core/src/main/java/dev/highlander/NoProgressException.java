@@ -8,7 +8,8 @@ public final class NoProgressException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     NoProgressException(long silence) {
-        super("The task reported no progress for " + DurationText.of(Duration.ofNanos(silence))
-                + ". Fix what it waits for, call Term.progress() more often, or allow more time between progress reports.");
+        super(
+                "The task reported no progress for " + DurationText.of(Duration.ofNanos(silence))
+                        + ". Fix what it waits for, call Term.progress() more often, or allow more time between progress reports.");
     }
 }

@@ -71,7 +71,8 @@ final class AgentCommand extends PlaceCommand {
     @Option(
             names = "--check",
             order = 1,
-            description = "Run nothing. Print the errors of the file on this machine, or the next runs of its jobs. For -, check only the text on standard input.")
+            description =
+                    "Run nothing. Print the errors of the file on this machine, or the next runs of its jobs. For -, check only the text on standard input.")
     private boolean checks;
 
     @Option(

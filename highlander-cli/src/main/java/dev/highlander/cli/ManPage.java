@@ -114,7 +114,9 @@ final class ManPage {
                 "Each option is also a variable, and a line of the file of --config: --lease 30s is"
                         + " HIGHLANDER_LEASE=30s, and lease=30s. The command line overrides variables, which override"
                         + " the file.");
-        item("DATABASE_URL", "The URL of the Postgres database that holds the locks. It is used unless an option such as --locks names another lock service.");
+        item(
+                "DATABASE_URL",
+                "The URL of the Postgres database that holds the locks. It is used unless an option such as --locks names another lock service.");
         item("PGHOST, PGPORT, PGSSLMODE, ...", "Defaults for the parts that a postgres:// URL omits, as in psql.");
         item(
                 "PGPASSWORD, PGPASSFILE",

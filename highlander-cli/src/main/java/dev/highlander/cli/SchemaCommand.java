@@ -98,10 +98,9 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
             names = "--database",
             paramLabel = "NAME",
             order = 5,
-            description =
-                    "Print the lock tables for this database: mysql, mariadb, postgres or h2, or the untested"
-                            + " sqlserver or oracle. With other, print standard SQL. With kubernetes, print the Role for Leases."
-                            + " With redis or valkey, print the ACL rule.")
+            description = "Print the lock tables for this database: mysql, mariadb, postgres or h2, or the untested"
+                    + " sqlserver or oracle. With other, print standard SQL. With kubernetes, print the Role for Leases."
+                    + " With redis or valkey, print the ACL rule.")
     private @Nullable String database;
 
     @Option(

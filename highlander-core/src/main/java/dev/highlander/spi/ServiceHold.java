@@ -88,7 +88,8 @@ public abstract class ServiceHold implements Hold {
     public final long token() {
         long known = token;
         if (known == UNKNOWN) {
-            throw new IllegalStateException("The token of " + key + " is not known yet, because this node is not yet allowed to start the work.");
+            throw new IllegalStateException("The token of " + key
+                    + " is not known yet, because this node is not yet allowed to start the work.");
         }
         return known;
     }

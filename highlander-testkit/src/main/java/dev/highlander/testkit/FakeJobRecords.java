@@ -32,7 +32,8 @@ final class FakeJobRecords implements JobRecords {
     @Override
     public Optional<Problem> absence() {
         if (isOn && isCutOff.getAsBoolean()) {
-            throw new LocksUnavailableException("These locks are cut off to simulate an outage. Call FakeLocks.reconnect().", null);
+            throw new LocksUnavailableException(
+                    "These locks are cut off to simulate an outage. Call FakeLocks.reconnect().", null);
         }
         return isOn ? Optional.empty() : Optional.of(OFF);
     }

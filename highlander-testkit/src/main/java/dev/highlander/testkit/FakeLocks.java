@@ -532,7 +532,8 @@ public final class FakeLocks implements Locks {
         public long token() {
             synchronized (FakeLocks.this) {
                 if (!startable) {
-                    throw new IllegalStateException("The key " + claim.key + " is held, but is not startable yet: its singleton may not start, so it has no token.");
+                    throw new IllegalStateException("The key " + claim.key
+                            + " is held, but is not startable yet: its singleton may not start, so it has no token.");
                 }
                 return number;
             }

@@ -179,7 +179,8 @@ public final class Host {
     private static void checkTexts(JobDefinition job, Account user) throws UnfitException {
         if (user.home().indexOf('\ufffd') >= 0) {
             throw new UnfitException(
-                    "its home is not in UTF-8", "The home directory of the job's user has a name that is not UTF-8. Rename that directory.");
+                    "its home is not in UTF-8",
+                    "The home directory of the job's user has a name that is not UTF-8. Rename that directory.");
         }
         List<String> texts = new ArrayList<>(job.words());
         texts.addAll(job.child().meaning());

@@ -198,7 +198,9 @@ final class OutputWriter {
             }
         }
         throw new LocksUnavailableException(
-                "Another process keeps overwriting the stored output of " + key + ". Check what else writes to the lock service.", null);
+                "Another process keeps overwriting the stored output of " + key
+                        + ". Check what else writes to the lock service.",
+                null);
     }
 
     private static long tokenOf(String version) {

@@ -171,7 +171,9 @@ final class ScheduledCommand implements JobTask, Notice.Listener {
             throw new CutShortException(
                     agentEnds
                             ? "its agent was stopped"
-                            : isHurried ? "its node was drained with --now" : "its guard process was killed, or has killed the run");
+                            : isHurried
+                                    ? "its node was drained with --now"
+                                    : "its guard process was killed, or has killed the run");
         } else {
             narrator.say("ERROR", "the run has failed with status " + status + after, Map.of());
             throw new CommandFailedException(launch.program(), status);

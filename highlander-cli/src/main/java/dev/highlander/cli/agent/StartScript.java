@@ -94,7 +94,8 @@ final class StartScript implements Surroundings.Handover {
         try (OutputStream input = shell.getOutputStream()) {
             input.write(script);
         } catch (IOException e) { // the exit status reports the failure
-            System.getLogger("dev.highlander.cli").log(Level.DEBUG, "A job ended before it had read its environment variables.", e);
+            System.getLogger("dev.highlander.cli")
+                    .log(Level.DEBUG, "A job ended before it had read its environment variables.", e);
         }
     }
 }

@@ -23,7 +23,8 @@ public final class AgentGuards {
             order = 36,
             converter = GuardOptions.OfGuard.class,
             completionCandidates = GuardOptions.OfGuard.class,
-            description = "How the guard finds the processes of a job, as for run: cgroup or portable. The agent can't use namespace. Default: auto, which is cgroup if available, and otherwise portable.")
+            description =
+                    "How the guard finds the processes of a job, as for run: cgroup or portable. The agent can't use namespace. Default: auto, which is cgroup if available, and otherwise portable.")
     private GuardChoice choice = GuardChoice.AUTO;
 
     /** The configuration file of a machine may have this option for {@code highlander run}. */

@@ -147,7 +147,10 @@ record ControlGroup(Path home, Path directory) implements Enclosure {
         } catch (NoSuchFileException e) {
             LOG.log(Level.DEBUG, "The control group no longer exists.", e);
         } catch (IOException e) {
-            LOG.log(Level.WARNING, "The control group " + directory + " can't be killed, so its processes may still run.", e);
+            LOG.log(
+                    Level.WARNING,
+                    "The control group " + directory + " can't be killed, so its processes may still run.",
+                    e);
         }
     }
 

@@ -195,6 +195,7 @@ final class PidNamespaces implements Enclosures {
 
     @Override
     public String toString() {
-        return "namespace: a process id namespace of their own" + (root ? "" : ", and a user namespace, because highlander does not run as root");
+        return "namespace: a process id namespace of their own"
+                + (root ? "" : ", and a user namespace, because highlander does not run as root");
     }
 }

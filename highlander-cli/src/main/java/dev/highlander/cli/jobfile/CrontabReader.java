@@ -426,10 +426,11 @@ final class CrontabReader {
         });
         StringBuilder remark = new StringBuilder("highlander run is removed, and its key is kept.");
         dropped.forEach((why, names) -> remark.append(why + String.join(", ", names) + "."));
-        said.add(remark
-                + (wrapper.isWhole()
-                        ? ""
-                        : " The part of the line before highlander run now also runs on only one node, so check that part."));
+        said.add(
+                remark
+                        + (wrapper.isWhole()
+                                ? ""
+                                : " The part of the line before highlander run now also runs on only one node, so check that part."));
     }
 
     private static boolean isUser(String name) {

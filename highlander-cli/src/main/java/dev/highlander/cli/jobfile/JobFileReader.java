@@ -91,7 +91,8 @@ final class JobFileReader {
         int count = entries.pairs().size();
         if (jobs.size() + count > MOST_JOBS) {
             throw new Refusal(
-                    line, "The file has " + (jobs.size() + count) + " jobs. One agent can run at most " + MOST_JOBS + ".");
+                    line,
+                    "The file has " + (jobs.size() + count) + " jobs. One agent can run at most " + MOST_JOBS + ".");
         }
         size += entries.size() + (shared == null ? 0 : shared.value().size() * count);
         YamlTree.checkSize(size, line);

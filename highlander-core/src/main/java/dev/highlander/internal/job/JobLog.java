@@ -56,7 +56,11 @@ public final class JobLog {
         } else if (run.attempt() > 1) {
             log(Level.INFO, job, "retries the run that was due at " + run.tick() + " (attempt " + run.attempt() + ").");
         } else if (run.tick().isBefore(termBegan)) {
-            log(Level.INFO, job, "runs late for its tick of " + run.tick() + ", because that time has passed and no node has started the run yet.");
+            log(
+                    Level.INFO,
+                    job,
+                    "runs late for its tick of " + run.tick()
+                            + ", because that time has passed and no node has started the run yet.");
         } else {
             log(Level.DEBUG, job, "runs for its tick of " + run.tick() + ".");
         }
@@ -134,7 +138,11 @@ public final class JobLog {
     }
 
     static void renews(String job) {
-        log(Level.INFO, job, "can save its state in the lock service now, so this node releases its key and takes it again.", null);
+        log(
+                Level.INFO,
+                job,
+                "can save its state in the lock service now, so this node releases its key and takes it again.",
+                null);
     }
 
     static void endedByInterrupt(String job, Throwable failure) {
@@ -195,7 +203,9 @@ public final class JobLog {
         if (failure == null) {
             LOG.log(Level.INFO, "The records of jobs can be used again.");
         } else {
-            warn("The records of jobs can't be used, so scheduled runs have to wait: no tick begins without its record. " + failure);
+            warn(
+                    "The records of jobs can't be used, so scheduled runs have to wait: no tick begins without its record. "
+                            + failure);
         }
     }
 

@@ -181,7 +181,8 @@ public final class RunTerm implements Term, Reserver.Source {
         term.ensureHeld(atLeast);
         if (isOver()) {
             throw ((InterruptibleTerm) term)
-                    .notHeld("This run of " + job + " was stopped, and its time to clean up is over. The job's code must return now.");
+                    .notHeld("This run of " + job
+                            + " was stopped, and its time to clean up is over. The job's code must return now.");
         }
     }
 

@@ -29,8 +29,8 @@ public record ListenAddress(InetAddress address, int port) {
                     + " machine.");
         }
         if (address.isMulticastAddress()) {
-            throw new IllegalArgumentException(
-                    address.getHostAddress() + " is a multicast address. Give an address that belongs only to this machine.");
+            throw new IllegalArgumentException(address.getHostAddress()
+                    + " is a multicast address. Give an address that belongs only to this machine.");
         }
         if (address.isLinkLocalAddress()) {
             throw new IllegalArgumentException(address.getHostAddress()

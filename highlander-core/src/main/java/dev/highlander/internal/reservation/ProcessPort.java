@@ -85,7 +85,10 @@ class ProcessPort {
             int port = Integer.parseInt(other.substring(0, other.indexOf('.')));
             return port > 0 && other.equals(port + "." + place()) && canBind(port);
         } catch (IOException | RuntimeException e) {
-            LOG.log(System.Logger.Level.DEBUG, "The process fingerprint " + other + " could not be checked, so it is unknown whether that process has ended: " + e);
+            LOG.log(
+                    System.Logger.Level.DEBUG,
+                    "The process fingerprint " + other
+                            + " could not be checked, so it is unknown whether that process has ended: " + e);
             return false;
         }
     }

@@ -87,7 +87,8 @@ final class LabelKeeper {
                 report(new Problem(
                         "LABEL_NOT_REMOVED",
                         "The label " + label + " was not removed from this pod within "
-                                + DurationText.of(Duration.ofNanos(nanos)) + ", but the key is released anyway. This pod may still carry the label.",
+                                + DurationText.of(Duration.ofNanos(nanos))
+                                + ", but the key is released anyway. This pod may still carry the label.",
                         "Check the API server of Kubernetes; the next holder removes the label too."));
             }
             stopWaiting();

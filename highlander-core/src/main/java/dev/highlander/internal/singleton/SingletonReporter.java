@@ -204,7 +204,9 @@ final class SingletonReporter {
     }
 
     void broken(SingletonMachine.Action action, Throwable cause) {
-        error("could not carry out " + action + ". Highlander skips this step and continues; please report this.", cause);
+        error(
+                "could not carry out " + action + ". Highlander skips this step and continues; please report this.",
+                cause);
     }
 
     void locksClosed(IllegalStateException why) {

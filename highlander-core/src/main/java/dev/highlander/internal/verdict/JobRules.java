@@ -184,9 +184,11 @@ final class JobRules {
                     case UNKNOWN ->
                         isNew()
                                 ? NOTE.of(
-                                        "A scheduled run" + of + " was due before the job's first start, and may not have run.",
+                                        "A scheduled run" + of
+                                                + " was due before the job's first start, and may not have run.",
                                         ifNeeded)
-                                : WARNING.of("It is unknown whether the last scheduled run" + of + " took place.", ifNeeded);
+                                : WARNING.of(
+                                        "It is unknown whether the last scheduled run" + of + " took place.", ifNeeded);
                 });
     }
 }

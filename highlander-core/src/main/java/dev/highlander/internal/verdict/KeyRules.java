@@ -327,7 +327,9 @@ final class KeyRules {
             add(
                     isLast ? WARNING : NOTE,
                     Sentences.list(dead) + (dead.size() == 1 ? " is" : " are") + " unreachable, "
-                            + (isLast ? "so no standby is left." : "so fewer nodes can take over, but another standby is left."),
+                            + (isLast
+                                    ? "so no standby is left."
+                                    : "so fewer nodes can take over, but another standby is left."),
                     "Restart " + Sentences.list(dead) + ". If a node is gone for good, use "
                             + Sentences.command("forget --node " + Sentences.word(dead.get(0)))
                             + Sentences.likewise(dead));
@@ -336,7 +338,10 @@ final class KeyRules {
                 .filter(term -> term.lost() && !isOver(term.ended().orElse(Instant.EPOCH), LATELY))
                 .count();
         if (losses > MOST_LOSSES && !facts.isPaused()) { // such a key is running in most readings
-            add(WARNING, "Nodes keep losing the key.", "These nodes crash, hang or lose their connections. Read their logs.");
+            add(
+                    WARNING,
+                    "Nodes keep losing the key.",
+                    "These nodes crash, hang or lose their connections. Read their logs.");
         }
     }
 

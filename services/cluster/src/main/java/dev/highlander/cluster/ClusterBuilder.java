@@ -466,7 +466,8 @@ public final class ClusterBuilder {
                 throw new SettingsException(
                         setting -> "This node listens at " + own + " for other machines, but has no way"
                                 + " to find them. Such nodes never form a cluster, so each would run its own copy. Give "
-                                + setting.peers() + ", " + setting.lookUps() + ". The first node may list its own address as a peer.");
+                                + setting.peers() + ", " + setting.lookUps()
+                                + ". The first node may list its own address as a peer.");
             }
             searchedPorts(own).forEach(port -> others.add(port.resolve("port")));
         }

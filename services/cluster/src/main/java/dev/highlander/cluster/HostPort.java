@@ -71,7 +71,8 @@ record HostPort(String host, int port) {
         } catch (UnknownHostException e) {
             throw new SettingsException(
                     setting -> "The " + what + " \"" + this
-                            + "\" has a host name that can't be looked up. Correct it, or give an IP address. If the name is unknown until its node runs, use " + setting.dns()
+                            + "\" has a host name that can't be looked up. Correct it, or give an IP address. If the name is unknown until its node runs, use "
+                            + setting.dns()
                             + ".",
                     e);
         }

@@ -153,7 +153,8 @@ final class Problems {
     static Problem resolverFailed(ClusterKey key, String how) {
         return new Problem(
                 "RESOLVER_FAILED",
-                "The conflict resolver chose no winner for the key " + key + ": " + how + ". The node that has held the key longest wins.",
+                "The conflict resolver chose no winner for the key " + key + ": " + how
+                        + ". The node that has held the key longest wins.",
                 "Correct the resolver. It has to return one of the terms that it is given.");
     }
 }

@@ -113,7 +113,8 @@ public record JobRecord(
         try {
             var unused = Key.of(name);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("The job's name is not valid, because it must also be a valid key. " + e.getMessage(), e);
+            throw new IllegalArgumentException(
+                    "The job's name is not valid, because it must also be a valid key. " + e.getMessage(), e);
         }
     }
 

@@ -191,7 +191,8 @@ public final class RunRequest {
                         String earlier = records.read(List.of(id)).getOrDefault(id, "");
                         return records.replace(id, earlier, order.recordText())
                                 ? Optional.empty()
-                                : Optional.of("Another request for this job came at the same time. Repeat your request.");
+                                : Optional.of(
+                                        "Another request for this job came at the same time. Repeat your request.");
                     }));
         } catch (LocksUnavailableException e) {
             return Optional.of(String.valueOf(e.getMessage()));

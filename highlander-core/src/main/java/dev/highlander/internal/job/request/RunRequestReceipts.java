@@ -40,7 +40,8 @@ final class RunRequestReceipts {
                         + " has already ended, or none has begun."
                         + " To end background work or to prevent further runs, pause the key.";
             case NOT_HERE ->
-                node + " is giving up the key, so " + job + " was not " + done + ". Repeat the request when another node has taken over.";
+                node + " is giving up the key, so " + job + " was not " + done
+                        + ". Repeat the request when another node has taken over.";
             case EXPIRED ->
                 "The request reached " + node + " too late, so " + job + " was not " + done + ". Repeat the request.";
             case NEEDS_RECORD -> refuses + "this program could not store the request. " + detail;

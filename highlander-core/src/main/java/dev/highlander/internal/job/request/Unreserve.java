@@ -131,7 +131,8 @@ public final class Unreserve {
         Reservation present = Reservation.stored(record.key(), text);
         return present.isFree() || present.token() != record.token()
                 ? "that reservation of " + record.key() + " has ended meanwhile."
-                : record.node() + " still renews the reservation of " + record.key() + ", so the job is still running there.";
+                : record.node() + " still renews the reservation of " + record.key()
+                        + ", so the job is still running there.";
     }
 
     private static Receipt free(List<Reservation> group, Map<String, String> watched, KeyShelf shelf) {

@@ -254,7 +254,8 @@ public class JobMachine {
             Found first = Objects.requireNonNull(found);
             adopt(new Found(true, stored, first.former(), first.restored()), now);
         } else {
-            actions.add(new JobAction.Warn("had its saved state changed by somebody else. This node saves its own version again."));
+            actions.add(new JobAction.Warn(
+                    "had its saved state changed by somebody else. This node saves its own version again."));
             dirty = true;
             stored.filter(other -> other.term() != term.token()).ifPresent(other -> {
                 leaveToOthers(Math.min(other.due() - 1, now));
@@ -485,7 +486,9 @@ public class JobMachine {
         } else if (before.retryAt() <= now) {
             RunRecord last = before.lastRunOfATick().orElse(null);
             if (last == null) {
-                actions.add(new JobAction.Warn("is not retried, because its saved state is full (at its size limit) and no longer includes the failed run."));
+                actions.add(
+                        new JobAction.Warn(
+                                "is not retried, because its saved state is full (at its size limit) and no longer includes the failed run."));
                 change(before.withRetryAt(NEVER));
             } else {
                 RunRecord retry = term.begun(last.tick().toEpochMilli(), last.attempt() + 1, false, now, "");

@@ -243,7 +243,10 @@ final class TermConnection {
         try {
             connection.close();
         } catch (SQLException | RuntimeException e) {
-            LOG.log(Level.DEBUG, "Closing a connection to the database failed, after this node had lost the key or stopped the work.", e);
+            LOG.log(
+                    Level.DEBUG,
+                    "Closing a connection to the database failed, after this node had lost the key or stopped the work.",
+                    e);
         }
     }
 
@@ -421,7 +424,9 @@ final class TermConnection {
                         isCutByOutage
                                 ? "The database is back, but a call under the key " + term.key()
                                         + " still has no answer: aborting its connection, because that server may be gone."
-                                : (term.isKilled() ? "The time for the work under the key " : "This node's ownership of the key ")
+                                : (term.isKilled()
+                                                ? "The time for the work under the key "
+                                                : "This node's ownership of the key ")
                                         + term.key()
                                         + " is over: aborting a database connection that its task still uses.");
                 if (closing) { // only the pool knows whether the driver's connection is still the child's

@@ -72,8 +72,8 @@ public final class LabelProvider implements PodLabel.Provider {
                     ServiceUrl.of(LockSettings.of(url.isEmpty() ? urls.example() : url), urls), environment, account);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
-                    "The pod label needs access to the API server, through the pod's service account or the URL in " + API + ". "
-                            + e.getMessage(),
+                    "The pod label needs access to the API server, through the pod's service account or the URL in "
+                            + API + ". " + e.getMessage(),
                     e);
         }
     }

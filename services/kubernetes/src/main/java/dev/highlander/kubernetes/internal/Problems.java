@@ -87,7 +87,10 @@ final class Problems {
     }
 
     static StoreException unreadable(IllegalArgumentException why) {
-        return refusal("CREDENTIALS", String.valueOf(why.getMessage()), "Highlander reads the file again automatically, so no restart is needed.");
+        return refusal(
+                "CREDENTIALS",
+                String.valueOf(why.getMessage()),
+                "Highlander reads the file again automatically, so no restart is needed.");
     }
 
     static Problem silentWatch(Access access) {

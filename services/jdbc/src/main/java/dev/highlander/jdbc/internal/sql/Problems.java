@@ -92,7 +92,8 @@ public final class Problems {
                 new Problem(
                         "STATEMENT_REFUSED",
                         database + " refuses a statement" + said,
-                        "Grant this user " + GRANTS + ". If a table is missing, create it as " + PRINTER + " prints it.");
+                        "Grant this user " + GRANTS + ". If a table is missing, create it as " + PRINTER
+                                + " prints it.");
             case UNREACHABLE ->
                 new Problem("UNREACHABLE", database + " is unreachable" + said, "Start it, or correct the URL.");
             case UNDONE, DUPLICATE, OTHER ->
@@ -169,7 +170,8 @@ public final class Problems {
     static Problem hintsUnreadable(String table) {
         return new Problem(
                 "TABLES_UNREADABLE",
-                "This node can't read the table " + table + ", so it may miss the addresses of other nodes, or requests to move a key, drain a node or pause a key.",
+                "This node can't read the table " + table
+                        + ", so it may miss the addresses of other nodes, or requests to move a key, drain a node or pause a key.",
                 "Grant this user " + GRANTS + ". If a table is missing, create it as " + PRINTER + " prints it.");
     }
 

@@ -62,7 +62,8 @@ final class TickTable {
         if (rows.isPresent() && rows.get().isEmpty()) {
             throw new RefusedException(new Problem(
                     "TERM_OVER",
-                    "Term " + token + " of " + key + " is over: " + found + " has a row with a higher token, so another node seems to have taken the key over.",
+                    "Term " + token + " of " + key + " is over: " + found
+                            + " has a row with a higher token, so another node seems to have taken the key over.",
                     "If no other node has held the key since this node took it, delete that row."));
         }
         return rows.map(one -> one.get(0));

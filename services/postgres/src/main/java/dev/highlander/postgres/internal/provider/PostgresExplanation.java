@@ -84,7 +84,8 @@ final class PostgresExplanation extends Explanation {
                         "as soon as the old copy has ended"
                                 + (ledger
                                         ? ""
-                                        : ", or " + settled + " after the next node connects, if it was not connected during the shutdown")),
+                                        : ", or " + settled
+                                                + " after the next node connects, if it was not connected during the shutdown")),
                 crash((stop().listens() ? "at once if the next node has --listen too, and otherwise " : "") + settled),
                 new Case(
                         "hang",
@@ -116,7 +117,8 @@ final class PostgresExplanation extends Explanation {
                         "outage",
                         "The database is unreachable for all nodes, but does not restart",
                         inOutage(onLoss),
-                        takeover(Mishap.OUTAGE) + " after the network is back, because the old node's session may have to time out first",
+                        takeover(Mishap.OUTAGE)
+                                + " after the network is back, because the old node's session may have to time out first",
                         Mishap.OUTAGE));
     }
 

@@ -83,7 +83,8 @@ public final class LedgerProblems {
         return new Problem(
                 "LEDGER_ELSEWHERE",
                 "The ledger of this namespace is in the schema " + schema + ", not in " + wanted.schema() + ".",
-                "Name the schema " + schema + ", or leave the setting out. To move the ledger, stop all nodes of the namespace first.");
+                "Name the schema " + schema
+                        + ", or leave the setting out. To move the ledger, stop all nodes of the namespace first.");
     }
 
     static Problem noTable(LedgerTable table) {
@@ -125,7 +126,8 @@ public final class LedgerProblems {
     static Problem replaced(LedgerTable table) {
         return new Problem(
                 "LEDGER_REPLACED",
-                "The ledger " + table + " was dropped or restored from a dump, so it no longer shows which nodes held the keys last.",
+                "The ledger " + table
+                        + " was dropped or restored from a dump, so it no longer shows which nodes held the keys last.",
                 "Nothing to do after a restore: this node connects again, and each key starts after a wait of 1.25 leases.");
     }
 

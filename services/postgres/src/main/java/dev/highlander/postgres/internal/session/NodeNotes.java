@@ -20,8 +20,10 @@ final class NodeNotes {
     private static final long LOCK_MILLIS = 250;
 
     private static final String UNREADABLE = "NOTES_UNREADABLE";
-    private static final String TAKES_NOTHING = "This node takes no key until it has read that table, which holds the pauses of keys and the drains of nodes.";
-    private static final String MAY_MISS = "This node may miss pauses and drains, so it may start work that should stay stopped.";
+    private static final String TAKES_NOTHING =
+            "This node takes no key until it has read that table, which holds the pauses of keys and the drains of nodes.";
+    private static final String MAY_MISS =
+            "This node may miss pauses and drains, so it may start work that should stay stopped.";
     private static final String STILL_EMPTY =
             "The table is still empty, but this node will not notice if a key is paused or a node is drained later.";
 

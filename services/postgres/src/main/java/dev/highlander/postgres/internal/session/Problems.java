@@ -130,7 +130,8 @@ public final class Problems {
     static Problem tablesUnreadable(SQLException e) {
         return new Problem(
                 "TABLES_UNREADABLE",
-                "This node can't see whether a node with JdbcLocks holds the same keys in the table highlander_key: " + message(e),
+                "This node can't see whether a node with JdbcLocks holds the same keys in the table highlander_key: "
+                        + message(e),
                 ONE_SERVICE);
     }
 

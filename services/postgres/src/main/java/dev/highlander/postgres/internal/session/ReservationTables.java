@@ -114,7 +114,8 @@ public final class ReservationTables {
         return new Problem(
                 denied.code(),
                 denied.what(),
-                "If another application uses that table, give this application a table of its own instead of a grant. " + denied.remedy());
+                "If another application uses that table, give this application a table of its own instead of a grant. "
+                        + denied.remedy());
     }
 
     /** The result comes from the tables that the {@link #mark} names afterwards. */

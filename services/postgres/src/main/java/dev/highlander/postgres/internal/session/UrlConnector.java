@@ -182,7 +182,8 @@ public final class UrlConnector implements Connector {
             throw ofKey.isPresent() ? new RefusedException(ofKey.get(), e) : explained(e);
         }
         if (connection == null) {
-            throw new RefusedException(Problems.noConnection("The Postgres driver does not accept the URL " + url + "."));
+            throw new RefusedException(
+                    Problems.noConnection("The Postgres driver does not accept the URL " + url + "."));
         }
         return connection;
     }

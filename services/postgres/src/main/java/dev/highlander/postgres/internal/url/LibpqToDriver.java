@@ -259,11 +259,12 @@ final class LibpqToDriver {
             if (!ofSystem && Files.exists(revoked)) {
                 // Only a warning: the user has not named this file for Highlander, and earlier versions run although
                 // the file exists.
-                warnings.add(new Problem(
-                        "REVOCATIONS",
-                        "The Java driver does not read " + revoked
-                                + ", so it accepts a server whose certificate is revoked there.",
-                        "If a server's certificate is revoked, replace the certificate authority that signed it, and name the new authority as sslrootcert."));
+                warnings.add(
+                        new Problem(
+                                "REVOCATIONS",
+                                "The Java driver does not read " + revoked
+                                        + ", so it accepts a server whose certificate is revoked there.",
+                                "If a server's certificate is revoked, replace the certificate authority that signed it, and name the new authority as sslrootcert."));
             }
         }
         if (settings.value("sslcertmode").equals("require")) {

@@ -36,8 +36,8 @@ public final class WaitAdvice {
     private static String forTest(Locks locks) {
         String first = locks.guarantee()
                 .lease()
-                .map(lease ->
-                        " The first start of each singleton waits " + DurationText.of(Duration.ofNanos(lease.settle())) + ".")
+                .map(lease -> " The first start of each singleton waits "
+                        + DurationText.of(Duration.ofNanos(lease.settle())) + ".")
                 .orElse("");
         return "The singletons of this test share their keys with all applications on the same lock service,"
                 + " also with contexts that Spring keeps from earlier tests." + first

@@ -164,7 +164,10 @@ final class ScheduledJob {
     @SuppressWarnings("ReferenceEquality")
     private void logUnlessHandled(Run run, Throwable error) {
         if (error != handled) {
-            LOG.log(Level.ERROR, method + " failed in its scheduler, for the run scheduled at " + run.tick() + ".", error);
+            LOG.log(
+                    Level.ERROR,
+                    method + " failed in its scheduler, for the run scheduled at " + run.tick() + ".",
+                    error);
         }
         handled = null;
     }

@@ -336,7 +336,8 @@ final class ChildFactory {
         if (Modifier.isFinal(invocable.getModifiers()) && AopUtils.isCglibProxy(bean)) {
             throw SingletonProblems.notThroughProxy(
                     origin,
-                    new IllegalStateException("It is final, so it would run on Spring's proxy instead of the bean, and the proxy has no fields."));
+                    new IllegalStateException(
+                            "It is final, so it would run on Spring's proxy instead of the bean, and the proxy has no fields."));
         }
         ReflectionUtils.makeAccessible(invocable);
         return invocable;
