@@ -55,12 +55,13 @@ final class ClusterLocksContractTest extends LocksContract {
                 .node(Node.named(node))
                 .join(cluster);
         // Without a quorum, nodes that start together on a busy machine may each form a cluster and grant the same key.
+        // Over TCP even a later node may miss the others at first, so it waits for all of them.
         Awaitility.await()
                 .atMost(patience())
                 .pollInSameThread()
                 .dontCatchUncaughtExceptions()
                 .pollInterval(Duration.ofMillis(10))
-                .until(() -> locks.members() > 0);
+                .until(() -> locks.members() >= Math.max(1, bound));
         return locks;
     }
 }
