@@ -42,7 +42,7 @@ final class GoneJobs {
                 JobLog.warn(
                         job.label(),
                         "is new, and its key still has the saved state of the job " + other.name()
-                                + ", which this node does not have. If the job was renamed, it may repeat or miss a run."
+                                + ", and this node has no job of that name. If the job was renamed, it may repeat or miss a run."
                                 + " Remove the old record with: highlander "
                                 + Request.forget(other.key(), other.name()));
             }

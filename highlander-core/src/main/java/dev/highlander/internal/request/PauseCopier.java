@@ -73,7 +73,7 @@ final class PauseCopier {
             Problem problem = new Problem(
                     "PAUSES_NOT_STORED",
                     "Pauses can't be read from or saved to the table of job records, so a restart of all nodes may undo a pause or a resume.",
-                    "This node takes keys anyway, and tries again. " + StoredRequests.describe(why));
+                    "This node takes keys anyway, and tries that table again. " + StoredRequests.describe(why));
             MoveHandler.LOG.log(Level.WARNING, problem.toString());
             records.warnOfPauses(List.of(problem));
         }

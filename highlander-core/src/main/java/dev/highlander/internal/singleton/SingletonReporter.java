@@ -171,7 +171,7 @@ final class SingletonReporter {
                 ? "This node keeps the key, so no other node runs it until the task or this process ends."
                 : halting
                         ? "The key is lost, so this JVM halts before another node may start it, unless the task ends first."
-                        : "The key is lost, so another node may start it meanwhile.";
+                        : "The key is lost, so another node may start a second copy.";
         String text = key + ": the task " + child + " ignored its kill. " + then + cause
                 + " Make the task end when it is interrupted, or close what it waits for in a Term.onStop hook.";
         events.execute(() -> TypedLog.log(log, Level.ERROR, new TypedLog.IgnoredKill(text), null));

@@ -41,7 +41,7 @@ public record KeyRecords(KeyShelf shelf, Map<String, String> texts) {
     public static KeyRecords require(JobRecords store, String what) {
         return read(store)
                 .orElseThrow(() -> new LocksUnavailableException(
-                        what + " is stored beside the records of jobs. "
+                        what + " needs the storage of job records, which is unavailable. "
                                 + KeyShelf.absenceForWriter(store)
                                         .map(Problem::toString)
                                         .orElse("This lock service can't store it."),

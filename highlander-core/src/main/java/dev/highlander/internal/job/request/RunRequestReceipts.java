@@ -75,7 +75,7 @@ final class RunRequestReceipts {
     Receipt silent(String job, String node, boolean isWithdrawn) {
         String message = node + " did not answer the request. "
                 + (isWithdrawn
-                        ? "The request is withdrawn, so " + job + " is not " + done + " for it."
+                        ? "The request is withdrawn, so " + job + " will not be " + done + "."
                         : job + " may have been " + done + ", or may be within half a minute. Check the history.");
         return new Receipt(
                 isWithdrawn ? Outcome.NOT_DONE : Outcome.LATE,

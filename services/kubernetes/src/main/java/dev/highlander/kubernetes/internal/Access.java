@@ -81,7 +81,7 @@ public record Access(String server, String namespace, Optional<Path> tokenFile, 
         }
         if (host == null) {
             throw new IllegalArgumentException(
-                    "The address of the API server is not of the form https://HOST:PORT. In a pod, write only kubernetes: as the URL. Elsewhere, write a URL such as "
+                    "The address of the API server is not of the form https://HOST:PORT. In a pod, use the URL \"kubernetes:\". Elsewhere, write a URL such as "
                             + OUTSIDE + ".");
         }
         boolean isLoopback = host.matches("localhost|127(\\.\\d+){3}|\\[::1]");

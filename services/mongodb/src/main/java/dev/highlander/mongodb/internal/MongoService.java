@@ -66,7 +66,7 @@ final class MongoService extends StoreService {
                         List.of(
                                 "Nobody may force a reconfiguration of the replica set, because that can lose confirmed writes.",
                                 "Nobody may restore " + MongoStore.COLLECTION + " from a backup while nodes run.",
-                                "All nodes of a key need the same lease. Their clocks must differ by less than a lease, or a fencing token may go down."));
+                                "All nodes that want a key need a lease of the same length. Their clocks must differ by less than that, or a new copy may get a lower token than the old one."));
                 all.addAll(super.assumptions());
                 return all;
             }

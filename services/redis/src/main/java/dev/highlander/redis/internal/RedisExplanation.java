@@ -42,7 +42,7 @@ final class RedisExplanation extends Explanation {
                         : "After a failover, the old primary must not answer at this URL.");
         all.add("Nobody may put an old copy of Highlander's keys into a running server, as RESTORE and SWAPDB can.");
         all.add(
-                "All nodes of a key need the same lease. Their clocks must differ by less than a lease, or a fencing token may go down.");
+                "All nodes that want a key need a lease of the same length. Their clocks must differ by less than that, or a new copy may get a lower token than the old one.");
         all.addAll(super.assumptions());
         return all;
     }

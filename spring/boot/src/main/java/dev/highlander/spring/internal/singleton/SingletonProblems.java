@@ -141,7 +141,7 @@ final class SingletonProblems {
     static SetupException inOtherContext(String origin) {
         return problem(
                 origin
-                        + " is a @ClusterSingleton, or has one, in a parent or child context without Highlander. There, Spring runs"
+                        + " uses @ClusterSingleton in a parent or child context without Highlander. There, Spring runs"
                         + " its @Scheduled methods on every instance, and nothing starts its other singletons.",
                 "Add @EnableAutoConfiguration to that context, or move the bean to a context that has it.");
     }
