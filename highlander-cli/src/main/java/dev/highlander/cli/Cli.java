@@ -316,6 +316,9 @@ final class Cli {
             return "";
         }
         String given = unmatched.getUnmatched().get(0).replaceFirst("=.*", "");
+        if (!unmatched.isUnknownOption() && e.getCommandLine().getCommandName().equals("explain")) {
+            return "Give explain only the options of run, without the command. ";
+        }
         if (!unmatched.isUnknownOption() && e.getCommandLine().getCommandName().equals("move")) {
             return "Did you mean --to " + PrintableText.of(given) + "? ";
         }

@@ -132,6 +132,12 @@ final class ExplainCommand extends PlaceCommand {
             refuse(explanation);
         }
         out.println(json ? explanation.json() : explanation.text(outage));
+        if (!GuardOptions.canGuard()) {
+            tell(
+                    "WARN",
+                    "This explanation holds only on Linux. This system has no guard, so a command goes on if highlander is killed or"
+                            + " frozen, and two copies can then run.");
+        }
         return ExitStatus.OK;
     }
 

@@ -126,6 +126,7 @@ class CliTest {
             where                                        | The key is missing. Give one, as in 'highlander where mail-relay'.
             step-down                                    | The key is missing. Give one, such as mail-relay.
             move k --local                               | The option --to is missing. Name the target node
+            explain --key k -- backup.sh                 | There is no place for backup.sh. Give explain only the options of run
             move k web-1                                 | There is no place for web-1. Did you mean --to web-1?
             drain                                        | The node is missing. Give its name, such as web-1.
             resume --local                               | The key is missing. Give one, such as mail-relay.

@@ -129,6 +129,9 @@ public final class LockServices {
         if (prefix.matches("(mysql|mariadb|sqlserver):")) {
             return start + "Write it as a JDBC URL, which begins with \"jdbc:" + prefix + "\".";
         }
+        if (prefix.length() == 2) {
+            return start + "For lock files in a folder of Windows, write a URL such as file:///C:/locks.";
+        }
         if (prefix.equals("r2dbc:")) {
             return "Locks do not work through R2DBC. Write a JDBC URL of the same database, and add its JDBC driver.";
         }

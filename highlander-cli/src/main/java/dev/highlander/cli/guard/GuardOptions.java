@@ -103,6 +103,11 @@ public final class GuardOptions implements Settings.Aware {
         return new GuardedCommand(task, onLoss, guards, narrator::say);
     }
 
+    /** Whether this system can have a guard at all. */
+    public static boolean canGuard() {
+        return MarkedProcesses.canBeFound();
+    }
+
     /** The way a command is stopped with these options, for {@code highlander explain}. */
     public ExplainReport.Stop explained(ChildOptions child, PlaceOptions where, Listen inUrl) {
         Listen option = listen(where);
