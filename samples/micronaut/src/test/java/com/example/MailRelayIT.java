@@ -91,7 +91,7 @@ class MailRelayIT {
     }
 
     private static void signal(String signal, ProcessHandle server) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of("kill", signal, Long.toString(server.pid())));
+        List<String> command = new ArrayList<>(List.of("env", "LC_ALL=C", "kill", signal, Long.toString(server.pid())));
         server.children().forEach(child -> command.add(Long.toString(child.pid())));
         new ProcessBuilder(command).start().waitFor();
     }

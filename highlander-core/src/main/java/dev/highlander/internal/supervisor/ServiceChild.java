@@ -94,7 +94,10 @@ public final class ServiceChild<S> implements Child {
                     if (!killed) {
                         ended.complete(exit.isFailure() ? exit : exit.because(t));
                     } else { // the stop was interrupted half-way, so the service may still run
-                        LOG.log(Level.ERROR, "The service " + id + " threw an exception when it was stopped by force.", t);
+                        LOG.log(
+                                Level.ERROR,
+                                "The service " + id + " threw an exception when it was stopped by force.",
+                                t);
                     }
                 }
             });

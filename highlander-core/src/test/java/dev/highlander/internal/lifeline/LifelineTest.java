@@ -293,7 +293,7 @@ class LifelineTest {
     }
 
     private static void signal(String name, long pid) throws Exception {
-        assertThat(new ProcessBuilder("kill", "-" + name, Long.toString(pid))
+        assertThat(new ProcessBuilder("env", "LC_ALL=C", "kill", "-" + name, Long.toString(pid))
                         .inheritIO()
                         .start()
                         .waitFor())

@@ -124,7 +124,7 @@ final class NodeProcess implements AutoCloseable {
     }
 
     void signal(String name) throws IOException, InterruptedException {
-        int status = new ProcessBuilder("kill", "-" + name, String.valueOf(pid()))
+        int status = new ProcessBuilder("env", "LC_ALL=C", "kill", "-" + name, String.valueOf(pid()))
                 .start()
                 .waitFor();
         if (status != 0) {

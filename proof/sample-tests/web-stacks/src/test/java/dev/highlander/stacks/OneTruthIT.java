@@ -271,7 +271,7 @@ class OneTruthIT {
 
     private void reload(String... jobs) throws Exception {
         write("web-1", jobs);
-        assertThat(new ProcessBuilder("kill", "-HUP", Long.toString(agent.pid()))
+        assertThat(new ProcessBuilder("env", "LC_ALL=C", "kill", "-HUP", Long.toString(agent.pid()))
                         .start()
                         .waitFor())
                 .isZero();

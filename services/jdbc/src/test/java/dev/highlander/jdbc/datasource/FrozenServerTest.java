@@ -296,7 +296,7 @@ class FrozenServerTest {
     }
 
     private static void signal(String name, Stream<ProcessHandle> processes) throws Exception {
-        List<String> words = new ArrayList<>(List.of("kill", "-" + name));
+        List<String> words = new ArrayList<>(List.of("env", "LC_ALL=C", "kill", "-" + name));
         processes.forEach(each -> words.add(Long.toString(each.pid())));
         new ProcessBuilder(words).start().waitFor(); // a process of the list may have ended
     }

@@ -106,7 +106,7 @@ class FrozenDatabaseTest {
     }
 
     private static void signal(String name, List<ProcessHandle> processes) throws IOException, InterruptedException {
-        List<String> words = new ArrayList<>(List.of("kill", "-" + name));
+        List<String> words = new ArrayList<>(List.of("env", "LC_ALL=C", "kill", "-" + name));
         processes.forEach(each -> words.add(Long.toString(each.pid())));
         assertThat(new ProcessBuilder(words).inheritIO().start().waitFor()).isZero();
     }
