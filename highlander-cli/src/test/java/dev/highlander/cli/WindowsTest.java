@@ -2,6 +2,7 @@ package dev.highlander.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.cli.input.ExitStatus;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
