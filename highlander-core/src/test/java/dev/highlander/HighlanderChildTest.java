@@ -58,6 +58,6 @@ class HighlanderChildTest {
     void without_a_highlander_there_is_no_term_and_that_is_said() {
         assertThatThrownBy(() -> spec.start().start())
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContainingAll("child child", "term");
+                .hasMessageContainingAll("spec child", "Term");
     }
 }

@@ -153,8 +153,8 @@ class MachineFactsIT {
 
     @Test
     void a_java_with_the_modules_of_the_manual_stops_its_jobs_in_order() throws Exception {
-        String modules =
-                Files.readString(Path.of("../docs/java.md")).replaceFirst("(?s).*--add-modules ([\\w.,]+).*", "$1");
+        String modules = Files.readString(Path.of("../docs/platforms.md"))
+                .replaceFirst("(?s).*--add-modules ([\\w.,]+).*", "$1");
 
         Ended log = agentWith(modules);
 

@@ -53,7 +53,7 @@ class CallsFromChildrenTest {
             user.start();
             assertThat(thrown.get(120, SECONDS))
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessageContaining("wait for itself");
+                    .hasMessageContaining("would deadlock");
             user.join(20_000);
             assertThat(app.whichChildren()).isEmpty();
         }
@@ -84,7 +84,7 @@ class CallsFromChildrenTest {
             user.start();
             assertThat(thrown.get(120, SECONDS))
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessageContaining("would wait for itself");
+                    .hasMessageContaining("would deadlock");
             user.join(20_000);
         }
     }
@@ -113,7 +113,7 @@ class CallsFromChildrenTest {
             user.start();
             assertThat(thrown.get(120, SECONDS))
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessageContaining("would wait for itself");
+                    .hasMessageContaining("would deadlock");
             user.join(20_000);
         }
     }
