@@ -147,7 +147,7 @@ class StopInAnOutageTest {
 
         export.runner().kill(StopReason.SHUTDOWN);
         assertThat(JobLines.in(Level.WARNING, () -> time.advance(ofMillis(900))))
-                .anyMatch(line -> line.contains("retried"));
+                .anyMatch(line -> line.contains("retry it"));
 
         assertThat(export.state()).isEqualTo(State.CLOSED);
     }
@@ -163,7 +163,7 @@ class StopInAnOutageTest {
         List<String> warnings = JobLines.in(Level.WARNING, () -> time.advance(ofSeconds(9)));
 
         assertThat(export.state()).isEqualTo(State.CLOSED);
-        assertThat(warnings).anyMatch(line -> line.contains("retried"));
+        assertThat(warnings).anyMatch(line -> line.contains("retry it"));
     }
 
     private OpenSingleton succeedInAnOutage() {
