@@ -51,8 +51,9 @@ class ExplainTest {
         return out.toString(StandardCharsets.UTF_8);
     }
 
+    /** Leaves out the warning of a system without a guard, which {@link WindowsTest} checks. */
     private String err() {
-        return err.toString(StandardCharsets.UTF_8);
+        return err.toString(StandardCharsets.UTF_8).replaceAll("highlander: .* has no guard.*\\R", "");
     }
 
     @ParameterizedTest
