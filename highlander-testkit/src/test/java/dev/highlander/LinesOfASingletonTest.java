@@ -4,12 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Loss;
+import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.Restart;
+import dev.highlander.testkit.FakeLocks;
 import dev.highlander.testkit.FakeLocks.FakeHold;
+import dev.highlander.time.Agenda;
+import dev.highlander.time.Time;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
@@ -181,5 +188,38 @@ class LinesOfASingletonTest {
                 .asString()
                 .startsWith("WARNING")
                 .contains("onStop");
+    }
+
+    @Test
+    void a_node_that_is_slow_to_notice_its_grant_does_not_stand_by_behind_itself() {
+        AtomicBoolean isSlow = new AtomicBoolean();
+        FakeLocks locks = FakeLocks.withoutLease(withSlowDecisions(stage.time, isSlow));
+        Highlander.with(locks).withoutShutdownHook().start(Stage.KEY, ChildSpec.service("child", () -> () -> {}));
+        stage.time.runUntilIdle();
+
+        isSlow.set(true);
+        locks.grant(Stage.KEY);
+        stage.time.advance(Duration.ofSeconds(10));
+
+        assertThat(lines.take()).containsExactly("INFO child: running here, with token 1");
+    }
+
+    /** Delays each event of the decisions thread by a second, as a cold JVM on a busy machine does. */
+    private static Time withSlowDecisions(Time time, AtomicBoolean isSlow) {
+        return proxy(Time.class, (unused, method, arguments) -> {
+            Object result = method.invoke(time, arguments);
+            if (!(result instanceof Agenda agenda && ((String) arguments[0]).startsWith("highlander "))) {
+                return result;
+            }
+            return proxy(
+                    Agenda.class,
+                    (any, call, work) -> call.getName().equals("execute") && isSlow.get()
+                            ? agenda.at(time.nanos() + 1_000_000_000L, (Runnable) work[0])
+                            : call.invoke(agenda, work));
+        });
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 }

@@ -18,6 +18,7 @@ import dev.highlander.testkit.FakeLocks;
 import dev.highlander.testkit.ManualTime;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.logging.Level;
 import org.junit.jupiter.api.AfterEach;
@@ -195,6 +196,41 @@ class StopInAnOutageTest {
         time.advance(ofMillis(500));
         loopEnds.countDown();
         time.runUntil(() -> !loop.state().hasChild());
+
+        assertThat(export.term().filter(Term::isHeld)).isPresent();
+    }
+
+    /** The test's thread stands for a worker of the service, which the service joins when it stops. */
+    @Test
+    void a_job_that_an_unknown_thread_has_closed_ends_before_a_service_that_waits_for_it_halts_the_jvm() {
+        OpenSingleton export = (OpenSingleton) node.start(job.shutdown(Shutdown.forEver()));
+        Singleton outer = node.start(ChildSpec.service(
+                "outer", () -> () -> export.closed().toCompletableFuture().join()));
+        cutOffDuringTheRun();
+        export.beginToClose();
+
+        while (outer.state() != State.STANDBY && halts.prepared.isEmpty()) {
+            time.advance(ofMillis(100));
+        }
+
+        assertThat(halts.prepared).isEmpty();
+    }
+
+    @Test
+    void a_closing_job_keeps_its_grace_when_a_tree_with_another_singleton_loses_its_key() {
+        OpenSingleton export = (OpenSingleton) node.start(job.shutdown(Shutdown.forEver()));
+        CountDownLatch loopEnds = new CountDownLatch(1);
+        ChildSpec loop = node.task("loop", term -> Stage.deaf(loopEnds));
+        Singleton tree = node.start(ChildSpec.tree("tree", Supervisor.oneForOne(node.wrap(loop))));
+        time.runUntil(() -> begun.getCount() == 0
+                && node.singletons().stream().filter(Singleton::isRunning).count() == 3);
+        CompletableFuture.runAsync(export::beginToClose).join();
+        time.runUntilIdle();
+
+        locks.lose(tree.key(), Loss.REVOKED);
+        time.advance(ofMillis(500));
+        loopEnds.countDown();
+        time.runUntil(() -> !tree.state().hasChild());
 
         assertThat(export.term().filter(Term::isHeld)).isPresent();
     }

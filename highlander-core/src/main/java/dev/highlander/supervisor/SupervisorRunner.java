@@ -167,7 +167,8 @@ final class SupervisorRunner implements Child {
 
     @Override
     public boolean owns(Thread thread) {
-        return decisions.isCurrent() || runs.values().stream().anyMatch(run -> run.owns(thread));
+        return (decisions.isCurrent() && thread == Thread.currentThread())
+                || runs.values().stream().anyMatch(run -> run.owns(thread));
     }
 
     @Override

@@ -11,7 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * an inner singleton first, whose reserved run would take its grace and then wait for the lock service.
  *
  * <p>Any code can nest singletons, on any thread, so only the calls of {@code close} show the nesting. A closing singleton hurries if
- * another one stops for a loss that it shares, and that one's child may have closed it. Otherwise it keeps its grace.
+ * another one stops for a loss that it shares, and that one's child may have closed it. Otherwise it keeps its grace, unless that child
+ * outlasts its own grace: it may be waiting for a thread of which we know nothing, and the JVM is about to halt.
  */
 final class NestedStops {
     private static final Set<SingletonRunner> LOSING = new HashSet<>();
@@ -22,12 +23,20 @@ final class NestedStops {
 
     private NestedStops() {}
 
+    /** The time that a closing singleton has to end its runs. */
+    enum Haste {
+        NONE,
+        SOON,
+        NOW
+    }
+
     /** Records which threads have closed a singleton, and in which order with the stops of all children. */
     static final class Clues {
         private static final AtomicLong ORDER = new AtomicLong();
 
         private final Map<Thread, Long> closers = new ConcurrentHashMap<>();
         private volatile long stoppedAt;
+        private volatile boolean isKilled;
 
         void closedBy(Thread thread) {
             closers.put(thread, ORDER.incrementAndGet());
@@ -35,6 +44,10 @@ final class NestedStops {
 
         void childStops() {
             stoppedAt = ORDER.incrementAndGet();
+        }
+
+        void childHasEnded() {
+            isKilled = false;
         }
     }
 
@@ -45,7 +58,7 @@ final class NestedStops {
     private static boolean mayHaveClosed(SingletonRunner outer, SingletonRunner inner) {
         return inner.nesting.closers.entrySet().stream()
                 .anyMatch(close -> outer.childOwns(close.getKey())
-                        || (close.getValue() > outer.nesting.stoppedAt
+                        || ((outer.nesting.isKilled || close.getValue() > outer.nesting.stoppedAt)
                                 && !outer.nesting.closers.containsKey(close.getKey())));
     }
 
@@ -69,23 +82,35 @@ final class NestedStops {
         }
     }
 
+    /** The grace of the child of {@code outer} is over. */
+    static synchronized void kills(SingletonRunner outer) {
+        outer.nesting.isKilled = true;
+        if (LOSING.contains(outer)) {
+            CLOSING.forEach(NestedStops::wake);
+        }
+    }
+
     private static void wake(SingletonRunner inner) {
         if (WOKEN.add(inner)) {
             inner.decisions().execute(inner::hurryIfAwaited);
         }
     }
 
-    /** Whether a singleton may be waiting for {@code inner}, and has no time for that. Call this on the thread of {@code inner}. */
-    static synchronized boolean isAwaited(SingletonRunner inner) {
+    /** Says how soon {@code inner} has to end for the singletons that may be waiting for it. Call this on the thread of {@code inner}. */
+    static synchronized Haste hasteOf(SingletonRunner inner) {
         WOKEN.remove(inner);
+        Haste haste = Haste.NONE;
         for (SingletonRunner outer : LOSING) {
             boolean sharesLoss = inner.locks() == outer.locks()
                     || (inner.hasLostLock()
                             && inner.locks().time() == outer.locks().time());
             if (outer != inner && sharesLoss && mayHaveClosed(outer, inner)) {
-                return true;
+                if (outer.nesting.isKilled) {
+                    return Haste.NOW;
+                }
+                haste = Haste.SOON;
             }
         }
-        return false;
+        return haste;
     }
 }

@@ -64,6 +64,7 @@ final class SingletonReporter {
     private final String node;
     private final NodeRuntime runtime;
     private final System.Logger log;
+    private final Agenda decisions;
     private final Agenda events;
     private final Listeners<Transition> listeners = new Listeners<>();
     private final CountDownLatch endReported = new CountDownLatch(1);
@@ -81,14 +82,15 @@ final class SingletonReporter {
     /** Why the latest run had no reservation, so that each further run does not log the same. Used on the thread of listeners. */
     private String unreserved = "";
 
-    SingletonReporter(Key key, String child, Locks locks, NodeRuntime runtime, Agenda events) {
+    SingletonReporter(Key key, String child, Locks locks, NodeRuntime runtime, NodeRuntime.Threads threads) {
         this.key = key;
         this.child = child;
         this.locks = locks;
         this.node = locks.node().name();
         this.runtime = runtime;
         this.log = runtime.log();
-        this.events = events;
+        this.decisions = threads.decisions();
+        this.events = threads.events();
     }
 
     boolean isCurrent() {
@@ -303,12 +305,13 @@ final class SingletonReporter {
             return;
         }
         long asked = changes;
+        // The answer takes the same way as a grant, so that it can't overtake this node's own grant.
         var unused = locks.holder(key)
-                .whenComplete((holder, unreachable) -> events.execute(() -> {
+                .whenComplete((holder, unreachable) -> decisions.execute(() -> events.execute(() -> {
                     if (changes == asked) {
                         heard(holder == null ? Optional.empty() : holder, again);
                     }
-                }));
+                })));
     }
 
     private void heard(Optional<Holder> holder, boolean again) {

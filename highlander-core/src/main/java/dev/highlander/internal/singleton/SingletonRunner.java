@@ -15,6 +15,7 @@ import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.reservation.ReservingClaimant;
 import dev.highlander.internal.reservation.RestartRunner;
 import dev.highlander.internal.reservation.Shortfall;
+import dev.highlander.internal.singleton.NestedStops.Haste;
 import dev.highlander.internal.singleton.SingletonMachine.Action;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
 import dev.highlander.lock.Claim;
@@ -120,7 +121,7 @@ public final class SingletonRunner implements Child {
         this.hiddenShelf = threads.hiddenShelf();
         this.group = settings.machine();
         this.wake = () -> handle(new Event.Tick());
-        this.reporter = new SingletonReporter(key, spec.id(), locks, runtime, threads.events());
+        this.reporter = new SingletonReporter(key, spec.id(), locks, runtime, threads);
         this.hints = new SingletonHints(this, settings, runtime, threads);
         this.restart = hasJavaJobs && reservations != null ? reservations.openJavaJobs(key) : null;
     }
@@ -162,12 +163,13 @@ public final class SingletonRunner implements Child {
 
     /** Ends a close without any wait for the lock service. A retired run keeps its grace, because nobody waits for it. */
     void hurryIfAwaited() {
-        if (!NestedStops.isAwaited(this)) {
+        Haste haste = NestedStops.hasteOf(this);
+        if (haste == Haste.NONE) {
             return;
         }
         if (shutsDown && !jobs().isEmpty()) {
             endTerm(); // this aborts the connections of the runs, as after a loss
-            handle(new Event.Hurry());
+            handle(new Event.Hurry(haste == Haste.NOW));
         }
         resume(postponed);
     }
@@ -285,7 +287,8 @@ public final class SingletonRunner implements Child {
 
     @Override
     public boolean owns(Thread thread) {
-        return decisions.isCurrent() || executor.isCurrent() || reporter.isCurrent() || childOwns(thread);
+        boolean isOnOurThread = decisions.isCurrent() || executor.isCurrent() || reporter.isCurrent();
+        return (isOnOurThread && thread == Thread.currentThread()) || childOwns(thread);
     }
 
     boolean childOwns(Thread thread) {
@@ -391,7 +394,9 @@ public final class SingletonRunner implements Child {
         }
         asideUntil = machine.asideUntil();
         for (Action action : actions) {
-            if (action instanceof Action.Release && postponed == null && (!closing || !NestedStops.isAwaited(this))) {
+            if (action instanceof Action.Release
+                    && postponed == null
+                    && (!closing || NestedStops.hasteOf(this) == Haste.NONE)) {
                 cleanUpBefore(action);
             }
             if (postponed != null) {
@@ -485,6 +490,7 @@ public final class SingletonRunner implements Child {
         } else if (action instanceof Action.KillChild kill) {
             hasOutrunItsGrace = !machine.isLost();
             withChild(present -> present.kill(kill.why()));
+            NestedStops.kills(this);
         } else if (action instanceof Action.Stuck stuck) {
             stuck(stuck.lost(), stuck.halting());
         } else if (action instanceof Action.Halt halting) {
@@ -642,6 +648,7 @@ public final class SingletonRunner implements Child {
         if (!changed.to().hasChild()) {
             endTerm();
             child = null;
+            nesting.childHasEnded();
             WITH_CHILD.remove(this);
         }
         if (changed.to() == State.STOPPING) {
@@ -665,7 +672,7 @@ public final class SingletonRunner implements Child {
         reporter.changed(changed, token, changed.to() == State.SETTLING ? settling() : standingAside());
     }
 
-    /** Comes before the state changes, so that no list has this singleton or its jobs once {@code close()} has returned. */
+    /** Takes this singleton and its jobs off all lists. Call this before the state changes, because {@code close()} returns then. */
     private void unlist() {
         isListed = false;
         OpenSingletons.forget(new OpenSingleton(this));
