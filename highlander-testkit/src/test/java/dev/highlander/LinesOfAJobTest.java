@@ -79,6 +79,15 @@ class LinesOfAJobTest {
         assertThat(linesOfAMinute(Level.WARNING)).singleElement().asString().contains(missed() - first + " missed");
         assertThat(linesOfAMinute(Level.WARNING)).isEmpty();
         assertThat(JobLines.in(Level.WARNING, miss)).singleElement().asString().contains("has missed");
+
+        long logged = missed();
+        miss.run();
+        long unlogged = missed() - logged;
+        assertThat(JobLines.in(Level.WARNING, this::stop))
+                .as("the summary at the end")
+                .singleElement()
+                .asString()
+                .contains(unlogged + " missed");
     }
 
     private long missed() {

@@ -776,6 +776,21 @@ class ReservedRunTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
+    @ResourceLock("the log of singletons")
+    void a_restart_that_can_not_free_the_key_says_why_once() {
+        crashDuringRun();
+        shelf.refused = ID;
+
+        String log = loggedIn(() -> {
+            startNeighbour();
+            time.advance(ofSeconds(40));
+        });
+
+        assertThat(log).containsOnlyOnce("There is no table.");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
     void a_restart_frees_the_key_even_as_a_standby_that_can_not_read_at_first() {
         crashDuringRun();
         shelf.isAway = true;

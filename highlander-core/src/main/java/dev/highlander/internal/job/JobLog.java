@@ -101,7 +101,11 @@ public final class JobLog {
                 warn(job, "has not finished " + ticks + " on " + entry.node() + ", because " + entry.detail() + ".");
             case SKIPPED -> warn(job, "skips " + ticks + ", because " + entry.detail() + ".");
             case MISSED -> warn(job, "has missed " + ticks + ", because " + entry.detail() + ".");
-            case UNKNOWN -> warn(job, "does not run " + ticks + ", because another node may already have done so.");
+            case UNKNOWN ->
+                warn(
+                        job,
+                        "does not run " + ticks + ", because another node may already have done so (" + entry.detail()
+                                + ").");
         }
     }
 

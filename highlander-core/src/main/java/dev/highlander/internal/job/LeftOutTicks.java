@@ -29,7 +29,7 @@ final class LeftOutTicks {
 
     /** Returns whether the next summary covers {@code entry}, so that it needs no line of its own. */
     boolean summarizes(RunRecord entry) {
-        if (entry.outcome() != Outcome.SKIPPED && entry.outcome() != Outcome.MISSED) {
+        if (entry.byHand() || (entry.outcome() != Outcome.SKIPPED && entry.outcome() != Outcome.MISSED)) {
             return false;
         }
         if (!isQuiet) {
@@ -53,11 +53,18 @@ final class LeftOutTicks {
     private void summarize() {
         isQuiet = false;
         if (latest != null) {
+            flush();
+            keepQuiet();
+        }
+    }
+
+    /** Logs the next summary now. Call this when the job closes, because the agenda's timers end with the last job. */
+    void flush() {
+        if (latest != null) {
             JobLog.leftOut(job, skipped, missed, latest);
             skipped = 0;
             missed = 0;
             latest = null;
-            keepQuiet();
         }
     }
 }

@@ -77,6 +77,7 @@ public final class NodeJobs {
     /** Forgets the jobs of a singleton that has ended. */
     public synchronized void close(List<OpenJob> ended) {
         for (OpenJob job : ended) {
+            job.closed();
             byId.computeIfPresent(job.id(), (id, jobs) -> jobs.remove(job) && jobs.isEmpty() ? null : jobs);
         }
         listOpen();

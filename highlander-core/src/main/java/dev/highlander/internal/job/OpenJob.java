@@ -513,6 +513,10 @@ public final class OpenJob {
         }
     }
 
+    void closed() {
+        storage.agenda().execute(leftOut::flush);
+    }
+
     void runBy(JobRunner next) {
         termLacksStore = false;
         isMissingInStore = false;

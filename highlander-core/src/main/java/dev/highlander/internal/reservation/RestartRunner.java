@@ -70,7 +70,12 @@ public final class RestartRunner {
         } else if (action instanceof ReservationAction.Probe probe) {
             node.write(() -> probe(probe.fingerprint()), why -> post(() -> machine.probed(false)));
         } else if (action instanceof ReservationAction.Write write) {
-            node.write(() -> replace(write), this::failed);
+            node.write(() -> replace(write), why -> {
+                failed(why);
+                node.warnOnce(
+                        "This node can't free the reservation of a run whose process has ended, and keeps trying.",
+                        why);
+            });
         } else if (action instanceof ReservationAction.ReportFreed freed) {
             node.log(
                     System.Logger.Level.INFO,
