@@ -21,7 +21,7 @@ final class LeadingTest {
         return ANY_FORM.matcher(script).matches();
     }
 
-    /** Empty unless the new script does all that the old one does. In {@code test && a || b}, for example, a false test runs b. */
+    /** Returns the script with an {@code if}, unless that changes what it does. In {@code test && a || b}, a false test runs b. */
     static Optional<String> rewritten(String script) {
         List<ShellWord> words = ShellWord.split(script);
         Matcher plain = PLAIN.matcher(shape(script, words));
@@ -36,7 +36,7 @@ final class LeadingTest {
                 : Optional.empty();
     }
 
-    /** Has one character for each word: T for a test, an operator for itself, and w for other words and all that is in brackets. */
+    /** Returns one character for each word: T for a test, an operator for itself, and w for other words and all that is in brackets. */
     private static String shape(String script, List<ShellWord> words) {
         StringBuilder shape = new StringBuilder();
         int depth = 0;
@@ -51,7 +51,7 @@ final class LeadingTest {
             } else if (depth > 0) {
                 shape.append('w');
             } else if (word.isWord()) {
-                shape.append(word.fileName().matches("test|\\[") ? 'T' : 'w');
+                shape.append(word.text().matches("((/usr)?/bin/)?(test|\\[)") ? 'T' : 'w');
             } else {
                 shape.append(typed);
             }

@@ -1,10 +1,12 @@
 package dev.highlander.cli.log;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Map;
@@ -17,7 +19,7 @@ import java.util.Optional;
 public final class MachineZone {
     private MachineZone() {}
 
-    /** Empty if the zone has no name that Java knows, as with the rule {@code TZ=CET-1CEST}. {@code root} is the file system's root. */
+    /** Returns the zone, or empty if Java knows no name for it, as with {@code TZ=CET-1CEST}. {@code root} is the file system's root. */
     public static Optional<ZoneId> find(Map<String, String> environment, Path root) {
         String name = environment.getOrDefault("TZ", "/etc/localtime").replaceFirst("^:", "");
         if (!name.startsWith("/")) {
@@ -28,9 +30,11 @@ public final class MachineZone {
             if (!Files.exists(file)) {
                 return Files.isDirectory(root.resolve("etc")) ? named("UTC") : Optional.empty();
             }
-            Optional<ZoneId> linked =
-                    named((Files.isSymbolicLink(file) ? Files.readSymbolicLink(file) : file).toString());
-            return linked.isPresent() ? linked : copied(Files.readAllBytes(file), root.resolve("usr/share/zoneinfo"));
+            byte[] rules = Files.readAllBytes(file);
+            Optional<ZoneId> linked = named(
+                            (Files.isSymbolicLink(file) ? Files.readSymbolicLink(file) : file).toString())
+                    .filter(zone -> mayHave(zone, rules));
+            return linked.isPresent() ? linked : copied(rules, root.resolve("usr/share/zoneinfo"));
         } catch (IOException | InvalidPathException e) {
             return Optional.empty();
         }
@@ -43,13 +47,24 @@ public final class MachineZone {
                 .map(ZoneId::of);
     }
 
+    /**
+     * A container's {@code /etc/localtime} often links to UTC, so mounting the host's file there replaces the rules of UTC. The last line of
+     * a zone's file has its present rule, such as {@code UTC0}.
+     */
+    private static boolean mayHave(ZoneId zone, byte[] rules) {
+        return !zone.normalized().equals(ZoneOffset.UTC)
+                || !new String(rules, StandardCharsets.ISO_8859_1).matches("(?s)TZif.*\n(?![A-Z]+0\n)[^\n]+\n");
+    }
+
     /** Several names may have the same file. Those with a region come first, so that Europe/London wins over GB. */
     private static Optional<ZoneId> copied(byte[] rules, Path zones) throws IOException {
         Comparator<String> order = Comparator.comparing(name -> !name.contains("/"));
         for (String name :
                 ZoneId.getAvailableZoneIds().stream().sorted().sorted(order).toList()) {
             Path file = zones.resolve(name);
-            if (file.toFile().length() == rules.length && Arrays.equals(Files.readAllBytes(file), rules)) {
+            if (file.toFile().length() == rules.length
+                    && Arrays.equals(Files.readAllBytes(file), rules)
+                    && mayHave(ZoneId.of(name), rules)) {
                 return named(name);
             }
         }

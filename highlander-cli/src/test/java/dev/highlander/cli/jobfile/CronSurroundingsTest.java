@@ -64,6 +64,21 @@ class CronSurroundingsTest {
         assertThat(zone(Map.of())).isEqualTo("Europe/London");
     }
 
+    /** {@code docker run -v /etc/localtime:/etc/localtime} puts the host's rules in the place of the link's target. */
+    @Test
+    void a_zone_that_is_mounted_over_utc_is_known_by_its_rules() throws IOException {
+        write("etc/timezone", "Etc/UTC");
+        Files.createSymbolicLink(root.resolve("etc/localtime"), write("usr/share/zoneinfo/Etc/UTC", "TZif2\nUTC0\n"));
+        assertThat(zone(Map.of())).isEqualTo("Etc/UTC");
+
+        String berlin = "TZif2\nCET-1CEST,M3.5.0,M10.5.0/3\n";
+        write("usr/share/zoneinfo/Etc/UTC", berlin);
+        assertThat(zone(Map.of())).isEqualTo("none");
+
+        write("usr/share/zoneinfo/Europe/Berlin", berlin);
+        assertThat(zone(Map.of())).isEqualTo("Europe/Berlin");
+    }
+
     @Test
     void the_locale_comes_from_the_files_and_never_from_the_shell() throws IOException {
         Map<String, String> shell = Map.of("LANG", "fr_FR.UTF-8", "LC_TIME", "nl_NL");

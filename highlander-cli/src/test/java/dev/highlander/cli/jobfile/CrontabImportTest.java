@@ -236,6 +236,8 @@ class CrontabImportTest {
                 "test -e a | b && c",
                 "cd /srv && test -e a && b",
                 "[[ -e a ]] && b",
+                "/srv/app/bin/test --all && deploy",
+                "./test -v && deploy",
                 "test `a && b` && c",
                 "test \"$(a \"b && c\")\" && d",
                 "test ${a:-b && c} && d",
