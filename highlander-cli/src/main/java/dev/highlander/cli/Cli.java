@@ -322,6 +322,9 @@ final class Cli {
         if (!unmatched.isUnknownOption() && e.getCommandLine().getCommandName().equals("move")) {
             return "Did you mean --to " + PrintableText.of(given) + "? ";
         }
+        if (given.equals("demo") && e.getCommandLine().getParent() == null) {
+            return "Start it with ./highlander demo in a checkout, on Windows in WSL. ";
+        }
         List<String> known = unmatched.isUnknownOption()
                 ? e.getCommandLine().getCommandSpec().optionsMap().keySet().stream()
                         .filter(name -> name.startsWith("--"))

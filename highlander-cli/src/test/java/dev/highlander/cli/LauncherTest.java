@@ -125,6 +125,18 @@ class LauncherTest {
         assertThat(checkout.resolve("target")).isEmptyDirectory();
     }
 
+    /** Git Bash has no symbolic links, so the launcher would wait for its lock for ever. */
+    @Test
+    void a_shell_on_windows_is_sent_to_wsl_before_any_build() throws Exception {
+        given.put("OS", "Windows_NT");
+
+        Ended ended = launch("demo");
+
+        assertThat(ended.status).isEqualTo(69);
+        assertThat(ended.err).contains("WSL");
+        assertThat(builds()).isEmpty();
+    }
+
     @Test
     void builds_once_and_then_only_when_a_source_is_newer() throws Exception {
         launch();

@@ -14,6 +14,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -37,7 +38,7 @@ public final class Program {
     public static final boolean ON_WINDOWS = File.separatorChar == '\\';
 
     /** Windows starts only these kinds of files. The others of its {@code PATHEXT} need an interpreter. */
-    private static final List<String> WINDOWS_EXTENSIONS = List.of(".com", ".exe", ".bat", ".cmd", "");
+    private static final List<String> WINDOWS_EXTENSIONS = List.of(".com", ".exe", ".bat", ".cmd");
 
     private Program() {}
 
@@ -62,7 +63,7 @@ public final class Program {
         for (String place : places(name, environment)) {
             Path file = path(place);
             if (Files.isRegularFile(file)) {
-                if (Files.isExecutable(file)) {
+                if (isExecutable(file)) {
                     checkInterpreter(name, firstLine(file, head));
                     return;
                 }
@@ -70,6 +71,12 @@ public final class Program {
             }
         }
         throw found ? notExecutable(name) : notFound(name);
+    }
+
+    private static boolean isExecutable(Path file) {
+        return Files.isExecutable(file)
+                && (!ON_WINDOWS
+                        || WINDOWS_EXTENSIONS.stream().anyMatch(file.toString().toLowerCase(Locale.ROOT)::endsWith));
     }
 
     /** Names a missing interpreter. The system would report the script itself as missing. */
@@ -109,7 +116,7 @@ public final class Program {
     public static Optional<Path> find(String tool, Map<String, String> environment) {
         return places(tool, environment).stream()
                 .map(Program::path)
-                .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
+                .filter(file -> Files.isRegularFile(file) && isExecutable(file))
                 .findFirst();
     }
 
@@ -174,9 +181,9 @@ public final class Program {
                         .filter(variable -> variable.getKey().equalsIgnoreCase("PATH")) // usually "Path"
                         .flatMap(path ->
                                 Stream.of(path.getValue().replace("\"", "").split(";")))
-                        .filter(place -> !place.isBlank())
+                        .filter(place -> !place.isBlank() && !place.matches(".*[*?<>|].*"))
                         .map(place -> place.strip() + "\\" + name);
-        return files.flatMap(file -> WINDOWS_EXTENSIONS.stream().map(file::concat))
+        return files.flatMap(file -> Stream.concat(WINDOWS_EXTENSIONS.stream().map(file::concat), Stream.of(file)))
                 .toList();
     }
 
@@ -199,7 +206,7 @@ public final class Program {
     private static FailedException notExecutable(String name) {
         return new FailedException(
                 ExitStatus.NOT_EXECUTABLE,
-                "The command " + PrintableText.of(name)
-                        + " is not executable for this user. Run chmod +x on it, or put its interpreter before it.");
+                "The command " + PrintableText.of(name) + " is not executable for this user. "
+                        + (ON_WINDOWS ? "Put" : "Run chmod +x on it, or put") + " its interpreter before it.");
     }
 }

@@ -2,8 +2,10 @@ package dev.highlander.cli.run;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.cli.NeedsUnix;
+import dev.highlander.cli.input.FailedException;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,7 +25,7 @@ class ProgramTest {
         Path script = Files.writeString(folder.resolve("tool"), "#!/bin/sh\nexit 3\n");
         assertThat(script.toFile().setExecutable(true)).isTrue();
         Files.writeString(folder.resolve("tool.cmd"), "@exit 3\r\n"); // Maven has such a pair
-        Map<String, String> environment = Map.of(WINDOWS ? "Path" : "PATH", "none" + File.pathSeparator + folder);
+        Map<String, String> environment = Map.of(WINDOWS ? "Path" : "PATH", "no?ne" + File.pathSeparator + folder);
         Path program = WINDOWS ? folder.resolve("tool.cmd") : script;
 
         for (String name : List.of("tool", program.getFileName().toString(), script.toString(), program.toString())) {
@@ -31,6 +34,17 @@ class ProgramTest {
         }
         List<String> words = Program.startable(List.of(script.toString()), environment);
         assertThat(new ProcessBuilder(words).start().waitFor()).isEqualTo(3);
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.WINDOWS, disabledReason = "Only Windows tells programs by their names.")
+    void a_script_that_windows_can_not_start_is_refused(@TempDir Path folder) throws Exception {
+        for (String name : List.of("job.ps1", "job")) {
+            Path script = Files.writeString(folder.resolve(name), "exit 3");
+            assertThatThrownBy(() -> Program.check(script.toString(), Map.of()))
+                    .isInstanceOf(FailedException.class)
+                    .hasMessageContaining("interpreter");
+        }
     }
 
     /** The reader of the pipe ends only when the script and its child have both closed it. */
