@@ -15,6 +15,7 @@ import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Command;
 import dev.highlander.supervisor.Restart;
 import dev.highlander.supervisor.Shutdown;
+import java.nio.charset.Charset;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -266,7 +267,9 @@ public final class ChildOptions implements Settings.Aware {
     public Launch launch(List<String> words, Map<String, String> environment) {
         check();
         // The configuration file is in UTF-8, and Java writes ? for a character that the locale lacks.
-        if (!meaning().stream().allMatch(Inherited.ofSystem().newEncoder()::canEncode)) {
+        String scripts = script().orElse("") + (readyWhen instanceof ReadyWhen.Check check ? check.script() : "");
+        if (!Inherited.ofSystem().newEncoder().canEncode(scripts)
+                || !Charset.defaultCharset().newEncoder().canEncode(lineAwaited())) {
             throw FailedException.usage("The value of on-change or ready-when has a character that this locale lacks."
                     + " Set LC_ALL to an installed locale such as C.UTF-8.");
         }
