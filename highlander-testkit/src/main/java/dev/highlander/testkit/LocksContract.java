@@ -9,6 +9,7 @@ import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory.Roster;
 import dev.highlander.lock.Locks;
+import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Notes;
 import dev.highlander.lock.StuckChildException;
@@ -22,6 +23,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
@@ -177,8 +179,22 @@ public abstract class LocksContract extends ExclusionContract {
         assertThat(listed(elsewhere, key)).isEmpty();
     }
 
-    private static List<Holder> listed(Locks locks, Key key) throws InterruptedException {
-        return locks.keyDirectory().orElseThrow().read().stream()
+    /** Asks again while the directory is unavailable, because it may give a node on a busy machine too little time to answer. */
+    private <T> T answerOf(Callable<T> question) throws Exception {
+        long end = System.nanoTime() + patience().toNanos();
+        while (true) {
+            try {
+                return question.call();
+            } catch (LocksUnavailableException e) {
+                if (System.nanoTime() >= end) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private List<Holder> listed(Locks locks, Key key) throws Exception {
+        return answerOf(locks.keyDirectory().orElseThrow()::read).stream()
                 .filter(entry -> entry.key().equals(key))
                 .flatMap(entry -> entry.holder().stream())
                 .toList();
@@ -205,7 +221,7 @@ public abstract class LocksContract extends ExclusionContract {
         claim(elsewhere, key("theirs")).awaitStartable();
         awaitReady(idle);
 
-        Roster roster = idle.keyDirectory().orElseThrow().roster();
+        Roster roster = answerOf(idle.keyDirectory().orElseThrow()::roster);
 
         roster.connected()
                 .ifPresent(names -> assertThat(names)
