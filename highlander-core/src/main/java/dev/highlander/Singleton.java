@@ -29,7 +29,7 @@ public interface Singleton extends AutoCloseable {
     /** The key that a node must hold to run the child. */
     Key key();
 
-    /** What this singleton is doing on this node at the moment, such as standing by or running. */
+    /** The present state of this singleton on this node, such as standing by or running. */
     State state();
 
     /**

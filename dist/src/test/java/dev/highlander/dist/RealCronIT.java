@@ -150,7 +150,7 @@ class RealCronIT {
         assertThat(mails(true)).isEqualTo(ofCron);
     }
 
-    /** What each line has seen, by its name. */
+    /** Returns the surroundings that each line has seen, by its name. */
     private Map<String, String> seen(String minute, String side) throws IOException {
         Map<String, String> seen = new TreeMap<>();
         for (Path file : files(minute + "\\..*\\." + side)) {

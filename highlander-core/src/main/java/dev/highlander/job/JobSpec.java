@@ -36,7 +36,7 @@ public final class JobSpec {
     private static final Duration LONGEST = Duration.ofDays(36_500);
     private static final int MOST_RETRIES = 100;
 
-    /** What happens to a tick that is due while its job still runs. Two runs of a job never overlap. */
+    /** The policy for a tick that is due while its job still runs. Two runs of a job never overlap. */
     public enum Overlap {
         /** The tick is skipped. This is the default for cron expressions and other calendars. */
         SKIP,

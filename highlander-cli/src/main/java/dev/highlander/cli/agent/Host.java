@@ -117,12 +117,12 @@ public final class Host {
                         .isPresent());
     }
 
-    /** False also if this process can't tell. */
+    /** Whether the user has no home that it may enter. The result is false if this process can't tell. */
     public boolean lacksHome(String user) {
         return known(user).filter(found -> isClosed(found.home(), found)).isPresent();
     }
 
-    /** Tries it as that user, because root may enter every directory. */
+    /** Tries to enter the directory as {@code user}, because root may enter every directory. */
     private boolean isClosed(String directory, Account user) {
         return closed.computeIfAbsent(List.of(directory, user.uid()), unused -> {
             try {

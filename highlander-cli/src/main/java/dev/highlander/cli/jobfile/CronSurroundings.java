@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What cron takes from the machine, and a crontab does not show.
+ * The settings that cron takes from the machine instead of the crontab.
  *
  * @param zone empty if it has no name
  * @param locale the variables of the machine's locale, which may differ from those of the present shell

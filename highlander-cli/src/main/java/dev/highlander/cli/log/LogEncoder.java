@@ -19,7 +19,7 @@ final class LogEncoder extends EncoderBase<ILoggingEvent> {
 
     private final LogFormat format;
 
-    /** Is loaded with the first line that shows a time, because most starts need no zone. */
+    /** This class is loaded for the first line that shows a time, because most starts need no zone. */
     private static final class Times {
         static final DateTimeFormatter FORMAT = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT)
                 .withZone(Logging.zone());

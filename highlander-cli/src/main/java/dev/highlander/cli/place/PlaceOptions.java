@@ -215,7 +215,7 @@ public final class PlaceOptions implements Settings.Aware {
         refuseIf(
                 how.stopsOnOutage() && !takesKeysBack(),
                 "stop-on-outage",
-                "with this lock service, every outage already stops the command");
+                "this lock service never takes a key back after an outage");
     }
 
     private boolean takesKeysBack() {

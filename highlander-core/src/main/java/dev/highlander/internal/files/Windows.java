@@ -14,14 +14,14 @@ import java.nio.file.StandardOpenOption;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
-/** What files need on Windows. */
+/** Works around the ways in which files behave differently on Windows. */
 final class Windows {
     static final boolean IS_HERE = File.separatorChar == '\\';
 
     private static final long RETRY_MILLIS = 2;
     private static final long RETRY_TIMEOUT_NANOS = 1_000_000_000L;
 
-    /** Beyond all bytes that are locked for another purpose. */
+    /** The probed bytes lie beyond all bytes that are locked for another purpose. */
     private static final long FIRST_PROBED_BYTE = 1L << 41;
 
     private Windows() {}

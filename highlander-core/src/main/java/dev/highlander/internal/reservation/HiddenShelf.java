@@ -31,7 +31,7 @@ public final class HiddenShelf {
         return found;
     }
 
-    /** Like {@link NodeReservations#around}. */
+    /** Returns a claimant that obeys reservations as soon as a hold offers the shelf. */
     public Claimant around(Key key, ReservingClaimant claimant) {
         return new Claimant() {
             private volatile Claimant next = claimant;

@@ -93,7 +93,7 @@ class ProcessPort {
         }
     }
 
-    /** Is read anew each time, because all copies that are restored from one checkpoint would share a remembered value. */
+    /** Reads the place anew each time, because all copies that are restored from one checkpoint would share a remembered value. */
     private String place() throws IOException {
         return SharedRecord.nameOf(line("sys/kernel/random/boot_id") + " "
                 + Files.readSymbolicLink(proc.resolve("self/ns/net")) + " " + line("sys/kernel/hostname"));

@@ -16,7 +16,7 @@ import java.util.Set;
 public final class EmptiedSchemas {
     public static final Problem PROBLEM = new Problem(
             "SCHEMA_EMPTIED",
-            "The database was emptied, so this node waits for the application's migrations before it creates its own tables again.",
+            "Tables have vanished from the database, so this node waits for the application's migrations before it creates its own tables again.",
             "Run the migrations. If the database is meant to stay empty, restart this node.");
 
     private static final long QUIET_NANOS = 5_000_000_000L;

@@ -212,7 +212,7 @@ final class ClusterDemo {
         return members.stream().filter(member -> !member.equals(than)).toList();
     }
 
-    /** Those that run the loop, once there are so many of them. */
+    /** Waits until {@code count} members run the loop, and returns them. */
     private List<Member> await(int count) throws InterruptedException {
         boolean unused = awaitThat(() -> members.stream().filter(Member::runs).count() == count);
         return members.stream().filter(Member::runs).toList();

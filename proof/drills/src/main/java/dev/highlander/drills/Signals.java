@@ -15,7 +15,7 @@ import java.util.stream.LongStream;
  * Sends signals by the own {@code kill} of one shell that is kept waiting, so that a signal is on its way a moment after
  * it was noted: to start a program for each can take as long as what is to be measured.
  *
- * <p>The shell ends when this JVM does, and stays out of the way of what a terminal sends to this JVM.
+ * <p>The shell ends when this JVM does, and a terminal's Ctrl-C does not end it.
  */
 public final class Signals {
     private static final String SCRIPT =

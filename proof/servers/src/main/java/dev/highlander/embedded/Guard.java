@@ -13,7 +13,7 @@ import java.util.List;
  * A shell that outlives this JVM by a moment: when the pipe from us ends, it stops the server and removes its files.
  *
  * <p>That end is seen however we die, SIGKILL included. It is also the orderly way to remove the files, and the way the
- * next start removes what a run left whose guard was killed too. It stays out of our process group.
+ * next start removes what a run left whose guard was killed too. Where the system has {@code setsid}, it stays out of our process group.
  */
 final class Guard implements AutoCloseable {
     /** Gets the folder of a run. The pipe says whether a server is to be expected. */

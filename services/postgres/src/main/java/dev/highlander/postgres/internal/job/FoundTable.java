@@ -116,7 +116,10 @@ final class FoundTable {
                 }
                 return Optional.of(missing(access, ", and creating it failed: " + Problems.message(e)));
             }
-            access = find(connection, ledger);
+            access = find(connection, ledger); // another node may have been faster, even in another schema
+            if (ledger == null && access.exists()) {
+                LOG.log(System.Logger.Level.INFO, "The new table " + access.table() + " keeps " + content() + ".");
+            }
         }
         if (!isUsable(access)) {
             return Optional.of(unusable(access, ledger != null));
@@ -280,7 +283,6 @@ final class FoundTable {
             throws SQLException {
         if (ledger == null) {
             kind.createOnly(connection, table.schema(), pool, lockMillis);
-            LOG.log(System.Logger.Level.INFO, "Created the table " + table + " for " + content() + ".");
         } else if (kind == SideTables.OUTPUTS) {
             kind.createWithoutGrants(connection, table.schema(), pool, lockMillis);
         } else {

@@ -111,7 +111,7 @@ final class SchedulerSettings {
         return known;
     }
 
-    /** Empty if the scheduler has no such setter, as before Boot 3.4. */
+    /** Reads a setting of the scheduler. The result is empty if the scheduler has no such setter, as before Boot 3.4. */
     private static <T> Optional<T> setting(TaskScheduler scheduler, String name, Class<T> type)
             throws NoSuchFieldException {
         return ClassUtils.hasMethod(scheduler.getClass(), "set" + StringUtils.capitalize(name), type)

@@ -190,7 +190,7 @@ final class ChildFactory {
         }
     }
 
-    /** Covers the calls that {@link LoopCalls} can't see. It uses the logger that reports the restart. */
+    /** Warns when a loop first returns, because {@link LoopCalls} can't see every call. It uses the logger that reports the restart. */
     private static SingletonListener firstReturn(String origin) {
         AtomicBoolean hasReturned = new AtomicBoolean();
         return transition -> {
