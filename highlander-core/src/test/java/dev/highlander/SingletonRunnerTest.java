@@ -238,7 +238,7 @@ class SingletonRunnerTest {
     }
 
     @Test
-    @DisabledOnOs(OS.WINDOWS)
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "The command needs a Unix shell.")
     void a_command_is_told_its_term(@TempDir Path directory) throws Exception {
         Singleton singleton = start(ChildSpec.command(
                         "child",

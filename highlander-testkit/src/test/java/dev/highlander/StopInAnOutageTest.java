@@ -217,6 +217,25 @@ class StopInAnOutageTest {
     }
 
     @Test
+    void a_closing_job_keeps_its_grace_when_a_loop_beside_it_obeys_its_kill() {
+        OpenSingleton export = (OpenSingleton) node.start(job.shutdown(Shutdown.forEver()));
+        CountDownLatch loopEnds = new CountDownLatch(1);
+        Singleton loop =
+                node.start(node.task("loop", term -> Stage.deaf(loopEnds)).shutdown(Shutdown.kill()));
+        time.runUntil(() -> begun.getCount() == 0 && loop.isRunning());
+        export.beginToClose();
+        time.runUntilIdle();
+
+        locks.lose(loop.key(), Loss.REVOKED);
+        time.advance(ofMillis(100));
+        loopEnds.countDown();
+        time.runUntil(() -> !loop.state().hasChild());
+        time.advance(ofSeconds(5));
+
+        assertThat(export.term().filter(Term::isHeld)).isPresent();
+    }
+
+    @Test
     void a_closing_job_keeps_its_grace_when_a_tree_with_another_singleton_loses_its_key() {
         OpenSingleton export = (OpenSingleton) node.start(job.shutdown(Shutdown.forEver()));
         CountDownLatch loopEnds = new CountDownLatch(1);

@@ -323,7 +323,7 @@ final class Cli {
             return "Did you mean --to " + PrintableText.of(given) + "? ";
         }
         if (given.equals("demo") && e.getCommandLine().getParent() == null) {
-            return "Start it with ./highlander demo in a checkout, on Windows in WSL. ";
+            return "To start the demo, run ./highlander demo in a checkout (on Windows, in WSL). ";
         }
         List<String> known = unmatched.isUnknownOption()
                 ? e.getCommandLine().getCommandSpec().optionsMap().keySet().stream()

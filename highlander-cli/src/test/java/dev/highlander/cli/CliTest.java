@@ -61,7 +61,7 @@ class CliTest {
             ''                                       | There is no command . 'highlander --help-all' shows all options.
             --bogus                                  | There is no option --bogus. 'highlander --help-all' shows all options.
             runn                                     | There is no command runn. Did you mean run? 'highlander --help-all' shows all options.
-            demo                                     | There is no command demo. Start it with ./highlander demo in a checkout, on Windows in WSL.
+            demo                                     | There is no command demo. To start the demo, run ./highlander demo in a checkout (on Windows, in WSL).
             versions                                 | There is no command versions. 'highlander --help-all' shows all options.
             help stauts                              | There is no command stauts. Did you mean status? 'highlander --help-all' shows all options.
             run --local -- x                         | There is no --key. Give --key KEY, the same on all nodes. 'highlander run --help-all' shows all options.

@@ -10,8 +10,8 @@ import java.util.Optional;
  * its record is written, so a wrong answer can make a tick begin twice.
  *
  * <p>Highlander's own lock services also keep the reservations of runs beside these records. A wrapper around {@link Locks} should
- * return the original object from {@link Locks#jobRecords()}. Otherwise its status lacks reservations and acknowledgements, its drains
- * and pauses do not wait for a run that has lost its lock, and its restart does not end the wait after a crash. If such a wrapper also
+ * return the original object from {@link Locks#jobRecords()}. Otherwise the node's status lacks reservations and acknowledgements, its
+ * drains and pauses do not wait for a run that has lost its lock, and its restart does not end the wait after a crash. If such a wrapper also
  * wraps each {@link Hold}, its node does not wait for reserved runs, so two copies can run after an outage.
  *
  * <p>All methods block, for a bounded time, and may be called from any thread. They never delay a check of the lease, and cost

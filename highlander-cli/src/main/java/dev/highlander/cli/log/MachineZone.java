@@ -48,8 +48,8 @@ public final class MachineZone {
     }
 
     /**
-     * A container's {@code /etc/localtime} often links to UTC, so mounting the host's file there replaces the rules of UTC. The last line of
-     * a zone's file has its present rule, such as {@code UTC0}.
+     * Returns false if {@code zone} is UTC but the file has other rules. A container's {@code /etc/localtime} often links to UTC, so
+     * mounting the host's file there replaces the rules of UTC. The last line of the file has the present rule, such as {@code UTC0}.
      */
     private static boolean mayHave(ZoneId zone, byte[] rules) {
         return !zone.normalized().equals(ZoneOffset.UTC)

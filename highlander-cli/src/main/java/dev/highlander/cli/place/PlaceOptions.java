@@ -215,7 +215,7 @@ public final class PlaceOptions implements Settings.Aware {
         refuseIf(
                 how.stopsOnOutage() && !takesKeysBack(),
                 "stop-on-outage",
-                "this lock service never takes a key back after an outage");
+                "with this lock service, a node never takes its key back after an outage");
     }
 
     private boolean takesKeysBack() {

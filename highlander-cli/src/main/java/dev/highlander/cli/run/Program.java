@@ -181,10 +181,19 @@ public final class Program {
                         .filter(variable -> variable.getKey().equalsIgnoreCase("PATH")) // usually "Path"
                         .flatMap(path ->
                                 Stream.of(path.getValue().replace("\"", "").split(";")))
-                        .filter(place -> !place.isBlank() && !place.matches(".*[*?<>|].*"))
+                        .filter(place -> !place.isBlank() && isPath(place.strip()))
                         .map(place -> place.strip() + "\\" + name);
         return files.flatMap(file -> Stream.concat(WINDOWS_EXTENSIONS.stream().map(file::concat), Stream.of(file)))
                 .toList();
+    }
+
+    private static boolean isPath(String text) {
+        try {
+            var unused = Path.of(text);
+            return true;
+        } catch (InvalidPathException e) {
+            return false;
+        }
     }
 
     private static Path path(String text) {
@@ -206,7 +215,10 @@ public final class Program {
     private static FailedException notExecutable(String name) {
         return new FailedException(
                 ExitStatus.NOT_EXECUTABLE,
-                "The command " + PrintableText.of(name) + " is not executable for this user. "
-                        + (ON_WINDOWS ? "Put" : "Run chmod +x on it, or put") + " its interpreter before it.");
+                "The command " + PrintableText.of(name)
+                        + (ON_WINDOWS
+                                ? " is not a .com, .exe, .bat or .cmd file that this user may run. Put"
+                                : " is not executable for this user. Run chmod +x on it, or put")
+                        + " its interpreter before it.");
     }
 }

@@ -2,19 +2,18 @@ package dev.highlander.cli.jobfile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.cli.NeedsUnix;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisabledOnOs(OS.WINDOWS)
+@NeedsUnix
 class CronSurroundingsTest {
     @TempDir
     private Path root;

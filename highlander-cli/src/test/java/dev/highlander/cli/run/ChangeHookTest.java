@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.highlander.Term;
+import dev.highlander.cli.NeedsUnix;
 import dev.highlander.cli.log.LogFormat;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.lock.Key;
@@ -20,12 +21,10 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A script that switches traffic must survive a failed request, or the traffic would lead nowhere from then on. */
-@DisabledOnOs(OS.WINDOWS)
+@NeedsUnix
 class ChangeHookTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 

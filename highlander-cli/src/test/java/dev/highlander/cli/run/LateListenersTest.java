@@ -3,6 +3,7 @@ package dev.highlander.cli.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.cli.NeedsUnix;
 import dev.highlander.cli.log.LogFormat;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.lock.Key;
@@ -32,15 +33,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A run began to listen only after it had claimed its key. If its thread paused in between, the command ran, but the log
  * did not say so, {@code /ready} answered 503 for ever, and the script of {@code --on-change} heard "waiting" last.
  */
-@DisabledOnOs(OS.WINDOWS)
+@NeedsUnix
 class LateListenersTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final String STARTER = "starter of the run";

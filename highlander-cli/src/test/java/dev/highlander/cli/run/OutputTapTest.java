@@ -2,6 +2,7 @@ package dev.highlander.cli.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.cli.NeedsUnix;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -13,8 +14,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 
 class OutputTapTest {
     private static final long BRIEF = 50_000_000L;
@@ -75,7 +74,7 @@ class OutputTapTest {
     }
 
     @Test
-    @DisabledOnOs(OS.WINDOWS)
+    @NeedsUnix
     void the_end_does_not_wait_for_a_stream_that_stays_open() throws Exception {
         // A real process, because available() of its stream blocks while another thread reads.
         Process stays = new ProcessBuilder("sh", "-c", "echo ready; exec cat").start();

@@ -3,6 +3,7 @@ package dev.highlander.cli.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.cli.NeedsUnix;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.StopReason;
 import java.io.IOException;
@@ -15,12 +16,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A command stands by its stub; what shows that it is ready is a file. */
-@DisabledOnOs(OS.WINDOWS)
+@NeedsUnix
 class ReadyChildTest {
     private static final Duration LONG = Duration.ofHours(1);
 

@@ -52,7 +52,7 @@ public record Reachability(Phase phase, boolean reached, boolean refused, long s
             return new Verdict(true, "The lock service is connected, but can't grant keys yet.", problem);
         }
         if (refused) {
-            return new Verdict(false, "The lock service refuses this node, or can't be relied on.", problem);
+            return new Verdict(false, "The lock service refuses this node, or its locks are unsafe.", problem);
         }
         long nanos = Math.max(0, now - since);
         String text = "The lock service has been out of reach for " + nanos / 1_000_000_000 + " s.";

@@ -11,8 +11,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * an inner singleton first, whose reserved run would take its grace and then wait for the lock service.
  *
  * <p>Any code can nest singletons, on any thread, so only the calls of {@code close} show the nesting. A closing singleton hurries if
- * another one stops for a loss that it shares, and that one's child may have closed it. Otherwise it keeps its grace, unless that child
- * outlasts its own grace: it may be waiting for a thread of which we know nothing, and the JVM is about to halt.
+ * another one stops for a loss that it shares, and that one's child may have closed it. Otherwise the closing singleton keeps its grace,
+ * unless that child survives its kill. The child may then be waiting for an unknown thread that has called {@code close}, and the JVM halts
+ * if the child does not end.
  */
 final class NestedStops {
     private static final Set<SingletonRunner> LOSING = new HashSet<>();
@@ -23,7 +24,7 @@ final class NestedStops {
 
     private NestedStops() {}
 
-    /** The time that a closing singleton has to end its runs. */
+    /** How soon a closing singleton must end its runs. */
     enum Haste {
         NONE,
         SOON,
@@ -36,7 +37,7 @@ final class NestedStops {
 
         private final Map<Thread, Long> closers = new ConcurrentHashMap<>();
         private volatile long stoppedAt;
-        private volatile boolean isKilled;
+        private volatile boolean survivesKill;
 
         void closedBy(Thread thread) {
             closers.put(thread, ORDER.incrementAndGet());
@@ -44,10 +45,7 @@ final class NestedStops {
 
         void childStops() {
             stoppedAt = ORDER.incrementAndGet();
-        }
-
-        void childHasEnded() {
-            isKilled = false;
+            survivesKill = false;
         }
     }
 
@@ -58,7 +56,7 @@ final class NestedStops {
     private static boolean mayHaveClosed(SingletonRunner outer, SingletonRunner inner) {
         return inner.nesting.closers.entrySet().stream()
                 .anyMatch(close -> outer.childOwns(close.getKey())
-                        || ((outer.nesting.isKilled || close.getValue() > outer.nesting.stoppedAt)
+                        || ((outer.nesting.survivesKill || close.getValue() > outer.nesting.stoppedAt)
                                 && !outer.nesting.closers.containsKey(close.getKey())));
     }
 
@@ -82,10 +80,10 @@ final class NestedStops {
         }
     }
 
-    /** The grace of the child of {@code outer} is over. */
-    static synchronized void kills(SingletonRunner outer) {
-        outer.nesting.isKilled = true;
+    /** Call this a moment after the kill of a child that has lost its key. It does nothing if that child has ended. */
+    static synchronized void afterKill(SingletonRunner outer) {
         if (LOSING.contains(outer)) {
+            outer.nesting.survivesKill = true;
             CLOSING.forEach(NestedStops::wake);
         }
     }
@@ -105,7 +103,7 @@ final class NestedStops {
                     || (inner.hasLostLock()
                             && inner.locks().time() == outer.locks().time());
             if (outer != inner && sharesLoss && mayHaveClosed(outer, inner)) {
-                if (outer.nesting.isKilled) {
+                if (outer.nesting.survivesKill) {
                     return Haste.NOW;
                 }
                 haste = Haste.SOON;

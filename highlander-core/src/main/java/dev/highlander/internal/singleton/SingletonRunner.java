@@ -490,7 +490,11 @@ public final class SingletonRunner implements Child {
         } else if (action instanceof Action.KillChild kill) {
             hasOutrunItsGrace = !machine.isLost();
             withChild(present -> present.kill(kill.why()));
-            NestedStops.kills(this);
+            if (machine.isLosing()) { // leaves two thirds of the time until the halt to an inner singleton
+                long now = locks.time().nanos();
+                long left = Math.min(machine.wakeAt(deadBy()), now + SingletonMachine.KILL_WAIT_NANOS) - now;
+                decisions.at(now + left / 3, () -> NestedStops.afterKill(this));
+            }
         } else if (action instanceof Action.Stuck stuck) {
             stuck(stuck.lost(), stuck.halting());
         } else if (action instanceof Action.Halt halting) {
@@ -648,7 +652,6 @@ public final class SingletonRunner implements Child {
         if (!changed.to().hasChild()) {
             endTerm();
             child = null;
-            nesting.childHasEnded();
             WITH_CHILD.remove(this);
         }
         if (changed.to() == State.STOPPING) {
@@ -672,7 +675,7 @@ public final class SingletonRunner implements Child {
         reporter.changed(changed, token, changed.to() == State.SETTLING ? settling() : standingAside());
     }
 
-    /** Takes this singleton and its jobs off all lists. Call this before the state changes, because {@code close()} returns then. */
+    /** Takes this singleton and its jobs off all lists. Call this before the state changes, because {@code close()} may return at once. */
     private void unlist() {
         isListed = false;
         OpenSingletons.forget(new OpenSingleton(this));

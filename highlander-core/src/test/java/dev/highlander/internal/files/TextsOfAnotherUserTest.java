@@ -23,7 +23,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes could not read a pause that root had made with a strict umask, and ran the key without a word. */
-@DisabledOnOs(OS.WINDOWS)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no Unix permissions.")
 class TextsOfAnotherUserTest {
     @TempDir
     Path directory;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /** One node announces an address of a kind that another one's JVM does not know: it still asks all others. */
-@DisabledOnOs(OS.WINDOWS)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no fast takeover.")
 @Tag("thorough")
 class AddressThatCanNotBeDialledTest {
     /** Ends when the second of two has answered; the first one has an address of IPv6. */

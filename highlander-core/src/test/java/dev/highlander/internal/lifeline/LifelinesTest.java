@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Certificates of death as a lock service sees them, with real connections and real processes. */
-@DisabledOnOs(OS.WINDOWS)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no fast takeover.")
 class LifelinesTest {
     /** So long that no answer expires on a busy machine. */
     private static final Lease LEASE = Lease.of(Duration.ofMinutes(5));

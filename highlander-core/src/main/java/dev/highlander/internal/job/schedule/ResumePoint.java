@@ -28,7 +28,7 @@ public class ResumePoint {
     /** A wrong time zone must not repeat ticks. Only a record that is further ahead than that is ignored. */
     private static final long FURTHEST_AHEAD = 26 * HOUR;
 
-    private static final String NO_RECORD = "no record of the term before";
+    private static final String NO_RECORD = "no earlier holder has left a record";
 
     private final JobTerm term;
     private final Ticks ticks;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-@DisabledOnOs(OS.WINDOWS)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "The agent does not run on Windows.")
 class PromisedJobFileTest {
     private static final Path SAMPLE = Path.of("src/test/resources/jobs.yaml");
     private static final Path LATER = SAMPLE.resolveSibling("jobs-0.4.0.yaml");

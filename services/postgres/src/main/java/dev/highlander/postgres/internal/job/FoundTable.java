@@ -118,7 +118,7 @@ final class FoundTable {
             }
             access = find(connection, ledger); // another node may have been faster, even in another schema
             if (ledger == null && access.exists()) {
-                LOG.log(System.Logger.Level.INFO, "The new table " + access.table() + " keeps " + content() + ".");
+                LOG.log(System.Logger.Level.INFO, "The new table " + access.table() + " stores " + content() + ".");
             }
         }
         if (!isUsable(access)) {

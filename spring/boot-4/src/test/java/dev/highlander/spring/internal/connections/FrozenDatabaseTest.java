@@ -41,7 +41,7 @@ import org.springframework.scheduling.annotation.Scheduled;
  * The data source has no {@code socketTimeout}.
  */
 @Tag("thorough")
-@DisabledOnOs(OS.WINDOWS)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no SIGSTOP.")
 class FrozenDatabaseTest {
     /** Leaves a singleton 6 s to stop, which is enough on a busy machine. */
     private static final Duration LEASE = Duration.ofSeconds(20);

@@ -29,7 +29,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** {@code highlander.listen} reaches the lock services. Their own tests show that a killed process is replaced without a settle. */
-@DisabledOnOs(OS.WINDOWS)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no fast takeover.")
 class ListenTest {
     private static final Duration LEASE = Duration.ofSeconds(8);
     private static final String RUNS = "the relay runs";
