@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.logging.Level;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The log of a job on a single node. */
 class LinesOfAJobTest {
@@ -117,8 +119,9 @@ class LinesOfAJobTest {
         assertThat(linesOfAMinute(Level.WARNING)).singleElement().asString().contains("may be overdue");
     }
 
-    @Test
-    void after_an_outage_a_standby_leaves_time_for_the_takeover() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void after_an_outage_a_standby_leaves_time_for_the_takeover(boolean hasTheKeyBriefly) {
         start();
         locks.grant(KEY);
         time.advance(ofMinutes(1));
@@ -131,6 +134,11 @@ class LinesOfAJobTest {
             time.advance(ofSeconds(1));
         }
         locks.reconnect();
+        if (hasTheKeyBriefly) {
+            locks.grantUnsettled(KEY, ofSeconds(12));
+            time.runUntilIdle();
+            node.singletons().get(0).stepDown(ofHours(1));
+        }
 
         assertThat(JobLines.in(Level.WARNING, () -> time.advance(ofSeconds(25))))
                 .isEmpty();

@@ -34,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -77,7 +78,9 @@ public final class OpenJob {
     private volatile boolean nodeEnds;
 
     /** Until this time, a tick that has not begun needs no warning, because this node may be about to run it. */
-    private volatile long excusedUntil;
+    private final AtomicLong excusedUntil = new AtomicLong(Long.MIN_VALUE);
+
+    private volatile boolean isSettling;
 
     private volatile @Nullable SharedRecord told;
     private boolean isEchoed = true;
@@ -250,25 +253,27 @@ public final class OpenJob {
 
     /** Says whether this node has the key and waits before it starts. That wait has its own line in the log. */
     public void settles(boolean begins) {
-        excuse(begins ? Long.MAX_VALUE : 2 * NodeJobs.WATCH_MILLIS);
+        excuse(2 * NodeJobs.WATCH_MILLIS);
+        isSettling = begins;
     }
 
     /** After this node's start, and after an outage, some node has to get the key and to settle before a tick can begin. */
     void excuseTakeover() {
-        if (excusedUntil != Long.MAX_VALUE) {
-            excuse(Math.min(lateMillis(), NodeJobs.LONGEST_SLACK_MILLIS));
-        }
+        excuse(Math.min(lateMillis(), NodeJobs.LONGEST_SLACK_MILLIS));
     }
 
     private void excuse(long millis) {
-        excusedUntil = Time.plus(storage.locks().time().nanos(), TimeUnit.MILLISECONDS.toNanos(millis));
+        excusedUntil.accumulateAndGet(
+                Time.plus(storage.locks().time().nanos(), TimeUnit.MILLISECONDS.toNanos(millis)), Math::max);
     }
 
     /** Whether this node's start, its wait or its queue explains why the job is late. */
     boolean isExcused() {
         long now = storage.locks().time().nanos();
         return presentRun().isEmpty()
-                && (now < excusedUntil || (isHere() && storage.queue().isBehind(now)));
+                && (isSettling
+                        || now < excusedUntil.get()
+                        || (isHere() && storage.queue().isBehind(now)));
     }
 
     /** The text that follows the content of each stored record. */
