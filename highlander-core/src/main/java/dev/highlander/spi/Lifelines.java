@@ -225,7 +225,7 @@ public final class Lifelines {
 
     /** Names the setting in the log, once and only if it is off. Call this when a key is waited for because its holder failed. */
     public void settles() {
-        if (!listen.isOn() && !hinted.getAndSet(true)) {
+        if (!listen.isOn() && ProcessLifelines.isSupported() && !hinted.getAndSet(true)) {
             ADVICE.log(
                     Level.INFO,
                     "node " + node

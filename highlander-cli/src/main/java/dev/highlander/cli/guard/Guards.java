@@ -152,7 +152,7 @@ public final class Guards implements Listen.Guard, GuardSupply {
 
     synchronized void start(Enclosures found) throws IOException, InterruptedException {
         if (!MarkedProcesses.canBeFound()) {
-            throw new IOException("this system has no /proc");
+            throw new IOException("it needs Linux with /proc");
         }
         enclosures = found;
         ListenAddress at = address;

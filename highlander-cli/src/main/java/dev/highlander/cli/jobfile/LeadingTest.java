@@ -8,7 +8,8 @@ import java.util.regex.Pattern;
 
 /** Rewrites {@code test … && work}, which fails whenever it has nothing to do. Cron ignores that status, but an agent reports it. */
 final class LeadingTest {
-    private static final Pattern ANY_FORM = Pattern.compile("(?s)(?!if\\s)(.*[\\s;&|(/])?(test|\\[\\[?)\\s.*&&.*");
+    private static final Pattern ANY_FORM =
+            Pattern.compile("(?s)(?!if\\s)(.*[\\s;&|(])?((/usr)?/bin/)?(test|\\[\\[?)\\s.*&&.*");
 
     /** Matches a {@link #shape} with tests and then commands, joined only by {@code &&} and pipes. */
     private static final Pattern PLAIN =

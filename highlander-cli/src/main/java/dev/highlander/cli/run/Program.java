@@ -205,6 +205,13 @@ public final class Program {
     }
 
     private static FailedException notFound(String name) {
+        if (new File(name).isFile()) {
+            return new FailedException(
+                    ExitStatus.NOT_FOUND,
+                    "The command " + PrintableText.of(name)
+                            + " is not on the PATH. For the file in this directory, write ." + File.separator
+                            + PrintableText.of(name) + ".");
+        }
         return new FailedException(
                 ExitStatus.NOT_FOUND,
                 "The command " + PrintableText.of(name)

@@ -236,8 +236,6 @@ class CrontabImportTest {
                 "test -e a | b && c",
                 "cd /srv && test -e a && b",
                 "[[ -e a ]] && b",
-                "/srv/app/bin/test --all && deploy",
-                "./test -v && deploy",
                 "test `a && b` && c",
                 "test \"$(a \"b && c\")\" && d",
                 "test ${a:-b && c} && d",
@@ -252,6 +250,16 @@ class CrontabImportTest {
 
         assertThat(jobs(imported).get(0).words().get(2)).isEqualTo(text.replaceFirst("(?s).*@daily ", ""));
         assertThat(imported.remarks()).anyMatch(remark -> remark.contains("test && work"));
+    }
+
+    /** A test suite that fails is a real failure. */
+    @ParameterizedTest
+    @ValueSource(strings = {"/srv/app/bin/test --all && deploy", "./test -v && deploy"})
+    void a_program_that_is_named_test_stays_and_gets_no_remark(String line) throws IOException {
+        CrontabImport imported = convert("@daily " + line);
+
+        assertThat(jobs(imported).get(0).words().get(2)).isEqualTo(line);
+        assertThat(imported.remarks()).noneMatch(remark -> remark.contains("test && work"));
     }
 
     /** The names with a hash are those that 0.6.0 gives. */

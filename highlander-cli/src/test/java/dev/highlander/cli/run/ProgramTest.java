@@ -47,6 +47,12 @@ class ProgramTest {
         }
     }
 
+    @Test
+    void a_file_of_the_present_directory_is_refused_with_its_path() {
+        assertThatThrownBy(() -> Program.check("pom.xml", Map.of("PATH", "none")))
+                .hasMessageContaining("." + File.separator + "pom.xml");
+    }
+
     /** The reader of the pipe ends only when the script and its child have both closed it. */
     @Test
     @NeedsUnix

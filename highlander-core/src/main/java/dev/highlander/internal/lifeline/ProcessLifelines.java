@@ -12,9 +12,13 @@ public final class ProcessLifelines {
 
     private ProcessLifelines() {}
 
+    public static boolean isSupported() {
+        return !System.getProperty("os.name").toLowerCase(Locale.ROOT).startsWith("windows");
+    }
+
     /** Throws {@link IllegalArgumentException} on Windows. */
     public static void refuseWindows() {
-        if (System.getProperty("os.name").toLowerCase(Locale.ROOT).startsWith("windows")) {
+        if (!isSupported()) {
             throw new IllegalArgumentException(
                     "The setting listen is not supported on Windows, where a refused connection may not prove that a process is dead. Leave it out.");
         }
