@@ -206,12 +206,15 @@ class StopInAnOutageTest {
         OpenSingleton export = (OpenSingleton) node.start(job.shutdown(Shutdown.forEver()));
         Singleton outer = node.start(ChildSpec.service(
                 "outer", () -> () -> export.closed().toCompletableFuture().join()));
-        cutOffDuringTheRun();
+        time.runUntil(() -> begun.getCount() == 0 && outer.isRunning());
         export.beginToClose();
+        time.runUntilIdle();
 
-        while (outer.state() != State.STANDBY && halts.prepared.isEmpty()) {
+        locks.lose(outer.key(), Loss.REVOKED);
+        while (export.term().filter(Term::isHeld).isPresent() && halts.prepared.isEmpty()) {
             time.advance(ofMillis(100));
         }
+        time.runUntil(() -> !outer.state().hasChild() || !halts.prepared.isEmpty());
 
         assertThat(halts.prepared).isEmpty();
     }
