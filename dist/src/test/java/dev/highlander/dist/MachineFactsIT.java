@@ -84,6 +84,19 @@ class MachineFactsIT {
         assertThat(ended.err()).contains("on-change", "LC_ALL");
     }
 
+    /** From Java 18 on, the default character set is UTF-8 in every locale. */
+    @Test
+    void an_awaited_line_may_have_a_character_that_the_locale_lacks() throws Exception {
+        machine.write("/etc/ready", "rw-------", "ready-when=line:€\n");
+
+        Ended ended = machine.run("""
+                export LANG=de_DE.ISO-8859-1 HIGHLANDER_JAVA_OPTIONS=-Dfile.encoding=UTF-8
+                highlander run --config /etc/ready --locks file:/tmp/locks --key k -- cat /etc/ready
+                """);
+
+        assertThat(ended.status()).as(ended.err()).isZero();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"LANG=de_DE.ISO-8859-1", "LANG=C.UTF-8 LC_TIME=nl_NL.UTF-8"})
     void no_locale_changes_a_command_a_hook_a_path_or_a_variable(String locale) throws Exception {

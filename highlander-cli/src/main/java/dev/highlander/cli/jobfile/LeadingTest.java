@@ -8,8 +8,11 @@ import java.util.regex.Pattern;
 
 /** Rewrites {@code test … && work}, which fails whenever it has nothing to do. Cron ignores that status, but an agent reports it. */
 final class LeadingTest {
+    /** Matches the system's test. A program of that name in another folder is the user's, and its failure is real. */
+    private static final String TEST = "((/usr)?/bin/)?(test|\\[)";
+
     private static final Pattern ANY_FORM =
-            Pattern.compile("(?s)(?!if\\s)(.*[\\s;&|(])?((/usr)?/bin/)?(test|\\[\\[?)\\s.*&&.*");
+            Pattern.compile("(?s)(?!if\\s)(.*[\\s;&|(])?(" + TEST + "|\\[\\[)\\s.*&&.*");
 
     /** Matches a {@link #shape} with tests and then commands, joined only by {@code &&} and pipes. */
     private static final Pattern PLAIN =
@@ -52,7 +55,7 @@ final class LeadingTest {
             } else if (depth > 0) {
                 shape.append('w');
             } else if (word.isWord()) {
-                shape.append(word.text().matches("((/usr)?/bin/)?(test|\\[)") ? 'T' : 'w');
+                shape.append(word.text().matches(TEST) ? 'T' : 'w');
             } else {
                 shape.append(typed);
             }

@@ -518,6 +518,7 @@ public final class OpenJob {
         }
     }
 
+    /** Logs the skipped and missed ticks that still wait for their summary. */
     void closed() {
         storage.agenda().execute(leftOut::flush);
     }

@@ -305,8 +305,7 @@ final class SingletonReporter {
             return;
         }
         long asked = changes;
-        // The answer passes through the decisions thread, as a grant does, so that it can't overtake this node's own
-        // grant.
+        // The answer passes through the decisions thread, so that it can't overtake this node's own grant.
         var unused = locks.holder(key)
                 .whenComplete((holder, unreachable) -> decisions.execute(() -> events.execute(() -> {
                     if (changes == asked) {

@@ -490,7 +490,8 @@ public final class SingletonRunner implements Child {
         } else if (action instanceof Action.KillChild kill) {
             hasOutrunItsGrace = !machine.isLost();
             withChild(present -> present.kill(kill.why()));
-            if (machine.isLosing()) { // leaves two thirds of the time until the halt to an inner singleton
+            if (machine.isLosing()) {
+                // The child gets a third of the time until the halt to obey. An inner singleton gets the rest.
                 long now = locks.time().nanos();
                 long left = Math.min(machine.wakeAt(deadBy()), now + SingletonMachine.KILL_WAIT_NANOS) - now;
                 decisions.at(now + left / 3, () -> NestedStops.afterKill(this));
