@@ -24,13 +24,6 @@ final class NestedStops {
 
     private NestedStops() {}
 
-    /** How soon a closing singleton must end its runs. */
-    enum Haste {
-        NONE,
-        SOON,
-        NOW
-    }
-
     /** Records which threads have closed a singleton, and in which order with the stops of all children. */
     static final class Clues {
         private static final AtomicLong ORDER = new AtomicLong();
@@ -94,21 +87,17 @@ final class NestedStops {
         }
     }
 
-    /** Says how soon {@code inner} has to end for the singletons that may be waiting for it. Call this on the thread of {@code inner}. */
-    static synchronized Haste hasteOf(SingletonRunner inner) {
+    /** Whether a singleton may be waiting for {@code inner}, and has no time for that. Call this on the thread of {@code inner}. */
+    static synchronized boolean isAwaited(SingletonRunner inner) {
         WOKEN.remove(inner);
-        Haste haste = Haste.NONE;
         for (SingletonRunner outer : LOSING) {
             boolean sharesLoss = inner.locks() == outer.locks()
                     || (inner.hasLostLock()
                             && inner.locks().time() == outer.locks().time());
             if (outer != inner && sharesLoss && mayHaveClosed(outer, inner)) {
-                if (outer.nesting.survivesKill) {
-                    return Haste.NOW;
-                }
-                haste = Haste.SOON;
+                return true;
             }
         }
-        return haste;
+        return false;
     }
 }

@@ -69,11 +69,8 @@ public final class SingletonMachine {
 
         record Close(StopReason why, long killBy) implements Event {}
 
-        /**
-         * The stop that is under way has to fit into the time that another singleton has after its loss. {@code atOnce} says that this time
-         * is nearly over.
-         */
-        record Hurry(boolean atOnce) implements Event {}
+        /** The stop that is under way has to fit into the time that another singleton has after its loss. */
+        record Hurry() implements Event {}
 
         record StepDown(long until) implements Event {}
 
@@ -260,8 +257,8 @@ public final class SingletonMachine {
             killSoon(now);
         } else if (event instanceof Event.Close close) {
             close(close, now);
-        } else if (event instanceof Event.Hurry hurry && state == State.STOPPING) {
-            hurry(hurry.atOnce ? now : plus(now, policy.stopBudgetNanos / 2));
+        } else if (event instanceof Event.Hurry && state == State.STOPPING) {
+            hurry(plus(now, policy.stopBudgetNanos / 2));
         } else if (event instanceof Event.StepDown stepDown) {
             stepDown(stepDown.until, now);
         } else if (event instanceof Event.Standstill change) {

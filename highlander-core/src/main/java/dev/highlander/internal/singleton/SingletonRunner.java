@@ -15,7 +15,6 @@ import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.reservation.ReservingClaimant;
 import dev.highlander.internal.reservation.RestartRunner;
 import dev.highlander.internal.reservation.Shortfall;
-import dev.highlander.internal.singleton.NestedStops.Haste;
 import dev.highlander.internal.singleton.SingletonMachine.Action;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
 import dev.highlander.lock.Claim;
@@ -163,13 +162,12 @@ public final class SingletonRunner implements Child {
 
     /** Ends a close without any wait for the lock service. A retired run keeps its grace, because nobody waits for it. */
     void hurryIfAwaited() {
-        Haste haste = NestedStops.hasteOf(this);
-        if (haste == Haste.NONE) {
+        if (!NestedStops.isAwaited(this)) {
             return;
         }
         if (shutsDown && !jobs().isEmpty()) {
             endTerm(); // this aborts the connections of the runs, as after a loss
-            handle(new Event.Hurry(haste == Haste.NOW));
+            handle(new Event.Hurry());
         }
         resume(postponed);
     }
@@ -394,9 +392,7 @@ public final class SingletonRunner implements Child {
         }
         asideUntil = machine.asideUntil();
         for (Action action : actions) {
-            if (action instanceof Action.Release
-                    && postponed == null
-                    && (!closing || NestedStops.hasteOf(this) == Haste.NONE)) {
+            if (action instanceof Action.Release && postponed == null && (!closing || !NestedStops.isAwaited(this))) {
                 cleanUpBefore(action);
             }
             if (postponed != null) {

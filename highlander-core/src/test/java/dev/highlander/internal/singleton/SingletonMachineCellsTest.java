@@ -189,7 +189,7 @@ class SingletonMachineCellsTest {
             case "Startable" -> MachineBench.STARTABLE;
             case "Lost" -> MachineBench.LOST;
             case "Outlived" -> new Event.Outlived();
-            case "Hurry" -> new Event.Hurry(false);
+            case "Hurry" -> new Event.Hurry();
             case "Started" -> MachineBench.STARTED;
             case "Ended" -> MachineBench.ENDED;
             case "FoundStuck" -> new Event.FoundStuck();
