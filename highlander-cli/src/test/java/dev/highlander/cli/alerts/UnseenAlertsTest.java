@@ -334,7 +334,9 @@ class UnseenAlertsTest {
         ScrapedNode a = startJava((highlander, child) ->
                 supervise(highlander.restartInPlace(0, ofMinutes(1)).standAside(ofSeconds(0)), child, 0));
         a.endChild(1);
-        Scrape over = a.await(scrape -> ends(scrape) == 1 && scrape.sum("highlander_state") == 0);
+        // The gauges of a closed singleton show 0 for a moment before they are removed.
+        Scrape over = a.await(scrape -> ends(scrape) == 1
+                && scrape.samples().keySet().stream().noneMatch(series -> series.startsWith("highlander_state{")));
 
         timeline.then(ofMinutes(20), over).fires("HighlanderCrashLoop", "HighlanderKeyGone");
         timeline.then(ofHours(24), over).fires("HighlanderKeyGone");
