@@ -72,7 +72,7 @@ class ArchitectureTest {
             ACCESS);
 
     private static final String MACHINES = "dev\\.highlander\\.("
-            + "internal\\.singleton\\.(SingletonMachine|ProgressWatch|HaltReprieve|LeaseDisturbances|WindDown|LastHolder)"
+            + "internal\\.singleton\\.(SingletonMachine|StopRules|ProgressWatch|HaltReprieve|LeaseDisturbances|WindDown|LastHolder)"
             + "|internal\\.\\w+\\.((Location|Move|Placement|Request|Standstill)Machine|StandstillRecords|PauseCopy|RollCall|NodeNames|Balance|Mobility|FailingKeys|Failures)"
             + "|internal\\.shared\\.Gossip"
             + "|internal\\.reservation\\.(Reservation(Machine|Wait|Action|Status)?|TallyMachine|WaitTally|RestartMachine)"

@@ -4,23 +4,16 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Keeps the close of one singleton from causing the halt of another. A child that has lost its key has 3 s to end, and may have to close
- * an inner singleton first, whose reserved run would take its grace and then wait for the lock service.
- *
- * <p>Any code can nest singletons, on any thread, so only the calls of {@code close} show the nesting. A closing singleton hurries if
- * another one stops for a loss that it shares, and that one's child may have closed it. Otherwise the closing singleton keeps its grace,
- * unless that child survives its kill. The child may then be waiting for an unknown thread that has called {@code close}, and the JVM halts
- * if the child does not end.
+ * Records which singletons of this JVM are closing, and which have lost their key. {@link StopRules} decides from these facts whether one
+ * of them waits for another.
  */
 final class NestedStops {
     private static final Set<SingletonRunner> LOSING = new HashSet<>();
     private static final Set<SingletonRunner> CLOSING = new HashSet<>();
-
-    /** Keeps a thousand losses from waking each of a thousand closes a thousand times. */
-    private static final Set<SingletonRunner> WOKEN = new HashSet<>();
 
     private NestedStops() {}
 
@@ -32,6 +25,9 @@ final class NestedStops {
         private volatile long stoppedAt;
         private volatile boolean survivesKill;
 
+        /** Keeps a thousand losses from waking each of a thousand closes a thousand times. */
+        private final AtomicBoolean isWaking = new AtomicBoolean();
+
         void closedBy(Thread thread) {
             closers.put(thread, ORDER.incrementAndGet());
         }
@@ -40,17 +36,6 @@ final class NestedStops {
             stoppedAt = ORDER.incrementAndGet();
             survivesKill = false;
         }
-    }
-
-    /**
-     * A child may close an inner singleton on its own thread at any time, or on any thread once it has to stop. A thread that has closed
-     * both singletons, such as a shutdown hook, stands outside of both.
-     */
-    private static boolean mayHaveClosed(SingletonRunner outer, SingletonRunner inner) {
-        return inner.nesting.closers.entrySet().stream()
-                .anyMatch(close -> outer.childOwns(close.getKey())
-                        || ((outer.nesting.survivesKill || close.getValue() > outer.nesting.stoppedAt)
-                                && !outer.nesting.closers.containsKey(close.getKey())));
     }
 
     static synchronized void closes(SingletonRunner inner) {
@@ -62,7 +47,6 @@ final class NestedStops {
 
     static synchronized void closed(SingletonRunner inner) {
         CLOSING.remove(inner);
-        WOKEN.remove(inner);
     }
 
     static synchronized void loses(SingletonRunner outer, boolean isLosing) {
@@ -82,22 +66,36 @@ final class NestedStops {
     }
 
     private static void wake(SingletonRunner inner) {
-        if (WOKEN.add(inner)) {
-            inner.decisions().execute(inner::hurryIfAwaited);
+        if (!inner.nesting.isWaking.getAndSet(true)) {
+            inner.decisions().execute(() -> {
+                inner.nesting.isWaking.set(false);
+                if (isAwaited(inner)) {
+                    inner.hurry();
+                }
+            });
         }
     }
 
     /** Whether a singleton may be waiting for {@code inner}, and has no time for that. Call this on the thread of {@code inner}. */
     static synchronized boolean isAwaited(SingletonRunner inner) {
-        WOKEN.remove(inner);
         for (SingletonRunner outer : LOSING) {
-            boolean sharesLoss = inner.locks() == outer.locks()
-                    || (inner.hasLostLock()
-                            && inner.locks().time() == outer.locks().time());
-            if (outer != inner && sharesLoss && mayHaveClosed(outer, inner)) {
+            boolean sharesLoss = StopRules.sharesLoss(
+                    inner.locks() == outer.locks(),
+                    inner.locks().time() == outer.locks().time(),
+                    inner.hasLostLock());
+            if (outer != inner && sharesLoss && mayWaitFor(outer, inner)) {
                 return true;
             }
         }
         return false;
+    }
+
+    private static boolean mayWaitFor(SingletonRunner outer, SingletonRunner inner) {
+        return inner.nesting.closers.entrySet().stream()
+                .map(close -> new StopRules.CloseCall(
+                        outer.childOwns(close.getKey()),
+                        close.getValue() > outer.nesting.stoppedAt,
+                        outer.nesting.closers.containsKey(close.getKey())))
+                .anyMatch(call -> StopRules.mayWaitFor(call, outer.nesting.survivesKill));
     }
 }

@@ -17,6 +17,7 @@ import dev.highlander.internal.reservation.RestartRunner;
 import dev.highlander.internal.reservation.Shortfall;
 import dev.highlander.internal.singleton.SingletonMachine.Action;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
+import dev.highlander.internal.singleton.StopRules.CleanUp;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
@@ -31,7 +32,6 @@ import dev.highlander.supervisor.StopReason;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -88,10 +88,7 @@ public final class SingletonRunner implements Child {
     private boolean closing;
     private boolean shutsDown;
     private boolean hasOutrunItsGrace;
-
-    /** A release that waits for {@link #cleanUpBefore}, and all actions since. There is no child meanwhile. */
-    private @Nullable List<Action> postponed;
-
+    private @Nullable PendingRelease pendingRelease;
     private long toldProgressOf = Long.MIN_VALUE;
     private volatile State state = State.STANDBY;
     private volatile boolean isListed = true;
@@ -160,16 +157,13 @@ public final class SingletonRunner implements Child {
         }
     }
 
-    /** Ends a close without any wait for the lock service. A retired run keeps its grace, because nobody waits for it. */
-    void hurryIfAwaited() {
-        if (!NestedStops.isAwaited(this)) {
-            return;
-        }
-        if (shutsDown && !jobs().isEmpty()) {
-            endTerm(); // this aborts the connections of the runs, as after a loss
+    /** Ends a close without any wait for the lock service, because a singleton that has lost its key may be waiting for it. */
+    void hurry() {
+        if (StopRules.hurriesChild(shutsDown, !jobs().isEmpty())) {
+            endTerm(); // this aborts the child's connections, as after a loss
             handle(new Event.Hurry());
         }
-        resume(postponed);
+        finishRelease();
     }
 
     /** Whether the hold is lost, or lasts only by a reservation. Call this on the decisions thread. */
@@ -339,9 +333,8 @@ public final class SingletonRunner implements Child {
             hold.shutsDown();
         }
         NestedStops.closes(this);
-        if (close.killBy() != Long.MAX_VALUE) { // a supervisor calls this singleton stuck soon after that time
-            long killedAt = Math.max(close.killBy(), locks.time().nanos());
-            decisions.at(Time.plus(killedAt, SingletonMachine.KILL_WAIT_NANOS / 2), () -> resume(postponed));
+        if (close.killBy() != Long.MAX_VALUE) {
+            decisions.at(StopRules.releaseBy(close.killBy(), locks.time().nanos()), this::finishRelease);
         }
     }
 
@@ -392,60 +385,42 @@ public final class SingletonRunner implements Child {
         }
         asideUntil = machine.asideUntil();
         for (Action action : actions) {
-            if (action instanceof Action.Release && postponed == null && (!closing || !NestedStops.isAwaited(this))) {
-                cleanUpBefore(action);
+            if (pendingRelease != null && pendingRelease.postpones(action)) {
+                continue;
             }
-            if (postponed != null) {
-                postponed.add(action);
+            if (action instanceof Action.Release) {
+                beginRelease(action);
             } else {
                 tryToPerform(action);
             }
         }
     }
 
-    /**
-     * Postpones all actions until the label is removed, outcomes are stored and the reservation is freed. Each wait is limited to a part of
-     * the lease.
-     */
-    private void cleanUpBefore(Action release) {
-        try {
-            endTerm();
-            List<Action> actions = new ArrayList<>();
-            Runnable resume = () -> resume(actions);
-            Runnable afterOutcomes = () -> {
-                if (!awaitsFreeing(resume)) {
-                    resume.run();
-                }
-            };
-            Runnable afterLabel = () -> {
-                if (!awaitsOutcomes(afterOutcomes)) {
-                    afterOutcomes.run();
-                }
-            };
-            if ((hints.hasLabel() && hints.awaitsRemovalOfLabel(afterLabel))
-                    || awaitsOutcomes(afterOutcomes)
-                    || awaitsFreeing(resume)) {
-                postponed = actions;
-            }
-        } catch (Throwable t) {
-            reporter.broken(release, t); // the key is released at once
-        }
-    }
-
-    @SuppressWarnings("ReferenceEquality") // a wait that was cut short still reports its end
-    private void resume(@Nullable List<Action> actions) {
-        if (actions != null && actions == postponed) {
-            postponed = null;
-            actions.forEach(this::tryToPerform);
-        }
-    }
-
-    /** Jobs that are killed end without waiting for their records, so the next holder would blame a crash for their runs. */
-    private boolean awaitsOutcomes(Runnable then) {
-        if (!hasOutrunItsGrace || jobs().isEmpty()) {
-            return false;
-        }
+    private void beginRelease(Action release) {
+        endTerm(); // code that still has the term must not trust it
+        List<CleanUp> steps = StopRules.beforeRelease(
+                closing && NestedStops.isAwaited(this), hints.hasLabel(), hasOutrunItsGrace && !jobs().isEmpty());
         hasOutrunItsGrace = false;
+        pendingRelease = new PendingRelease(this, release, steps);
+        pendingRelease.run();
+    }
+
+    private void finishRelease() {
+        if (pendingRelease != null) {
+            pendingRelease.finish();
+        }
+    }
+
+    /** Begins {@code step}, and runs {@code then} when it is over. Returns false instead if there is nothing to wait for. */
+    boolean awaits(CleanUp step, Runnable then) {
+        return switch (step) {
+            case REMOVE_LABEL -> hints.awaitsRemovalOfLabel(then);
+            case STORE_OUTCOMES -> awaitsOutcomes(then);
+            case FREE_RESERVATION -> tenure.hold instanceof ReservedHold hold && hold.awaitsFreeing(then);
+        };
+    }
+
+    private boolean awaitsOutcomes(Runnable then) {
         CompletableFuture<Void> over = new CompletableFuture<>();
         var unused = over.thenRun(then);
         long patience = locks.guarantee().lease().orElse(Lease.DEFAULT).margin();
@@ -454,11 +429,7 @@ public final class SingletonRunner implements Child {
         return true;
     }
 
-    private boolean awaitsFreeing(Runnable then) {
-        return tenure.hold instanceof ReservedHold hold && hold.awaitsFreeing(then);
-    }
-
-    private void tryToPerform(Action action) {
+    void tryToPerform(Action action) {
         try {
             perform(action);
         } catch (Throwable t) {
@@ -487,17 +458,14 @@ public final class SingletonRunner implements Child {
             hasOutrunItsGrace = !machine.isLost();
             withChild(present -> present.kill(kill.why()));
             if (machine.isLosing()) {
-                // The child gets a third of the time until the halt to obey. An inner singleton gets the rest.
-                long now = locks.time().nanos();
-                long left = Math.min(machine.wakeAt(deadBy()), now + SingletonMachine.KILL_WAIT_NANOS) - now;
-                decisions.at(now + left / 3, () -> NestedStops.afterKill(this));
+                long at = StopRules.survivesKillAt(locks.time().nanos(), machine.wakeAt(deadBy()));
+                decisions.at(at, () -> NestedStops.afterKill(this));
             }
         } else if (action instanceof Action.Stuck stuck) {
             stuck(stuck.lost(), stuck.halting());
         } else if (action instanceof Action.Halt halting) {
             halt(halting.reprieve());
         } else if (action instanceof Action.Release release) {
-            endTerm(); // code that still has the term must not trust it
             tenure.release(ending(release.why()));
         } else if (action instanceof Action.Changed changed) {
             changed(changed);
