@@ -64,12 +64,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a loop, a scheduled job or a service on one node at a time, and starts it on another node if that one fails. <b>To keep two copies
+ * Runs a loop, a scheduled job or a component on one node at a time, and starts it on another node if that one fails. <b>To keep two copies
  * from running, Highlander halts your JVM if a task ignores its interrupt while another node is about to take over.</b>
  *
  * <pre>{@code
  * try (Highlander highlander = Highlander.connect(url)) {
  *     highlander.schedule("report", Schedule.cron("30 2 * * *"), run -> report(run.tick()));
+ *     highlander.start(ChildSpec.component("orders", consumer::start, consumer::stop));
  *     highlander.run("mail-relay", term -> mailRelay.loop(term)).await();
  * }
  * }</pre>
@@ -100,6 +101,8 @@ import org.jspecify.annotations.Nullable;
  *       about 15 s, and on Postgres up to 27 s.
  *   <li><b>After a crash during a job's run, the key waits about four minutes.</b> On Linux, restarting the crashed process on the same
  *       machine or in the same pod ends that wait. {@link #outlast} has the reason, and changes the time.
+ *   <li>After the crash of a {@linkplain ChildSpec#component component}, the key waits about a minute: see
+ *       {@link ChildSpec#outageGrace(Duration)}.
  *   <li>The very first start waits 12.5 s, because an earlier copy might still be running somewhere. Lock files never wait.
  * </ul>
  *
@@ -326,18 +329,18 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Runs a task, a service or a supervision tree on one node at a time, with the id of {@code child} as the key. <b>If this node loses
-     * the key and the child does not stop within 3 s, Highlander {@linkplain #whenStuck halts the JVM}.</b> Returns at once;
-     * {@link #start(Key, ChildSpec)} describes the restarts.
+     * Runs a task, a component or a supervision tree on one node at a time, with the id of {@code child} as the key. <b>If this node loses
+     * the key and the child does not stop within 3 s or its {@linkplain ChildSpec#outageGrace(Duration) outage grace}, Highlander
+     * {@linkplain #whenStuck halts the JVM}.</b> Returns at once; {@link #start(Key, ChildSpec)} describes the restarts.
      */
     public Singleton start(ChildSpec child) {
         return start(keyOf(child), child);
     }
 
     /**
-     * Runs a task, a service or a supervision tree on one node at a time, under a key that may differ from its id. <b>If this node loses
-     * the key and the child does not stop within 3 s, Highlander {@linkplain #whenStuck halts the JVM},</b> whatever grace the spec allows
-     * for an orderly stop.
+     * Runs a task, a component or a supervision tree on one node at a time, under a key that may differ from its id. <b>If this node loses
+     * the key and the child does not stop within 3 s or its {@linkplain ChildSpec#outageGrace(Duration) outage grace}, Highlander
+     * {@linkplain #whenStuck halts the JVM},</b> whatever grace the spec allows for an orderly stop.
      *
      * <p>This method returns at once, even if the lock service is unreachable. The child runs here when this node gets {@code key}.
      *
@@ -371,7 +374,7 @@ public final class Highlander implements AutoCloseable {
     /**
      * Returns a spec for a supervisor of yours that runs {@code child} on one node at a time. The supervisor starts this wrapper on every
      * node, and {@code child} runs on the node that holds {@code key}. <b>If that node loses the key and the child does not stop within 3
-     * s, Highlander {@linkplain #whenStuck halts the JVM}.</b>
+     * s or its outage grace, Highlander {@linkplain #whenStuck halts the JVM}.</b>
      *
      * <p>The wrapper ends when the child ends by itself, and the supervisor decides what follows. {@link #restartInPlace} and
      * {@link #standAside} describe the exceptions.
@@ -382,6 +385,7 @@ public final class Highlander implements AutoCloseable {
     public ChildSpec wrap(Key key, ChildSpec child) {
         Objects.requireNonNull(key, "key");
         Objects.requireNonNull(child, "child");
+        SingletonOpener.check(child);
         Restarts restarts = RestartPolicy.wrapped(child.restart(), settings.intensity);
         SingletonOpener opener = opener(Closer.SUPERVISOR);
         return child.type(ChildType.SUPERVISOR)
@@ -481,8 +485,9 @@ public final class Highlander implements AutoCloseable {
      * is {@link WhenStuck#HALT}:</b> Highlander writes a thread dump and ends the process with status {@value WhenStuck#EXIT_STATUS},
      * without running shutdown hooks. With {@link WhenStuck#REPORT}, the process lives on, but two copies may run until the child ends.
      *
-     * <p>The child has 30 % of the lease to stop, so 3 s by default. If the process was frozen until its lease was over, the child has only
-     * 50 ms. A slow stop halts nothing as long as this node holds the key, because no other node can start then.
+     * <p>The child has 30 % of the lease to stop, so 3 s by default, or its {@linkplain ChildSpec#outageGrace(Duration) outage grace}. If the
+     * process was frozen beyond that time, the child has only 50 ms.
+     * A slow stop halts nothing as long as this node holds the key, because no other node can start then.
      *
      * <p>The default is {@link WhenStuck#REPORT} for lock files, for a peer cluster without a quorum, and in a JVM that a debugger has
      * launched.
@@ -566,8 +571,10 @@ public final class Highlander implements AutoCloseable {
      * <p>On Linux, restarting the crashed process on the same machine or in the same pod ends the wait, because the new process can prove
      * that the old one is dead. The key still waits after a reboot, or if the pod is replaced.
      *
-     * <p>With zero, runs reserve nothing, but this node still waits for the reservations of others. Loops and services never reserve.
-     * Neither do runs in a peer cluster, or on a node that can't store the records of jobs. A Redis that is not durable gets reservations
+     * <p>With zero, runs reserve nothing, but this node still waits for the reservations of others. Other children reserve only their
+     * {@linkplain ChildSpec#outageGrace(Duration) outage grace}, which this setting limits.
+     *
+     * <p>Nothing is reserved in a peer cluster, or on a node that can't store the records of jobs. A Redis that is not durable gets reservations
      * only if you set this time yourself. Without a reservation, an outage of more than 3 s may stop the work.
      *
      * <p>A run that is cut off can't learn that its reservation has ended. So a second copy can run if the lock service loses the

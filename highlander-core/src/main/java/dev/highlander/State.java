@@ -12,7 +12,7 @@ public enum State {
     RUNNING,
     /** The child is being stopped; the key is still held, or its lease has not yet ended. */
     STOPPING,
-    /** The child has ignored its kill. */
+    /** The child has ignored its kill, or its stop has failed. It may still run. */
     STUCK,
     /** The singleton has ended on this node. */
     CLOSED;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.ScriptedLocks.ScriptedHold;
 import dev.highlander.internal.singleton.OpenSingletons;
+import dev.highlander.lock.Loss;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Shutdown;
 import dev.highlander.supervisor.Supervisor;
@@ -14,6 +15,7 @@ import dev.highlander.time.Time;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -165,23 +167,57 @@ class ShutdownOfTheJvmTest {
     @Test
     @Tag("thorough")
     void a_task_may_end_its_jvm_and_its_key_is_released() throws Exception {
-        exits("task");
+        exits(ExitingChild.class, "task", true);
     }
 
     @Test
     @Tag("thorough")
     void the_start_of_a_service_may_end_its_jvm_and_its_key_is_released() throws Exception {
-        exits("service");
+        exits(ExitingChild.class, "service", true);
     }
 
-    private static void exits(String child) throws Exception {
-        List<String> command = new ArrayList<>(java(ExitingChild.class));
-        command.add(child);
+    /** Its service has no limit for its stop, so the shutdown hook would wait for ever for a call that never returns. */
+    static final class ExitingStop {
+        private ExitingStop() {}
+
+        public static void main(String[] args) throws Exception {
+            ScriptedLocks locks = new ScriptedLocks(Time.system());
+            Singleton singleton = Highlander.with(locks)
+                    .start(ChildSpec.service("relay", () -> () -> System.exit(7))
+                            .shutdown(Shutdown.forEver()));
+            var claimant = locks.nextClaim();
+            ScriptedHold hold = locks.grantTo(claimant);
+            locks.whenClosed = () -> System.out.println("released: " + hold.isReleased());
+            singleton.awaitRunning(Duration.ofMinutes(2));
+            if (args[0].equals("loss")) {
+                claimant.lost(hold, Loss.DISCONNECTED);
+            } else {
+                singleton.stepDown(Duration.ofMinutes(1));
+            }
+            Thread.currentThread().join();
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void a_stop_that_ends_its_jvm_keeps_the_key_because_the_work_goes_on_during_the_hooks() throws Exception {
+        exits(ExitingStop.class, "step-down", false);
+    }
+
+    @Test
+    @Tag("thorough")
+    void a_service_that_has_lost_its_key_may_end_its_jvm_in_its_stop() throws Exception {
+        exits(ExitingStop.class, "loss", true);
+    }
+
+    private static void exits(Class<?> main, String argument, boolean isReleased) throws Exception {
+        List<String> command = new ArrayList<>(java(main));
+        command.add(argument);
         Process jvm = new ProcessBuilder(command).redirectErrorStream(true).start();
         String said = new String(jvm.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
         assertThat(jvm.waitFor(120, SECONDS)).isTrue();
-        assertThat(said).contains("released: true");
+        assertThat(said).contains("released: " + isReleased);
         assertThat(jvm.exitValue()).isEqualTo(7);
     }
 }

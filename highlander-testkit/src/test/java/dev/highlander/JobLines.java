@@ -19,7 +19,11 @@ final class JobLines extends StreamHandler {
     }
 
     static List<String> in(Level level, Runnable action) {
-        Logger log = Logger.getLogger("dev.highlander.job");
+        return in("dev.highlander.job", level, action);
+    }
+
+    static List<String> in(String logger, Level level, Runnable action) {
+        Logger log = Logger.getLogger(logger);
         JobLines handler = new JobLines(level);
         log.addHandler(handler);
         try {

@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class ReservingLocks implements ReservationShelf {
     final Map<String, String> records = new ConcurrentHashMap<>();
     final AtomicInteger reads = new AtomicInteger();
+    final AtomicInteger usesOfRecords = new AtomicInteger();
     volatile List<String> unmarked = List.of();
     volatile String refused = "";
     volatile Runnable beforeRequest = () -> {};
@@ -28,10 +29,12 @@ final class ReservingLocks implements ReservationShelf {
 
     Locks around(FakeLocks fake) {
         return (Locks) Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {Locks.class, Source.class},
-                (proxy, method, arguments) ->
-                        method.getDeclaringClass() == Source.class ? this : method.invoke(fake, arguments));
+                getClass().getClassLoader(), new Class<?>[] {Locks.class, Source.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("jobRecords")) {
+                        usesOfRecords.incrementAndGet();
+                    }
+                    return method.getDeclaringClass() == Source.class ? this : method.invoke(fake, arguments);
+                });
     }
 
     private void reach() {

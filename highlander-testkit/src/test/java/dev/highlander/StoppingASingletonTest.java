@@ -429,7 +429,7 @@ class StoppingASingletonTest {
         stage.time.runUntil(() -> heard.contains("stops"));
         assertThat(heard).doesNotContain("interrupted");
 
-        stage.time.advance(Duration.ofSeconds(5));
+        stage.time.advance(Duration.ofSeconds(25));
         stage.time.runUntil(() -> heard.contains("interrupted"));
         stage.time.advance(Duration.ofSeconds(1));
 

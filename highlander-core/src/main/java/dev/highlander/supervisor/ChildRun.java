@@ -58,6 +58,12 @@ public final class ChildRun {
 
         /** The child could not be asked to end, or could not be killed. */
         void notAsked(Throwable why);
+
+        /** The child of a {@linkplain ChildRun#checked checked} run, or a child in its tree, is about to start. */
+        default void starting(ChildSpec child) {}
+
+        /** A component has died, and its stop has begun. */
+        default void dying(Throwable why) {}
     }
 
     /** The run whose child the current thread is starting. */
@@ -91,7 +97,10 @@ public final class ChildRun {
 
     /** Makes a run that calls {@code check} just before it starts its child, or any child in that child's tree. If that throws, the start fails. */
     public static ChildRun checked(ChildSpec spec, Time time, Listener listener, Runnable check) {
-        return new ChildRun(spec, time, listener, check::run);
+        return new ChildRun(spec, time, listener, child -> {
+            listener.starting(child);
+            check.run();
+        });
     }
 
     /** Starts the child. Call this once. */
@@ -136,7 +145,7 @@ public final class ChildRun {
         ChildRun outer = STARTS.get();
         STARTS.set(this);
         try {
-            permit.ensureMayStart();
+            permit.ensureMayStart(spec);
             started = spec.start().start(time);
         } catch (Throwable t) {
             failure = t;
@@ -238,9 +247,19 @@ public final class ChildRun {
                 run.announced.add(child);
             }
             if (child instanceof ServiceChild<?> service) {
-                service.whenDying(why -> run.watchEnd(service, why));
+                run.watch(service);
             }
         }
+    }
+
+    private void watch(ServiceChild<?> service) {
+        service.whenStopFails(why -> tell(() -> listener.broken(why)));
+        service.whenDying(why -> {
+            if (service.isComponent() && why != null) {
+                tell(() -> listener.dying(why));
+            }
+            watchEnd(service, why);
+        });
     }
 
     /** The permit of the child that the current thread is starting. A tree passes it on to its own children. */

@@ -2,6 +2,7 @@ package dev.highlander.supervisor;
 
 import dev.highlander.internal.supervisor.ChildThreads;
 import dev.highlander.internal.supervisor.CloseableService;
+import dev.highlander.internal.supervisor.ComponentStart;
 import dev.highlander.internal.supervisor.ServiceStart;
 import dev.highlander.internal.supervisor.TaskStart;
 import dev.highlander.time.DurationText;
@@ -23,6 +24,12 @@ import org.jspecify.annotations.Nullable;
  * thread that made the spec, no matter which thread starts or stops the child.
  */
 public final class ChildSpec {
+    /** Below the 30 s for which Kubernetes and Spring wait at a shutdown. */
+    private static final Shutdown GRACE_OF_COMPONENT = Shutdown.grace(Duration.ofSeconds(25));
+
+    /** Above the 30 s for which HikariCP lets a handler wait for a connection. */
+    private static final Duration OUTAGE_GRACE_OF_COMPONENT = Duration.ofSeconds(40);
+
     private final Settings settings;
 
     /** All settings. Only {@link #with} writes to them, before other threads see them. */
@@ -36,6 +43,7 @@ public final class ChildSpec {
         boolean significant;
 
         private @Nullable Duration progress;
+        private @Nullable Duration outageGrace;
         private @Nullable ThreadFactory threads;
 
         Settings(String id, Start start) {
@@ -82,7 +90,52 @@ public final class ChildSpec {
         return of(id, new TaskStart(id, task, threads)).threads(threads);
     }
 
-    /** A service that is started and stopped. */
+    /**
+     * Anything with a start, a stop and threads of its own, such as a consumer. <b>If its node crashes, the takeover takes about a
+     * minute,</b> because a component has an {@linkplain #outageGrace(Duration) outage grace} of 40 s.
+     *
+     * <pre>{@code
+     * highlander.start(ChildSpec.component("orders", consumer::start, consumer::stop));
+     * }</pre>
+     *
+     * <p><b>{@code stop} must return only when all work has ended.</b> It is never interrupted. After a grace of 25 s, it is reported as
+     * stuck, but the key is still released when it returns. {@link ManagedComponent} has all rules.
+     */
+    public static ChildSpec component(String id, Task start, Task stop) {
+        return component(id, start, stop, () -> true);
+    }
+
+    /**
+     * A {@linkplain #component(String, Task, Task) component} that is stopped and restarted if {@code isAlive} returns false or throws. That
+     * check runs once a second. <b>If its node crashes, the takeover takes about a minute.</b>
+     */
+    public static ChildSpec component(String id, Task start, Task stop, Callable<Boolean> isAlive) {
+        ManagedComponent component = ManagedComponent.of(start, stop, isAlive);
+        return component(id, () -> component);
+    }
+
+    /**
+     * A {@linkplain #component(String, Task, Task) component} that {@code factory} makes anew for each start, because it can run only once.
+     * The factory must not start any work. <b>If its node crashes, the takeover takes about a minute.</b>
+     *
+     * <pre>{@code
+     * ChildSpec.component("reports", () -> {
+     *     Scheduler quartz = newScheduler();
+     *     return ManagedComponent.of(quartz::start, () -> quartz.shutdown(true));
+     * });
+     * }</pre>
+     */
+    public static ChildSpec component(String id, Callable<? extends ManagedComponent> factory) {
+        Objects.requireNonNull(factory, "factory");
+        return of(id, new ComponentStart(id, factory))
+                .shutdown(GRACE_OF_COMPONENT)
+                .outageGrace(OUTAGE_GRACE_OF_COMPONENT);
+    }
+
+    /**
+     * A service that is started and stopped. Its stop is interrupted after its grace, so use a {@linkplain #component(String, Task, Task)
+     * component} if the stop waits for work. The default grace is 5 s, or 25 s if its singleton hands its key over without a shutdown.
+     */
     public static <S> ChildSpec service(String id, Service<S> service) {
         Objects.requireNonNull(service, "service");
         return of(id, new ServiceStart<>(id, service));
@@ -133,6 +186,29 @@ public final class ChildSpec {
     public ChildSpec shutdown(Shutdown how) {
         Objects.requireNonNull(how, "shutdown");
         return with(changed -> changed.shutdown = how);
+    }
+
+    /**
+     * Returns a copy that has {@code grace} to stop after its singleton has lost its key, instead of 3 s. The child is still asked to stop at
+     * once, but its kill and the halt of the JVM come later. The default is 40 s for a component. Other children have none, and zero also
+     * means none.
+     *
+     * <p>The singleton reserves its key for that time, but at least for one lease and at most for {@code Highlander.outlast}, whose
+     * conditions apply. <b>So after a crash, the takeover takes 1.25 times {@code grace} longer.</b>
+     *
+     * <p>In a tree, set it on the tree itself. It is refused on jobs. Where it has no effect, as on a command or in a peer cluster, the log
+     * says why.
+     *
+     * @throws IllegalArgumentException if {@code grace} is negative or longer than a day
+     */
+    @CheckReturnValue
+    public ChildSpec outageGrace(Duration grace) {
+        Objects.requireNonNull(grace, "grace");
+        if (grace.isNegative() || grace.compareTo(Duration.ofDays(1)) > 0) {
+            throw new IllegalArgumentException("An outageGrace of " + DurationText.of(grace)
+                    + " is out of range. Use at most a day, or 0 for none.");
+        }
+        return with(changed -> changed.outageGrace = grace);
     }
 
     /** Returns a copy with another recipe, for code that wraps a child. The copy expects no progress. */
@@ -215,6 +291,11 @@ public final class ChildSpec {
 
     public Shutdown shutdown() {
         return settings.shutdown;
+    }
+
+    /** The time to stop after a lost key, if it is set. */
+    public Optional<Duration> outageGrace() {
+        return Optional.ofNullable(settings.outageGrace);
     }
 
     public ChildType type() {

@@ -1,6 +1,7 @@
 package dev.highlander.supervisor;
 
 import dev.highlander.internal.log.LastingLog;
+import dev.highlander.internal.supervisor.StopFailedException;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;
@@ -40,6 +41,10 @@ final class SupervisorLog {
     }
 
     void broken(String id, Throwable why) {
+        if (why instanceof StopFailedException) {
+            log(Level.ERROR, "Supervisor " + name + ": " + why.getMessage(), why.getCause());
+            return;
+        }
         String what =
                 "Supervisor " + name + ": child " + id + " was started but can't be supervised, so it is killed. It"
                         + " is not started again before it says that it has ended.";

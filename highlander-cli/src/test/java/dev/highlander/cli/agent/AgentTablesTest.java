@@ -142,7 +142,7 @@ class AgentTablesTest extends Agents {
         startByHand("report");
         agent.awaitErr("the run has succeeded");
         assertThat(get(agent, "/health")).contains("JOBS_MISSING");
-        eventually(() -> assertThat(askHere("status")).contains("do not outlast an outage"));
+        eventually(() -> assertThat(askHere("status")).contains("can't reserve their keys"));
 
         execute(String.join(";", PostgresLedger.jobRecords("public", List.of(role))));
         eventually(() -> assertThat(execute("select 1 from highlander_jobs where record like 'job report %'"))

@@ -4,14 +4,14 @@ import dev.highlander.internal.shared.MessageCodec;
 import java.util.List;
 
 /**
- * Says that the jobs of a node can't reserve their keys, for a reason that the user has not chosen. The node tells it to
+ * Says that the singletons of a node can't reserve their keys, for a reason that the user has not chosen. The node tells it to
  * {@code highlander status}, also between runs. No lock depends on it.
  *
  * @param detail the nodes that would ignore a reservation, or the problem of the records
  */
 public record Exposure(String node, Shortfall why, String detail) {
     public static final String RISK =
-            "Without a reservation, an outage of the lock service stops a running job, and can halt the JVM.";
+            "Without a reservation, an outage of the lock service leaves running work only seconds to stop, and can halt the JVM.";
 
     private static final String WORD = "claims-exposure";
 

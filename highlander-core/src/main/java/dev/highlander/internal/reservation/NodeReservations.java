@@ -5,6 +5,7 @@ import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.internal.shared.StoredRequests;
 import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Condition;
+import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
@@ -19,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
@@ -54,6 +56,7 @@ public final class NodeReservations implements AutoCloseable {
     private final Lane<String, Map<String, String>> reads;
     private final Lane<String, List<String>> looks;
     private final Lane<Runnable, Boolean> writes;
+    private final Lane<String, Optional<Problem>> preparations;
     private final Subscription conditions;
     private final Agenda events;
     private final AtomicLong writers = new AtomicLong();
@@ -71,6 +74,10 @@ public final class NodeReservations implements AutoCloseable {
     private long idleLookAt;
     private boolean isReached = true;
 
+    // Used on the thread of the preparations.
+    private Optional<Problem> absence = Optional.empty();
+    private long absenceKnownUntil = Long.MIN_VALUE;
+
     public NodeReservations(Locks locks, ReservationShelf shelf, Agenda decisions, Agenda events) {
         this.events = events;
         this.shelf = shelf;
@@ -84,6 +91,7 @@ public final class NodeReservations implements AutoCloseable {
             one.get(0).run();
             return true;
         });
+        this.preparations = new Lane<>(Integer.MAX_VALUE, any -> absenceOfRecords(locks));
         this.conditions = locks.listen(condition -> decisions.execute(() -> become(condition)));
     }
 
@@ -172,6 +180,23 @@ public final class NodeReservations implements AutoCloseable {
                 look(names -> {}, why -> {}); // the lock service reports its own outage
             }
         });
+    }
+
+    /**
+     * Prepares the place of the records, which a node without jobs has not done yet. On Postgres, that creates a table and opens a second
+     * connection. {@code then} gets the reason if there is no such place.
+     */
+    void prepareRecords(Consumer<Optional<Problem>> then, Consumer<String> failed) {
+        preparations.add(new Call<>("", then, failed));
+    }
+
+    /** All keys share one answer for a lease, so that a thousand of them do not each try to create the table. */
+    private Optional<Problem> absenceOfRecords(Locks locks) {
+        if (time.nanos() >= absenceKnownUntil) {
+            absence = locks.jobRecords().absence();
+            absenceKnownUntil = time.nanos() + lease.nanos();
+        }
+        return absence;
     }
 
     void write(Runnable write, Consumer<String> failed) {

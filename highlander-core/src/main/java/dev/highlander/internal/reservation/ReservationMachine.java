@@ -19,13 +19,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Before a run, the term stores a reservation: a record that makes each successor wait. Only after that write is confirmed does the
  * term <em>rely</em> on it, which means that it adds the reserved time to the deadline of its hold. This machine decides when one term
- * reserves, renews and frees its key, by rules 1 to 4 and 7 to 9 of {@code proof/spec/reservation.md}. {@link ReservationWait} is the
+ * reserves, renews and frees its key, by rules 1 to 4, 7 to 9 and G1 to G4 of {@code proof/spec/reservation.md}. {@link ReservationWait} is the
  * successor's side.
  *
  * <p>For example, take a lease of 10 s and a reservation of 180 s. The last confirmed check of the lock was sent at 0 s, and the node is
  * then cut off. Its run goes on, and must have ended by 190 s, so its stop begins at 186 s. A successor settles for 12.5 s and then waits
  * for 225 s, so it starts only at about 237.5 s. If the node reconnects at 60 s, it has lost its lock, but it renews the
  * reservation every 2 s until the run has ended. Each renewal moves its own deadline, and begins the successor's wait anew.
+ *
+ * <p>A child with an outage grace reserves its whole term in the same way. But it is stopped when the lock is lost, and the reservation only
+ * gives it time for that stop.
  *
  * <p>These invariants hold:
  *
@@ -92,6 +95,7 @@ class ReservationMachine implements ReservationAction.Answers {
     private long wanted;
 
     private boolean hasRuns;
+    private boolean isForStop;
 
     /** Whether a look or a write has failed, or a look has found an unmarked node. The run then begins without its reservation. */
     private boolean isRefused;
@@ -182,7 +186,25 @@ class ReservationMachine implements ReservationAction.Answers {
         }
         if (granted == 0 || isTooLate(deadBy())) {
             stop(why);
+        } else if (stopsAtLoss()) {
+            actions.add(new ReservationAction.Lose(why));
         }
+    }
+
+    /** Reserves the rest of the term, so that the child has {@code nanos} more for its stop if the lock is lost. */
+    void reserveForStop(long nanos) {
+        isForStop = true;
+        runs(true, nanos);
+    }
+
+    /** Rule G2: a term never regains its lock, so endless work must not go on without it. */
+    boolean stopsAtLoss() {
+        return isForStop;
+    }
+
+    /** Rule G3: a child that never stops must not keep its key for ever. */
+    boolean gainsTimeByRenewals() {
+        return !isForStop;
     }
 
     /** Says whether any run is open, and the longest reservation that one of them wants, which may be zero. */
@@ -433,7 +455,8 @@ class ReservationMachine implements ReservationAction.Answers {
     }
 
     private long deadBy() {
-        return isStopped() ? finalDeadline : granted == 0 ? lockEnd : plus(Math.max(lockEnd, renewedAt), granted);
+        long from = granted > 0 && gainsTimeByRenewals() ? Math.max(lockEnd, renewedAt) : lockEnd;
+        return isStopped() ? finalDeadline : plus(from, granted);
     }
 
     /** Whether a stop that has to be over by {@code deadline} must have begun. */

@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -55,7 +56,7 @@ public final class ReservedHold implements Hold, Reserver {
     /** The hold of the {@code same-machine} key that the runs need too. */
     private final @Nullable ReservedHold shared;
 
-    private final NodeReservations node;
+    final NodeReservations node;
     private final Agenda decisions;
     private final Time time;
     private final Listeners<Duration> guards = new Listeners<>();
@@ -66,6 +67,7 @@ public final class ReservedHold implements Hold, Reserver {
     private volatile long waitEnd = Long.MIN_VALUE;
     private volatile boolean renewsWithoutLock;
     private volatile boolean awaitsReservation;
+    private volatile boolean isForStop;
     private volatile OptionalLong previousToken = OptionalLong.empty();
 
     // Used on the decisions thread.
@@ -132,6 +134,11 @@ public final class ReservedHold implements Hold, Reserver {
         return shared == null || present.extra() == 0 ? own : Math.min(own, shared.deadBy());
     }
 
+    /** The time until which the child may work. It leaves out a reservation that is only for the child's stop. */
+    public long heldUntil() {
+        return isForStop ? Math.min(lock.deadBy(), deadBy()) : deadBy();
+    }
+
     @Override
     public boolean isInterrupted() {
         return status.kind() == ReservationStatus.Kind.WITHOUT_LOCK ? !renewsWithoutLock : lock.isInterrupted();
@@ -162,7 +169,7 @@ public final class ReservedHold implements Hold, Reserver {
 
     /** Says why the runs have lost their key, and what would have prevented that. {@code outlast} is the setting. */
     public String advice(Optional<Duration> outlast, boolean storesRecords) {
-        Shortfall why = shortfallOfSettings(outlast, storesRecords).orElseGet(this::shortfallOfTerm);
+        Shortfall why = shortfall(outlast, storesRecords);
         return why.advice(
                 why == Shortfall.TOO_SHORT ? DurationText.of(Duration.ofNanos(deadline.extra())) : status.detail());
     }
@@ -183,7 +190,11 @@ public final class ReservedHold implements Hold, Reserver {
         return detail.map(text -> new Exposure(node.name, why, text));
     }
 
-    private Optional<Shortfall> shortfallOfSettings(Optional<Duration> outlast, boolean storesRecords) {
+    Shortfall shortfall(Optional<Duration> outlast, boolean storesRecords) {
+        return shortfallOfSettings(outlast, storesRecords).orElseGet(this::shortfallOfTerm);
+    }
+
+    Optional<Shortfall> shortfallOfSettings(Optional<Duration> outlast, boolean storesRecords) {
         if (outlast.filter(Duration::isZero).isPresent()) {
             return Optional.of(Shortfall.SWITCHED_OFF);
         }
@@ -204,6 +215,25 @@ public final class ReservedHold implements Hold, Reserver {
             return isRevoked ? Shortfall.ENDED : Shortfall.TOO_SHORT;
         }
         return shutsDown ? Shortfall.SHUTDOWN : Shortfall.NOT_STORED;
+    }
+
+    /** Whether the term has begun, and has neither lost its unreserved lock nor begun to shut down. */
+    boolean mayReserve() {
+        return firstText != null;
+    }
+
+    /** See {@link ReservationMachine#reserveForStop}. */
+    void reserveForStop(Duration length) {
+        isForStop = true;
+        openMachine();
+        on(() -> Objects.requireNonNull(machine).reserveForStop(length.toNanos()));
+    }
+
+    private void openMachine() {
+        if (machine == null && firstText != null) {
+            machine = new ReservationMachine(newWriter(), firstText);
+            node.remember(this);
+        }
     }
 
     public void shutsDown() {
@@ -281,9 +311,8 @@ public final class ReservedHold implements Hold, Reserver {
             node.warnOnce(Exposure.RISK, Shortfall.VOLATILE_STORE.advice(""));
         }
         decisions.execute(() -> {
-            if (machine == null && firstText != null && !wanted.isZero()) {
-                machine = new ReservationMachine(newWriter(), firstText);
-                node.remember(this);
+            if (!wanted.isZero()) {
+                openMachine();
             }
             runs.put(job, wanted);
             on(this::runsChanged);

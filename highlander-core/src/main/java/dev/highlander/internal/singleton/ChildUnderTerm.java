@@ -2,12 +2,16 @@ package dev.highlander.internal.singleton;
 
 import dev.highlander.internal.log.LastingLog;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
+import dev.highlander.internal.supervisor.ComponentStart;
+import dev.highlander.internal.supervisor.ServiceChild;
+import dev.highlander.internal.supervisor.StopFailedException;
 import dev.highlander.internal.supervisor.StopHooks;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildRun;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Command;
 import dev.highlander.supervisor.Exit;
+import dev.highlander.supervisor.Shutdown;
 import dev.highlander.supervisor.Start;
 import dev.highlander.supervisor.StopReason;
 import dev.highlander.time.Agenda;
@@ -19,6 +23,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One run of a singleton's child. Passes the term to the child's start, and runs the term's stop hooks before stopping
@@ -34,24 +39,29 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
     private final Agenda decisions;
     private final Executor executor;
     private final BiConsumer<ChildUnderTerm, Event> events;
+    private final Consumer<ChildSpec> starts;
     private final ChildRun run;
+    private volatile @Nullable ServiceChild<?> service;
+    private volatile @Nullable String stopFailure;
     private volatile long killedAt = Long.MAX_VALUE;
     private volatile boolean ended;
 
-    /** {@code executor} runs {@link #begin}, {@link #stop} and {@link #kill}. */
+    /** {@code executor} runs {@link #begin}, {@link #stop} and {@link #kill}. {@code starts} hears of each start in the child's tree. */
     ChildUnderTerm(
             ChildSpec spec,
             HeldTerm term,
             Time time,
             Agenda decisions,
             Executor executor,
-            BiConsumer<ChildUnderTerm, Event> events) {
+            BiConsumer<ChildUnderTerm, Event> events,
+            Consumer<ChildSpec> starts) {
         this.spec = spec;
         this.term = term;
         this.time = spec.threadsBy(time);
         this.decisions = decisions;
         this.executor = executor;
         this.events = events;
+        this.starts = starts;
         this.run = ChildRun.checked(spec.start(this), time, this, term::ensureHeld);
     }
 
@@ -78,6 +88,12 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
 
     @Override
     public Child start(Time clock) throws Exception {
+        Child started = startByRecipe(clock);
+        service = started instanceof ServiceChild<?> child ? child : null;
+        return started;
+    }
+
+    private Child startByRecipe(Time clock) throws Exception {
         Start start = spec.start();
         if (start instanceof StartWithTerm withTerm) {
             return withTerm.recipe().start(term, clock);
@@ -122,7 +138,9 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
 
     /** Kills the child. Its hooks still run if it was never asked to end. */
     void kill(StopReason why) {
-        term.kill();
+        if (!isComponent()) { // a killed term cancels the statements of the stop, which is as bad as an interrupt
+            term.kill();
+        }
         List<Consumer<StopReason>> hooks = term.takeHooks(why);
         if (!hooks.isEmpty()) {
             new StopHooks(spec.id(), time, hooks, why, () -> {}).start();
@@ -141,9 +159,34 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
         return ended;
     }
 
+    private boolean isComponent() {
+        ServiceChild<?> present = service;
+        return present == null ? spec.start() instanceof ComponentStart : present.isComponent();
+    }
+
+    /** Says why the child is stuck and what to do, unless it has simply ignored its kill. */
+    Optional<String> whyStuck() {
+        return Optional.ofNullable(
+                stopFailure == null && isComponent()
+                        ? "The component " + spec.id()
+                                + " has not stopped within its grace. If it hangs, take a thread dump"
+                                + " and restart this process."
+                        : stopFailure);
+    }
+
+    @Override
+    public void starting(ChildSpec child) {
+        starts.accept(child);
+    }
+
     @Override
     public void started() {
-        events.accept(this, new Event.Started());
+        events.accept(this, new Event.Started(service != null && spec.shutdown().equals(Shutdown.DEFAULT)));
+    }
+
+    @Override
+    public void dying(Throwable why) {
+        events.accept(this, new Event.Dying(why));
     }
 
     @Override
@@ -159,6 +202,9 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
 
     @Override
     public void broken(Throwable why) {
+        if (why instanceof StopFailedException) {
+            stopFailure = why.getMessage();
+        }
         LOG.log(Level.ERROR, why.getMessage(), why.getCause());
         events.accept(this, new Event.Broken(why));
     }

@@ -4,6 +4,7 @@ import dev.highlander.Term;
 import dev.highlander.internal.job.InterruptibleTerm;
 import dev.highlander.internal.job.RunTerm;
 import dev.highlander.internal.location.LocationMessage;
+import dev.highlander.internal.reservation.ReservedHold;
 import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
@@ -122,7 +123,11 @@ final class HeldTerm implements InterruptibleTerm, Reserver.Source {
 
     @Override
     public boolean isHeld() {
-        return !over && time.nanos() < hold.deadBy();
+        return !over && time.nanos() < heldUntil();
+    }
+
+    private long heldUntil() {
+        return hold instanceof ReservedHold reserved ? reserved.heldUntil() : hold.deadBy();
     }
 
     @Override
@@ -136,7 +141,7 @@ final class HeldTerm implements InterruptibleTerm, Reserver.Source {
 
     @Override
     public Duration remaining() {
-        return Duration.ofNanos(over ? 0 : Math.max(0, hold.deadBy() - time.nanos()));
+        return Duration.ofNanos(over ? 0 : Math.max(0, heldUntil() - time.nanos()));
     }
 
     @Override

@@ -126,27 +126,55 @@ final class LogLines {
         return DurationText.of(Duration.ofNanos(nanos));
     }
 
-    static Optional<Line> reservation(Key key, String node, ReservationStatus status, Duration wait) {
+    /** {@code why} is empty if the child has simply ignored its kill. */
+    static String stuck(String child, Optional<String> why, String consequence) {
+        return why.map(text -> text + " " + consequence)
+                .orElse(
+                        "the task " + child + " ignored its kill. " + consequence
+                                + " Make the task end when it is interrupted, or close what it waits for in a Term.onStop hook.");
+    }
+
+    /** What follows from a stuck child. A loss is not urgent during an outage grace. */
+    static String fateOfKey(boolean isLost, boolean isUrgent, boolean halting) {
+        if (!isUrgent) {
+            return isLost
+                    ? "The key is lost, and other nodes wait only for its outageGrace."
+                    : "This node keeps the key, so no other node runs it until it has stopped or this process ends.";
+        }
+        return halting
+                ? "The key is lost, so this JVM halts before another node may start it, unless the task ends first."
+                : "The key is lost, so another node may start a second copy.";
+    }
+
+    /** {@code isForStop} tells whether the singleton has an outage grace instead of runs. */
+    static Optional<Line> reservation(
+            Key key, String node, ReservationStatus status, Duration wait, boolean isForStop) {
         String detail = status.detail();
-        String unreserved =
-                "an outage of the lock service would stop this run and could halt the JVM, because its key can't be reserved. ";
+        String work = isForStop ? "copy" : "run";
+        String unreserved = (isForStop
+                        ? "its outageGrace has no effect, so an outage"
+                        : "an outage of the lock service would stop this run and")
+                + " could halt the JVM, because its key can't be reserved. ";
         String text = switch (status.kind()) {
             case NONE, RESERVED -> null;
             case WAITS ->
                 detail.isEmpty()
                         ? "starting in " + DurationText.of(wait)
                                 + ", because the record of the key's reservation is damaged."
-                        : "waiting for a run on " + detail
-                                + ", which has reserved the key. Starting when that run ends, or in "
+                        : "waiting for a " + work + " on " + detail
+                                + ", which has reserved the key. Starting when that " + work + " ends, or in "
                                 + DurationText.of(wait) + " if " + detail
                                 + " stays silent." + (status.endsByRestart() ? Sentences.RESTART_ENDS_WAIT : "")
-                                + " A lower value of the setting outlast shortens such waits. If you develop on a database of your own,"
+                                + " A lower value of the setting " + (isForStop ? "outageGrace" : "outlast")
+                                + " shortens such waits. If you develop on a database of your own,"
                                 + " restart with lock files (highlander.locks=local in Spring Boot). Elsewhere, if you know that"
                                 + " the node is dead, use "
                                 + Sentences.command("unreserve " + Sentences.word(key.toString()) + " --force") + ".";
             case UNKNOWN -> "not starting yet, because it is unknown whether a run has reserved the key. " + detail;
             case WITHOUT_LOCK ->
-                "lost the lock, but the run goes on, because it has reserved the key. Other nodes wait for it, and this node gives the key up when no run is left.";
+                isForStop
+                        ? "lost the lock, and has its outageGrace to stop. Other nodes wait for it."
+                        : "lost the lock, but the run goes on, because it has reserved the key. Other nodes wait for it, and this node gives the key up when no run is left.";
             case PREVENTED ->
                 unreserved + "These nodes would ignore a reservation: " + detail + ". "
                         + ReservationStatus.remedy(node, detail);

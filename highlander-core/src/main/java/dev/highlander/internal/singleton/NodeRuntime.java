@@ -53,6 +53,7 @@ public final class NodeRuntime {
     private final MoveHandler moves;
     private final StandstillRunner standstills;
     private final Set<SingletonRunner> open = new HashSet<>();
+    private final Set<String> graceWarnings = new HashSet<>();
     private @Nullable Threads threads;
     private @Nullable NodeJobs jobs;
     private long leap;
@@ -96,6 +97,14 @@ public final class NodeRuntime {
 
     System.Logger log() {
         return log;
+    }
+
+    /** Logs why an outage grace does not apply. Each reason is logged once, because it may hold for a thousand keys. */
+    synchronized void warnOfOutageGrace(String id, String why) {
+        if (threads != null && graceWarnings.add(why)) {
+            Level level = locks.guarantee().lease().isPresent() ? Level.WARNING : Level.INFO;
+            threads.events.execute(() -> log.log(level, id + " does not get its outageGrace. " + why));
+        }
     }
 
     Function<String, RuntimeException> notHeld() {

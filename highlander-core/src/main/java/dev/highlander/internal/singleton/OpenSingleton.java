@@ -235,7 +235,10 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
 
     private StuckChildException stuckChild() {
         return new StuckChildException("The singleton " + key()
-                + " has ignored its kill and still runs, so its key is not released. Make it end when interrupted, or"
-                + " close what it waits for in a Term.onStop hook.");
+                + runner.whyStuck()
+                        .map(why -> " is stuck, so its key is not released. " + why)
+                        .orElse(
+                                " has ignored its kill and still runs, so its key is not released. Make it end when interrupted, or"
+                                        + " close what it waits for in a Term.onStop hook."));
     }
 }

@@ -79,6 +79,7 @@ final class Rehearsal implements Locks, ReservationShelf.Source, SingletonListen
                 threads,
                 JvmHalt.real(),
                 SingletonHints.Settings.NONE,
+                Optional.empty(),
                 false));
     }
 

@@ -313,7 +313,8 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     @Override
     public Optional<String> trouble() {
         if (state() == State.STUCK) {
-            return Optional.of("it does not stop although it was told to. Restart that node.");
+            return Optional.of("it does not stop although it was told to. "
+                    + runner.whyStuck().orElse("Restart that node."));
         }
         if (runner.reporter().isNeverReady()) {
             return Optional.of("it has started, but does not get ready.");
@@ -356,7 +357,9 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     @Override
     public Optional<Exposure> exposure() {
         if (!runsJobs()) {
-            return Optional.empty();
+            return runner.outageGrace
+                    .filter(any -> state().hasChild())
+                    .flatMap(grace -> runner.reservedHold().flatMap(grace::exposure));
         }
         OpenJob job = runner.jobs().get(0); // the jobs of a key share their settings
         Optional<String> problem =
@@ -372,7 +375,8 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
                         key(),
                         report.node(),
                         new ReservationStatus(report.kind(), report.detail()),
-                        report.remaining()))
+                        report.remaining(),
+                        runner.outageGrace.isPresent()))
                 .map(LogLines.Line::text);
     }
 

@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>During a standstill, the key is neither claimed nor kept. During a deferral, a running child keeps the key.
  *   <li>When the hold is lost, or too little of its lease is left, the child is stopped, then killed, then declared stuck. Each
  *       step comes early enough that the child does not overlap with the next holder's child.
+ *   <li>An outage grace delays the kill after a loss, but only while the hold still leaves the usual time for a stop. Until its end, a
+ *       slow child is treated as in an orderly stop.
  *   <li>A step of the wall clock counts against the lease, so it stops the child. It does not shorten the time for that stop.
  * </ul>
  *
@@ -43,17 +45,34 @@ public final class SingletonMachine {
     /** In an orderly stop, a child is stuck if it still runs this long after its kill and its time to clean up. */
     static final long KILL_WAIT_NANOS = 1_000_000_000L;
 
+    /** The grace of a service that declares none, if it hands its key over. Its grace at a shutdown is shorter, because Docker waits only 10 s. */
+    private static final long SERVICE_HANDOVER_NANOS = 25_000_000_000L;
+
+    private static final long NO_GRACE = Long.MIN_VALUE;
+
     sealed interface Event {
         record Granted() implements Event {}
 
         record Startable() implements Event {}
 
-        record Lost(Loss why) implements Event {}
+        /** {@code outageGraceNanos} is zero unless the hold has reserved its key for the child's stop. */
+        record Lost(Loss why, long outageGraceNanos) implements Event {
+            Lost(Loss why) {
+                this(why, 0);
+            }
+        }
 
         /** The hold lasts only by a reservation, which no run needs any more. */
         record Outlived() implements Event {}
 
-        record Started() implements Event {}
+        record Started(boolean isServiceWithoutGrace) implements Event {
+            Started() {
+                this(false);
+            }
+        }
+
+        /** The child has failed, but parts of it may still run. */
+        record Dying(Throwable why) implements Event {}
 
         /** Nothing of the child runs: it ended, or could not be started. */
         record Ended(Exit exit) implements Event {}
@@ -186,11 +205,13 @@ public final class SingletonMachine {
     private boolean claimed;
     private long claimAt = Long.MIN_VALUE; // the first call claims
     private long startedAt;
+    private boolean isServiceWithoutGrace;
 
     // The state of the present hold, while there is one.
     private boolean holding;
     private boolean lost;
     private long lostDeadBy;
+    private long outageGraceEnd = NO_GRACE; // set only while that grace lasts
 
     // The state of the present stop.
     private StopReason stopReason = StopReason.SHUTDOWN;
@@ -219,9 +240,13 @@ public final class SingletonMachine {
         return lost;
     }
 
-    /** Whether the child has lost its key, and this machine still counts on its end. */
+    /** Whether the child has lost its key and has no time to spare, and this machine still counts on its end. */
     boolean isLosing() {
-        return lost && (state == State.STOPPING || (state == State.STUCK && policy.halt));
+        return isUrgent() && (state == State.STOPPING || (state == State.STUCK && policy.halt));
+    }
+
+    private boolean isUrgent() {
+        return lost && outageGraceEnd == NO_GRACE;
     }
 
     /** The end of the time in which this node leaves the key to others; {@link Long#MIN_VALUE} if it does not. */
@@ -242,11 +267,14 @@ public final class SingletonMachine {
         } else if (event instanceof Event.Startable) {
             startable(now, deadBy);
         } else if (event instanceof Event.Lost lostEvent) {
-            lose(now, endBy, reasonOf(lostEvent.why));
+            lose(now, endBy, reasonOf(lostEvent.why), lostEvent.outageGraceNanos);
         } else if (event instanceof Event.Outlived) {
             outlived(now);
-        } else if (event instanceof Event.Started) {
+        } else if (event instanceof Event.Started started) {
+            isServiceWithoutGrace = started.isServiceWithoutGrace;
             started(now);
+        } else if (event instanceof Event.Dying dying) {
+            fail(StopReason.SHUTDOWN, Reason.FAILED, dying.why, now);
         } else if (event instanceof Event.Ended ended) {
             ended(ended.exit, now, deadBy);
         } else if (event instanceof Event.Broken broken) {
@@ -276,7 +304,7 @@ public final class SingletonMachine {
 
     /** The time of the next {@link Event.Tick}, if no other event comes first. */
     long wakeAt(long deadBy) {
-        return switch (state) {
+        long next = switch (state) {
             case STANDBY -> standstill ? NEVER : Math.max(claimAt, deferredUntil);
             case SETTLING -> deadBy;
             case STARTING, RUNNING -> Math.min(stopAt(deadBy), silence.lookAt());
@@ -284,6 +312,7 @@ public final class SingletonMachine {
             case STUCK -> !lost ? stopAt(deadBy) : policy.halt && !halted ? haltAt() : NEVER;
             case CLOSED -> NEVER;
         };
+        return outageGraceEnd == NO_GRACE ? next : Math.min(next, outageGraceEnd);
     }
 
     private void granted() {
@@ -322,12 +351,15 @@ public final class SingletonMachine {
         return true;
     }
 
-    private void lose(long now, long endBy, Reason reason) {
+    private void lose(long now, long endBy, Reason reason, long outageGraceNanos) {
         if (!holding || lost) {
             return;
         }
         lost = true;
         lostDeadBy = endBy;
+        if (outageGraceNanos > 0 && now < stopAt(endBy)) {
+            outageGraceEnd = Math.min(plus(now, outageGraceNanos), stopAt(endBy));
+        }
         switch (state) {
             case SETTLING -> {
                 release(reason);
@@ -353,6 +385,14 @@ public final class SingletonMachine {
             startedAt = now;
             silence.progressed(now);
             become(State.RUNNING, Reason.STARTED, null);
+        }
+    }
+
+    /** Stops a child for its own failure, so that it is restarted like one that has ended by itself. */
+    private void fail(StopReason why, Reason reason, Throwable cause, long now) {
+        if (state == State.STARTING || state == State.RUNNING) {
+            failure = cause;
+            stop(why, plus(now, policy.graceNanos), reason, cause);
         }
     }
 
@@ -433,11 +473,11 @@ public final class SingletonMachine {
 
     private void close(Event.Close close, long now) {
         closing = true;
+        long killBy = Math.min(plus(now, policy.graceNanos), close.killBy);
         switch (state) {
             case STANDBY, SETTLING -> leave(true, now, Reason.CLOSED, Exit.stopped(), now);
-            case STARTING, RUNNING ->
-                stop(close.why, Math.min(plus(now, policy.graceNanos), close.killBy), Reason.CLOSED, null);
-            case STOPPING -> hurry(close.killBy);
+            case STARTING, RUNNING -> stop(close.why, killBy, Reason.CLOSED, null);
+            case STOPPING -> hurry(killBy);
             case STUCK, CLOSED -> {}
         }
     }
@@ -461,7 +501,7 @@ public final class SingletonMachine {
                 claimAt = wanted;
             }
             case SETTLING -> leave(false, standAsideUntil, Reason.STEPPED_DOWN, Exit.stopped(), now);
-            case STARTING, RUNNING -> stop(StopReason.YIELDED, plus(now, policy.graceNanos), Reason.STEPPED_DOWN, null);
+            case STARTING, RUNNING -> handOver(now);
             case STOPPING, STUCK, CLOSED -> {}
         }
     }
@@ -475,9 +515,14 @@ public final class SingletonMachine {
         switch (state) {
             case STANDBY -> withdrawForNow(now);
             case SETTLING -> leave(false, now, Reason.STEPPED_DOWN, Exit.stopped(), now);
-            case STARTING, RUNNING -> stop(StopReason.YIELDED, plus(now, policy.graceNanos), Reason.STEPPED_DOWN, null);
+            case STARTING, RUNNING -> handOver(now);
             case STOPPING, STUCK, CLOSED -> {}
         }
+    }
+
+    private void handOver(long now) {
+        long graceNanos = isServiceWithoutGrace ? SERVICE_HANDOVER_NANOS : policy.graceNanos;
+        stop(StopReason.YIELDED, plus(now, graceNanos), Reason.STEPPED_DOWN, null);
     }
 
     private void defer(long until, long now) {
@@ -505,11 +550,17 @@ public final class SingletonMachine {
             tighten(now, endBy);
         }
         if (state == State.SETTLING ? now >= deadBy : now >= stopAt(deadBy)) {
-            lose(now, endBy, Reason.EXPIRED);
+            lose(now, endBy, Reason.EXPIRED, 0);
+        }
+        if (outageGraceEnd != NO_GRACE && now >= outageGraceEnd) {
+            outageGraceEnd = NO_GRACE;
+            if (state == State.STUCK) {
+                stuck(now);
+            }
         }
         if ((state == State.STARTING || state == State.RUNNING) && silence.isTooLong(now)) {
-            failure = Objects.requireNonNull(policy.noProgress).apply(policy.progressNanos);
-            stop(StopReason.NO_PROGRESS, plus(now, policy.graceNanos), Reason.NO_PROGRESS, failure);
+            Throwable cause = Objects.requireNonNull(policy.noProgress).apply(policy.progressNanos);
+            fail(StopReason.NO_PROGRESS, Reason.NO_PROGRESS, cause, now);
         }
         if (state == State.STOPPING && !killed && (foundStuck || now >= killAt)) {
             killed = true;
@@ -526,9 +577,10 @@ public final class SingletonMachine {
         }
     }
 
-    /** Shortens the stop, because the computer was suspended after the loss and less of the lease is left. */
+    /** Shortens the stop, because the computer was suspended after the loss, or the reservation has ended. */
     private void tighten(long now, long endBy) {
         lostDeadBy = endBy;
+        outageGraceEnd = Math.min(outageGraceEnd, stopAt(endBy));
         if (state == State.STOPPING) {
             hurry(lossKillAt(now));
         }
@@ -536,9 +588,9 @@ public final class SingletonMachine {
 
     /** Reports a stuck child. A child that gets a reprieve is not reported yet: the reprieve issues the warning if needed. */
     private void stuck(long now) {
-        boolean halting = lost && policy.halt;
+        boolean halting = isUrgent() && policy.halt;
         if (!halting || now < haltAt() || !needsReprieve(now)) {
-            out.add(new Action.Stuck(lost, halting));
+            out.add(new Action.Stuck(isUrgent(), halting));
         }
     }
 
@@ -583,7 +635,7 @@ public final class SingletonMachine {
     /** The time of the kill after a loss. The last fifth of the budget is left for the kill to take effect. */
     private long lossKillAt(long now) {
         long end = Math.min(plus(now, policy.stopBudgetNanos), lostDeadBy - policy.marginNanos);
-        return Math.min(plus(now, policy.graceNanos), end - policy.stopBudgetNanos / 5);
+        return Math.max(outageGraceEnd, Math.min(plus(now, policy.graceNanos), end - policy.stopBudgetNanos / 5));
     }
 
     /**
@@ -591,7 +643,7 @@ public final class SingletonMachine {
      * the kill to take effect, even after a freeze.
      */
     private long stuckAt() {
-        if (!lost || !policy.halt) {
+        if (!isUrgent() || !policy.halt) {
             return plus(killAt, KILL_WAIT_NANOS + (lost ? 0 : policy.cleanUpNanos));
         }
         return Math.min(plus(killAt, policy.stopBudgetNanos / 5), plus(lostDeadBy, -policy.marginNanos));
@@ -622,6 +674,7 @@ public final class SingletonMachine {
     private void release(Reason why) {
         if (holding) {
             holding = false;
+            outageGraceEnd = NO_GRACE;
             out.add(new Action.Release(why));
         }
     }

@@ -6,6 +6,8 @@ import dev.highlander.WhenStuck;
 import dev.highlander.internal.job.JobsStart;
 import dev.highlander.internal.job.OpenJob;
 import dev.highlander.internal.job.RunTerm;
+import dev.highlander.internal.job.schedule.Outlast;
+import dev.highlander.internal.reservation.OutageGrace;
 import dev.highlander.internal.singleton.OpenSingletons.Closer;
 import dev.highlander.internal.singleton.SingletonMachine.Policy;
 import dev.highlander.internal.singleton.SingletonMachine.Restarts;
@@ -13,6 +15,7 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.supervisor.Command;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +39,7 @@ public record SingletonOpener(
         LongFunction<Throwable> noProgress) {
 
     public OpenSingleton open(Key key, ChildSpec given, Restarts restarts) {
+        check(given);
         Optional<OfAgent> ofAgent = recipeOf(given, OfAgent.class);
         ofAgent.ifPresent(any -> runtime.copyPauses());
         if (hints.label() != null) {
@@ -50,10 +54,13 @@ public record SingletonOpener(
 
         Policy policy = policy(child, restarts, jobs.isPresent() ? RunTerm.CLEAN_UP_NANOS : 0);
         SingletonHints.Settings allHints = ofAgent.isPresent() ? hints.with(ofAgent.get()) : hints;
-        // The commands of an agent can outlive it, so its death proves nothing.
-        boolean hasJavaJobs = jobs.isPresent() && ofAgent.isEmpty();
-        SingletonRunner runner = runtime.enter(threads ->
-                new SingletonRunner(key, child, locks, policy, runtime, threads, halt, allHints, hasJavaJobs));
+        Optional<OutageGrace> grace = outageGraceOf(child);
+        // The commands of an agent or in a tree can outlive the process, so its death proves nothing.
+        boolean isFreedByRestart = jobs.isPresent()
+                ? ofAgent.isEmpty()
+                : grace.isPresent() && child.start().diesWithProcess();
+        SingletonRunner runner = runtime.enter(threads -> new SingletonRunner(
+                key, child, locks, policy, runtime, threads, halt, allHints, grace, isFreedByRestart));
         OpenSingleton singleton = new OpenSingleton(runner);
         for (OpenJob job : runner.jobs()) {
             job.renewTermBy(() -> singleton.stepDown(Duration.ZERO));
@@ -61,6 +68,26 @@ public record SingletonOpener(
         OpenSingletons.add(singleton, closer);
         runner.open(singleton, listeners);
         return singleton;
+    }
+
+    /** Throws {@link IllegalArgumentException} if {@code child} can't be a singleton. */
+    public static void check(ChildSpec child) {
+        if (child.outageGrace().isPresent() && recipeOf(child, JobsStart.class).isPresent()) {
+            throw new IllegalArgumentException("The job " + child.id()
+                    + " can't have an outageGrace, because its runs go on through an outage. Set outlast instead.");
+        }
+    }
+
+    private Optional<OutageGrace> outageGraceOf(ChildSpec child) {
+        Lease lease = locks.guarantee().lease().orElse(Lease.DEFAULT);
+        return child.outageGrace()
+                .filter(grace -> grace.toNanos() > lease.stopBudget() && !(child.start() instanceof Command))
+                .map(grace -> new OutageGrace(
+                        grace,
+                        lease,
+                        outlast,
+                        new Outlast(outlast, lease).length(),
+                        why -> runtime.warnOfOutageGrace(child.id(), why)));
     }
 
     private static <T> Optional<T> recipeOf(ChildSpec child, Class<T> kind) {

@@ -16,6 +16,7 @@ import dev.highlander.lock.Listeners;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Subscription;
 import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.supervisor.Command;
 import dev.highlander.supervisor.CommandFailedException;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
@@ -59,7 +60,7 @@ final class SingletonReporter {
             EnumSet.of(Reason.START_FAILED, Reason.FAILED, Reason.NO_PROGRESS, Reason.CRASH_LOOP);
 
     private final Key key;
-    private final String child;
+    private final ChildSpec spec;
     private final Locks locks;
     private final String node;
     private final NodeRuntime runtime;
@@ -82,9 +83,9 @@ final class SingletonReporter {
     /** Why the latest run had no reservation, so that each further run does not log the same. Used on the thread of listeners. */
     private String unreserved = "";
 
-    SingletonReporter(Key key, String child, Locks locks, NodeRuntime runtime, NodeRuntime.Threads threads) {
+    SingletonReporter(Key key, ChildSpec spec, Locks locks, NodeRuntime runtime, NodeRuntime.Threads threads) {
         this.key = key;
-        this.child = child;
+        this.spec = spec;
         this.locks = locks;
         this.node = locks.node().name();
         this.runtime = runtime;
@@ -106,7 +107,7 @@ final class SingletonReporter {
         return listeners.listen(listener::changed);
     }
 
-    void opened(ChildSpec spec, Singleton singleton, List<SingletonListener> fromTheBeginning) {
+    void opened(Singleton singleton, List<SingletonListener> fromTheBeginning) {
         Listeners<Singleton> told = new Listeners<>();
         for (SingletonListener one : fromTheBeginning) {
             told.listen(one::opened);
@@ -123,7 +124,7 @@ final class SingletonReporter {
     void changed(SingletonMachine.Action.Changed change, OptionalLong token, Optional<Duration> wait) {
         Transition transition = new Transition(
                 key,
-                child,
+                spec.id(),
                 node,
                 change.from(),
                 change.to(),
@@ -167,16 +168,19 @@ final class SingletonReporter {
         return Optional.ofNullable(lastFailure);
     }
 
-    /** {@code cause} says why the key was lost or the child's stop was short, and may be empty. */
-    void stuck(boolean lost, boolean halting, String cause) {
-        String then = !lost
-                ? "This node keeps the key, so no other node runs it until the task or this process ends."
-                : halting
-                        ? "The key is lost, so this JVM halts before another node may start it, unless the task ends first."
-                        : "The key is lost, so another node may start a second copy.";
-        String text = key + ": the task " + child + " ignored its kill. " + then + cause
-                + " Make the task end when it is interrupted, or close what it waits for in a Term.onStop hook.";
-        events.execute(() -> TypedLog.log(log, Level.ERROR, new TypedLog.IgnoredKill(text), null));
+    /** Warns if {@code child}, which is the singleton's own or one in its tree, asks in vain for an outage grace. */
+    void starting(ChildSpec child) {
+        Duration wanted = child.outageGrace().orElse(Duration.ZERO);
+        if (wanted.compareTo(spec.outageGrace().orElse(Duration.ZERO)) > 0) {
+            runtime.warnOfOutageGrace(child.id(), "It is in a tree, whose own outageGrace counts. Set it on the tree.");
+        } else if (!wanted.isZero() && spec.start() instanceof Command) {
+            runtime.warnOfOutageGrace(
+                    child.id(), "It is a command, which is killed in time instead. Remove the setting.");
+        }
+    }
+
+    void stuck(String text) {
+        events.execute(() -> TypedLog.log(log, Level.ERROR, new TypedLog.IgnoredKill(key + ": " + text), null));
     }
 
     /** Says why a shared key stays or goes. */
@@ -186,20 +190,20 @@ final class SingletonReporter {
 
     void killingCommands() {
         error(
-                "killing all commands of this JVM, which is about to halt because the task " + child
+                "killing all commands of this JVM, which is about to halt because the task " + spec.id()
                         + " has not ended.",
                 null);
     }
 
     /** {@code wait} is the remaining wait of a successor. */
-    void reservation(ReservationStatus status, Duration wait) {
+    void reservation(ReservationStatus status, Duration wait, boolean isForStop) {
         events.execute(() -> {
             boolean isRepeated = status.lacksReservation() && status.detail().equals(unreserved);
             if (status.lacksReservation() || status.kind() == ReservationStatus.Kind.RESERVED) {
                 unreserved = status.detail();
             }
             if (!isRepeated) {
-                LogLines.reservation(key, locks.node().name(), status, wait)
+                LogLines.reservation(key, locks.node().name(), status, wait, isForStop)
                         .ifPresent(line -> write(OUTAGES, line.level(), line.text(), null));
             }
         });

@@ -9,6 +9,7 @@ import dev.highlander.internal.job.JobsStart;
 import dev.highlander.internal.job.OpenJob;
 import dev.highlander.internal.reservation.HiddenShelf;
 import dev.highlander.internal.reservation.NodeReservations;
+import dev.highlander.internal.reservation.OutageGrace;
 import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.internal.reservation.ReservedHold;
 import dev.highlander.internal.reservation.Reserver;
@@ -74,6 +75,7 @@ public final class SingletonRunner implements Child {
     private final HiddenShelf hiddenShelf;
     private final @Nullable RestartRunner restart;
     private final Optional<SameMachineGroup> group;
+    final Optional<OutageGrace> outageGrace;
     final NestedStops.Clues nesting = new NestedStops.Clues();
     private final CompletableFuture<Exit> closed = new CompletableFuture<>();
     private final CompletableFuture<Void> stuckAtClose = new CompletableFuture<>();
@@ -104,7 +106,8 @@ public final class SingletonRunner implements Child {
             NodeRuntime.Threads threads,
             JvmHalt halt,
             SingletonHints.Settings settings,
-            boolean hasJavaJobs) {
+            Optional<OutageGrace> outageGrace,
+            boolean isFreedByRestart) {
         this.key = key;
         this.spec = spec;
         this.locks = locks;
@@ -115,15 +118,16 @@ public final class SingletonRunner implements Child {
         this.executor = threads.executor();
         this.reservations = threads.reservations();
         this.hiddenShelf = threads.hiddenShelf();
+        this.outageGrace = outageGrace;
         this.group = settings.machine();
         this.wake = () -> handle(new Event.Tick());
-        this.reporter = new SingletonReporter(key, spec.id(), locks, runtime, threads);
+        this.reporter = new SingletonReporter(key, spec, locks, runtime, threads);
         this.hints = new SingletonHints(this, settings, runtime, threads);
-        this.restart = hasJavaJobs && reservations != null ? reservations.openJavaJobs(key) : null;
+        this.restart = isFreedByRestart && reservations != null ? reservations.openJavaJobs(key) : null;
     }
 
     public void open(Singleton asUsersSeeIt, List<SingletonListener> listeners) {
-        reporter.opened(spec, asUsersSeeIt, listeners);
+        reporter.opened(asUsersSeeIt, listeners);
         hints.open();
     }
 
@@ -159,7 +163,7 @@ public final class SingletonRunner implements Child {
 
     /** Ends a close without any wait for the lock service, because a singleton that has lost its key may be waiting for it. */
     void hurry() {
-        if (StopRules.hurriesChild(shutsDown, !jobs().isEmpty())) {
+        if (StopRules.hurriesChild(shutsDown, !jobs().isEmpty() || outageGrace.isPresent())) {
             endTerm(); // this aborts the child's connections, as after a loss
             handle(new Event.Hurry());
         }
@@ -510,6 +514,7 @@ public final class SingletonRunner implements Child {
     }
 
     private void startChild() {
+        boolean isNewTerm = !tenure.isUsed;
         tenure.isUsed = true;
         ChildUnderTerm next;
         try {
@@ -519,7 +524,7 @@ public final class SingletonRunner implements Child {
                     : new HeldTerm(
                             Objects.requireNonNull(tenure.hold), locks.node().name(), locks.time(), runtime.notHeld());
             term.whenPublished(hints::locationChanged);
-            next = new ChildUnderTerm(spec, term, locks.time(), decisions, executor, this::tell);
+            next = new ChildUnderTerm(spec, term, locks.time(), decisions, executor, this::tell, reporter::starting);
         } catch (Throwable t) {
             tell(new Event.Ended(Exit.notStarted(t)));
             return;
@@ -529,6 +534,9 @@ public final class SingletonRunner implements Child {
             WITH_CHILD.add(this);
         }
         executor.execute(next::begin);
+        if (isNewTerm && outageGrace.isPresent()) {
+            outageGrace.get().reserve(Objects.requireNonNull(tenure.hold));
+        }
     }
 
     /** Passes an event of a child to the machine. Ignores events of earlier children. */
@@ -591,7 +599,8 @@ public final class SingletonRunner implements Child {
     private void stuck(boolean lost, boolean halting) {
         String breakpoint = Debugger.OF_THIS_JVM.advice(lost);
         String cause = lost ? LogLines.disturbed(disturbances) + breakpoint + " " + advice() : breakpoint;
-        reporter.stuck(lost, halting, cause);
+        reporter.stuck(
+                LogLines.stuck(spec.id(), whyStuck(), LogLines.fateOfKey(machine.isLost(), lost, halting) + cause));
         if (halting) {
             ChildUnderTerm present = child;
             halt.prepare(
@@ -600,15 +609,21 @@ public final class SingletonRunner implements Child {
         }
     }
 
-    /** Says what would have let the child keep its key. The jobs of a key share their settings. */
+    /** See {@link ChildUnderTerm#whyStuck}. */
+    Optional<String> whyStuck() {
+        return Optional.ofNullable(child).flatMap(ChildUnderTerm::whyStuck);
+    }
+
+    /** Says what would have given the child more time. The jobs of a key share their settings. */
     private String advice() {
+        if (!(tenure.hold instanceof ReservedHold hold)) {
+            return (jobs().isEmpty() ? "An outageGrace has no effect here. " : "") + Shortfall.UNSUPPORTED.advice("");
+        }
         if (jobs().isEmpty()) {
-            return Shortfall.NO_JOB.advice("");
+            return outageGrace.map(grace -> grace.advice(hold)).orElse(Shortfall.NO_JOB.advice(""));
         }
         OpenJob job = jobs().get(0);
-        return tenure.hold instanceof ReservedHold hold
-                ? hold.advice(job.outlast().setting(), job.storesRecords())
-                : Shortfall.UNSUPPORTED.advice("");
+        return hold.advice(job.outlast().setting(), job.storesRecords());
     }
 
     private void changed(Action.Changed changed) {
@@ -718,7 +733,10 @@ public final class SingletonRunner implements Child {
         @Override
         public void lost(Hold lostHold, Loss why) {
             loss = why;
-            tell(lostHold, new Event.Lost(why));
+            tell(
+                    lostHold,
+                    new Event.Lost(
+                            why, outageGrace.isPresent() ? outageGrace.get().nanosUnder(lostHold) : 0));
         }
 
         @Override
@@ -743,7 +761,7 @@ public final class SingletonRunner implements Child {
 
         @Override
         public void statusChanged(ReservedHold about) {
-            reporter.reservation(about.status(), until(about.startNotBefore()));
+            reporter.reservation(about.status(), until(about.startNotBefore()), outageGrace.isPresent());
             hints.reservationChanged();
             if (state == State.SETTLING) {
                 hints.locationChanged();

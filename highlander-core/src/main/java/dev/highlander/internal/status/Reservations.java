@@ -127,6 +127,11 @@ public final class Reservations {
         return List.copyOf(preventers);
     }
 
+    /** Whether a node wants a reservation, and has found one of the {@link #preventers}. */
+    public boolean isPrevented() {
+        return !remedies.isEmpty();
+    }
+
     /** The other reasons why the jobs of a node can't reserve. */
     public List<Exposure> exposures() {
         return exposures;

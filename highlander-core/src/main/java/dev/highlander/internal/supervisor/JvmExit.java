@@ -1,6 +1,7 @@
 package dev.highlander.internal.supervisor;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -11,6 +12,9 @@ import java.util.stream.Stream;
 public final class JvmExit {
     /** The time within which a thread that obeys its interrupt has ended. */
     private static final int OBEYS_WITHIN_MILLIS = 100;
+
+    private static final Executor SOON =
+            CompletableFuture.delayedExecutor(OBEYS_WITHIN_MILLIS, TimeUnit.MILLISECONDS, Runnable::run);
 
     private JvmExit() {}
 
@@ -26,12 +30,22 @@ public final class JvmExit {
 
     /** Runs {@code then} if the thread {@code interrupted} is in {@link System#exit} a moment later. */
     public static void ifCalledBy(Thread interrupted, Runnable then) {
-        CompletableFuture.delayedExecutor(OBEYS_WITHIN_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
-                .execute(() -> {
-                    if (isCalledBy(interrupted)) {
-                        then.run();
-                    }
-                });
+        SOON.execute(() -> {
+            if (isCalledBy(interrupted)) {
+                then.run();
+            }
+        });
+    }
+
+    /** Runs {@code then} if {@code thread} calls {@link System#exit} at any time. Meant for a thread that ends soon. */
+    static void whenCalledBy(Thread thread, Runnable then) {
+        SOON.execute(() -> {
+            if (hasBegun() && isCalledBy(thread)) {
+                then.run();
+            } else if (thread.isAlive()) {
+                whenCalledBy(thread, then);
+            }
+        });
     }
 
     /** Reading a stack is slow, so only a waiting thread is looked at. */

@@ -1,12 +1,10 @@
 package dev.highlander.internal.supervisor;
 
-import dev.highlander.internal.log.LastingLog;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildRun;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.Service;
 import dev.highlander.supervisor.StopReason;
-import java.lang.System.Logger.Level;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -15,19 +13,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A service that was started.
+ * A service or a component that was started. A kill interrupts the stop of a service, but never that of a component.
  *
  * @param <S> the object that the start returned
  */
 public final class ServiceChild<S> implements Child {
-    private static final System.Logger LOG = LastingLog.named("dev.highlander.supervisor");
-
     private final String id;
     private final Service<S> service;
     private final S started;
     private final ThreadFactory threads;
     private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
     private final CompletableFuture<Exit> ended = new CompletableFuture<>();
+    private final CompletableFuture<StopFailedException> stopFailure = new CompletableFuture<>();
     private volatile @Nullable Consumer<@Nullable Throwable> whenDying;
     private volatile @Nullable Thread stopper;
     private volatile boolean killed;
@@ -71,6 +68,15 @@ public final class ServiceChild<S> implements Child {
         whenDying = watch;
     }
 
+    /** Calls {@code watch} if the stop fails in a way that proves no end. This child then never ends. */
+    public void whenStopFails(Consumer<StopFailedException> watch) {
+        var unused = stopFailure.thenAccept(watch);
+    }
+
+    public boolean isComponent() {
+        return service instanceof ComponentService;
+    }
+
     @Override
     public CompletionStage<Exit> ended() {
         return ended.minimalCompletionStage(); // so that callers can't complete it
@@ -90,19 +96,35 @@ public final class ServiceChild<S> implements Child {
                     service.stop(started, why);
                     ended.complete(exit);
                 } catch (Throwable t) {
-                    exit.cause().ifPresent(cause -> cause.addSuppressed(t));
-                    if (!killed) {
-                        ended.complete(exit.isFailure() ? exit : exit.because(t));
-                    } else { // the stop was interrupted half-way, so the service may still run
-                        LOG.log(
-                                Level.ERROR,
-                                "The service " + id + " threw an exception when it was stopped by force.",
-                                t);
-                    }
+                    stopThrew(t, exit);
                 }
             });
             made.start(); // if this throws for lack of a thread, the kill tries again
             stopper = made;
+            JvmExit.whenCalledBy(made, () -> stopExits(why, exit));
+        }
+    }
+
+    private void stopThrew(Throwable failure, Exit exit) {
+        exit.cause().filter(cause -> !cause.equals(failure)).ifPresent(cause -> cause.addSuppressed(failure));
+        if (isComponent()) {
+            stopFailure.complete(StopFailedException.threw(id, failure));
+        } else if (killed) {
+            stopFailure.complete(StopFailedException.interrupted(id, failure));
+        } else {
+            ended.complete(exit.isFailure() ? exit : exit.because(failure));
+        }
+    }
+
+    /**
+     * The child's threads go on during the shutdown hooks, so a key that is still held must stay until the process is gone. A service that has
+     * lost its key counts as ended, because a halt after 3 s would cut the hooks short. A component has its outage grace for them.
+     */
+    private void stopExits(StopReason why, Exit exit) {
+        if (why == StopReason.LOST && !isComponent()) {
+            ended.completeAsync(() -> exit);
+        } else {
+            stopFailure.completeAsync(() -> StopFailedException.exits(id));
         }
     }
 
@@ -110,7 +132,7 @@ public final class ServiceChild<S> implements Child {
     public synchronized void kill(StopReason why) {
         stop(why, Exit.stopped());
         killed = true;
-        if (stopper != null) {
+        if (stopper != null && !isComponent()) {
             stopper.interrupt();
         }
     }

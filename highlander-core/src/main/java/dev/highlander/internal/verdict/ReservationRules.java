@@ -31,6 +31,7 @@ final class ReservationRules {
     private final Optional<Holder> withoutLock;
     private final Optional<ReservationReport> successor;
     private final boolean hasTerm;
+    private final String work;
     private final String unreserve;
 
     ReservationRules(KeyFacts facts, Reservations all) {
@@ -43,6 +44,7 @@ final class ReservationRules {
         withoutLock = all.runWithoutLock(facts.key);
         successor = reports.stream().filter(each -> each.kind() == Kind.WAITS).findFirst();
         hasTerm = awaited.hasTerm();
+        work = facts.jobs.isEmpty() && !facts.isShared() ? "copy" : "run";
         unreserve = awaited != facts || facts.isShared()
                 ? Sentences.unreserve(awaited.key)
                 : Concern.command("unreserve", " --force");
@@ -52,7 +54,9 @@ final class ReservationRules {
     static List<Concern> ofNamespace(Reading reading) {
         List<Concern> all = new ArrayList<>();
         List<String> preventers = reading.reservations().preventers();
-        if (!preventers.isEmpty() && reading.jobs().stream().anyMatch(JobStatus::stored)) {
+        if (!preventers.isEmpty()
+                && (reading.reservations().isPrevented()
+                        || reading.jobs().stream().anyMatch(JobStatus::stored))) {
             all.add(NOTE.of(
                     "These nodes prevent reservations: " + Sentences.list(preventers) + ".",
                     Exposure.RISK + " " + reading.reservations().remedyForPreventers()));
@@ -62,7 +66,7 @@ final class ReservationRules {
             nodesByRemedy.computeIfAbsent(each.remedy(), any -> new TreeSet<>()).add(each.node());
         }
         nodesByRemedy.forEach((remedy, nodes) -> all.add(NOTE.of(
-                "The jobs on " + Sentences.list(List.copyOf(nodes)) + " do not outlast an outage.",
+                "The singletons on " + Sentences.list(List.copyOf(nodes)) + " can't reserve their keys.",
                 Exposure.RISK + " " + remedy)));
         return all;
     }
@@ -90,8 +94,8 @@ final class ReservationRules {
     }
 
     private String ifDead() {
-        return (record.endsByRestart() ? Sentences.RESTART_ENDS_WAIT : "") + " If you know that the run is dead, use "
-                + unreserve + ".";
+        return (record.endsByRestart() ? Sentences.RESTART_ENDS_WAIT : "") + " If you know that the " + work
+                + " is dead, use " + unreserve + ".";
     }
 
     List<Concern> concerns() {
@@ -104,8 +108,8 @@ final class ReservationRules {
                         report.detail()));
             } else if (report.kind() == Kind.FAILED) {
                 all.add(WARNING.of(
-                        report.node()
-                                + " can't reserve the key, so a long outage of the lock service would stop its run.",
+                        report.node() + " can't reserve the key, so an outage of the lock service would leave its "
+                                + work + " only seconds to stop.",
                         report.detail()));
             }
         }
@@ -115,7 +119,7 @@ final class ReservationRules {
     private Optional<Concern> ofRecord() {
         if (withoutLock.isPresent()) {
             return Optional.of(NOTE.of(
-                    "A run goes on without its lock on " + withoutLock.get().node() + ".",
+                    "A " + work + " on " + withoutLock.get().node() + " has lost its lock, and has not ended yet.",
                     "It has reserved the key, so "
                             + successor.map(next -> next.node() + " waits").orElse("other nodes wait")
                             + " until it ends."));
@@ -134,7 +138,7 @@ final class ReservationRules {
         String node = successor.map(ReservationReport::detail).orElse(record.node());
         Concern.Level level = isAwaited() && remaining.compareTo(USUAL_WAIT) > 0 ? WARNING : NOTE;
         return Optional.of(level.of(
-                "A run on " + node + " has reserved the key, and its process has died or is cut off.",
+                "A " + work + " on " + node + " has reserved the key, and its process has died or is cut off.",
                 wait + "." + ifDead()));
     }
 

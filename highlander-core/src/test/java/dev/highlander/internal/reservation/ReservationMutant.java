@@ -23,6 +23,8 @@ enum ReservationMutant {
     RELEASES_EARLY,
     SAME_TEXT,
     NO_RENEWAL,
+    GOES_ON_WITHOUT_LOCK,
+    RENEWALS_POSTPONE_HALT,
     TRUSTS_WHILE_FREEING,
     FREES_ANY_TEXT,
     FREES_BEFORE_END,
@@ -149,6 +151,16 @@ enum ReservationMutant {
             if (isFreed() || !(is(LATE_ANSWER) || (is(TRUSTS_WHILE_FREEING) && !relies()))) {
                 super.stop(why);
             }
+        }
+
+        @Override
+        boolean stopsAtLoss() {
+            return !is(GOES_ON_WITHOUT_LOCK) && super.stopsAtLoss();
+        }
+
+        @Override
+        boolean gainsTimeByRenewals() {
+            return is(RENEWALS_POSTPONE_HALT) || super.gainsTimeByRenewals();
         }
 
         @Override

@@ -38,6 +38,8 @@ final class ReservationSimulation {
         NO_TIME_TO_STOP,
         BLOCKED_FOR_GOOD,
         LONG_RUN_WITHOUT_LOCK,
+        STOP_BEYOND_LEASE,
+        WORK_BEYOND_LEASE,
         SUCCESSOR_FREED,
         FREED_AGAIN,
         RESTART_FREED,
@@ -81,6 +83,7 @@ final class ReservationSimulation {
     private Term lock;
     private Term lastStartable;
     private boolean hasOlderNode;
+    private boolean hasOutageGrace;
 
     /** The record that the server has lost, until it has that one or a later one again. */
     private Reservation lost;
@@ -97,6 +100,12 @@ final class ReservationSimulation {
             nodes.add(new Node(i == 0 && hazard == Hazard.OLDER_NODE, i == 0 ? "alone" : "shared"));
             nodes.get(i).takePort();
         }
+    }
+
+    /** Gives each term an endless child with an outage grace, instead of runs. */
+    ReservationSimulation withOutageGrace() {
+        hasOutageGrace = true;
+        return this;
     }
 
     Set<Seen> run() {
@@ -441,6 +450,8 @@ final class ReservationSimulation {
             boolean awaitsAnswer = mutant == ReservationMutant.LATE_ANSWER && !machine.isFreed() && !mustStop;
             if ((!runs() && !awaitsAnswer) || (!hasRun && !isCalm() && onceIn(40))) {
                 end(!node.isAway);
+            } else if (hasOutageGrace) {
+                runEndlessChild();
             } else if (hasRun && (now >= FAULTS_END || onceIn(40))) {
                 hasRun = false;
                 on(() -> machine.runs(false, 0));
@@ -452,6 +463,21 @@ final class ReservationSimulation {
             }
             if (runs() && node.clock() > lockEnd + LONGEST) {
                 seen.add(Seen.LONG_RUN_WITHOUT_LOCK);
+            }
+        }
+
+        private void runEndlessChild() {
+            if (!hasRun && !node.isOlder && onceIn(2)) {
+                hasRun = true;
+                on(() -> machine.reserveForStop(random.nextInt(1, 5) * LONGEST / 4));
+            } else if (!isCalm() && onceIn(100)) {
+                end(!node.isAway);
+            } else if (onceIn(1000)) {
+                on(machine::shutsDown);
+            }
+            if (runs() && node.clock() > lockEnd) {
+                on(() -> {}); // the timer that is due after a freeze
+                seen.add(mustStop ? Seen.STOP_BEYOND_LEASE : Seen.WORK_BEYOND_LEASE);
             }
         }
 

@@ -12,6 +12,7 @@ import java.util.EnumSet;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,7 +67,7 @@ class ReservationSimulationTest {
     @ParameterizedTest
     @EnumSource(
             mode = EXCLUDE,
-            names = {"NONE", "NO_RENEWAL", "SKIPS_ANY_TERM"})
+            names = {"NONE", "NO_RENEWAL", "SKIPS_ANY_TERM", "GOES_ON_WITHOUT_LOCK", "RENEWALS_POSTPONE_HALT"})
     void each_mutant_runs_two_copies(ReservationMutant mutant) {
         assertThat(find(Seen.TWO_COPIES, 2000, mutant.hazard(), true, mutant)).isPresent();
     }
@@ -99,6 +100,45 @@ class ReservationSimulationTest {
     void without_renewals_no_long_run_survives() {
         assertThat(find(Seen.LONG_RUN_WITHOUT_LOCK, 200, Hazard.NONE, true, ReservationMutant.NO_RENEWAL))
                 .isEmpty();
+    }
+
+    private static Stream<Seen> withOutageGrace(int seeds, Hazard hazard, ReservationMutant mutant) {
+        return LongStream.range(0, seeds)
+                .mapToObj(seed -> new ReservationSimulation(seed, hazard, true, mutant)
+                        .withOutageGrace()
+                        .run())
+                .flatMap(Set::stream);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void an_outage_grace_extends_only_the_stop_and_runs_no_two_copies(Hazard hazard) {
+        assertThat(withOutageGrace(SEEDS / 2, hazard, ReservationMutant.NONE).distinct())
+                .contains(Seen.STOP_BEYOND_LEASE, Seen.SUCCESSOR_FREED)
+                .doesNotContain(
+                        Seen.TWO_COPIES,
+                        Seen.NO_TIME_TO_STOP,
+                        Seen.BLOCKED_FOR_GOOD,
+                        Seen.WORK_BEYOND_LEASE,
+                        Seen.LONG_RUN_WITHOUT_LOCK);
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @CsvSource({
+        "UNCONFIRMED, TWO_COPIES",
+        "RELEASES_EARLY, TWO_COPIES",
+        "FREES_BEFORE_END, TWO_COPIES",
+        "NO_MARGIN, TWO_COPIES",
+        "NO_LOOK, TWO_COPIES",
+        "GOES_ON_WITHOUT_LOCK, WORK_BEYOND_LEASE",
+        "RENEWALS_POSTPONE_HALT, LONG_RUN_WITHOUT_LOCK"
+    })
+    void each_rule_of_the_outage_grace_is_needed(ReservationMutant mutant, Seen fault) {
+        assertThat(withOutageGrace(1000, mutant.hazard(), mutant)
+                        .filter(fault::equals)
+                        .findFirst())
+                .isPresent();
     }
 
     @Tag("drills")

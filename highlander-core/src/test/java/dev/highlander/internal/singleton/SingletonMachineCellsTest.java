@@ -28,6 +28,7 @@ class SingletonMachineCellsTest {
             STANDBY  FoundStuck -> STANDBY:
             STANDBY  Broken    -> STANDBY:
             STANDBY  NotAsked  -> STANDBY:
+            STANDBY  Dying     -> STANDBY:
             STANDBY  Close     -> CLOSED: withdraw, CLOSED CLOSED, over STOPPED
             STANDBY  Hurry     -> STANDBY:
             STANDBY  Progressed -> STANDBY:
@@ -45,6 +46,7 @@ class SingletonMachineCellsTest {
             SETTLING FoundStuck -> SETTLING:
             SETTLING Broken    -> SETTLING:
             SETTLING NotAsked  -> SETTLING:
+            SETTLING Dying     -> SETTLING:
             SETTLING Close     -> CLOSED: withdraw, release, CLOSED CLOSED, over STOPPED
             SETTLING Hurry     -> SETTLING:
             SETTLING Progressed -> SETTLING:
@@ -62,6 +64,7 @@ class SingletonMachineCellsTest {
             STARTING FoundStuck -> STARTING:
             STARTING Broken    -> STOPPING: STOPPING FAILED, kill SHUTDOWN
             STARTING NotAsked  -> STARTING:
+            STARTING Dying     -> STOPPING: STOPPING FAILED, stop SHUTDOWN 5.0s
             STARTING Close     -> STOPPING: STOPPING CLOSED, stop SHUTDOWN 5.0s
             STARTING Hurry     -> STARTING:
             STARTING Progressed -> STARTING:
@@ -79,6 +82,7 @@ class SingletonMachineCellsTest {
             RUNNING  FoundStuck -> RUNNING:
             RUNNING  Broken    -> STOPPING: STOPPING FAILED, kill SHUTDOWN
             RUNNING  NotAsked  -> RUNNING:
+            RUNNING  Dying     -> STOPPING: STOPPING FAILED, stop SHUTDOWN 5.0s
             RUNNING  Close     -> STOPPING: STOPPING CLOSED, stop SHUTDOWN 5.0s
             RUNNING  Hurry     -> RUNNING:
             RUNNING  Progressed -> RUNNING:
@@ -96,6 +100,7 @@ class SingletonMachineCellsTest {
             STOPPING FoundStuck -> STOPPING: kill SHUTDOWN
             STOPPING Broken    -> STOPPING: kill SHUTDOWN
             STOPPING NotAsked  -> STOPPING: kill SHUTDOWN
+            STOPPING Dying     -> STOPPING:
             STOPPING Close     -> STOPPING:
             STOPPING Hurry     -> STOPPING: stop SHUTDOWN 1.5s
             STOPPING Progressed -> STOPPING:
@@ -113,6 +118,7 @@ class SingletonMachineCellsTest {
             STUCK    FoundStuck -> STUCK:
             STUCK    Broken    -> STUCK:
             STUCK    NotAsked  -> STUCK:
+            STUCK    Dying     -> STUCK:
             STUCK    Close     -> STUCK:
             STUCK    Hurry     -> STUCK:
             STUCK    Progressed -> STUCK:
@@ -130,6 +136,7 @@ class SingletonMachineCellsTest {
             CLOSED   FoundStuck -> CLOSED:
             CLOSED   Broken    -> CLOSED:
             CLOSED   NotAsked  -> CLOSED:
+            CLOSED   Dying     -> CLOSED:
             CLOSED   Close     -> CLOSED:
             CLOSED   Hurry     -> CLOSED:
             CLOSED   Progressed -> CLOSED:
@@ -194,6 +201,7 @@ class SingletonMachineCellsTest {
             case "Ended" -> MachineBench.ENDED;
             case "FoundStuck" -> new Event.FoundStuck();
             case "Broken" -> new Event.Broken(new IllegalStateException("broken"));
+            case "Dying" -> new Event.Dying(new IllegalStateException("dead"));
             case "NotAsked" -> new Event.NotAsked();
             case "Progressed" -> new Event.Progressed(0);
             case "Close" -> MachineBench.CLOSE;

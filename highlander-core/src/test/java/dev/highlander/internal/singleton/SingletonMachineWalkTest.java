@@ -76,6 +76,8 @@ class SingletonMachineWalkTest {
         private final boolean prompt;
         /** The child ignores stops and kills. */
         private final boolean undead;
+        /** The time to stop after a loss, for which the key is reserved; zero for none. */
+        private final long outageGrace;
 
         private final Map<State, Integer> seen = new EnumMap<>(State.class);
         private final Deque<Object> trace = new ArrayDeque<>();
@@ -104,6 +106,7 @@ class SingletonMachineWalkTest {
         private Phase child = Phase.NONE;
         private boolean lost;
         private long lostDeadBy;
+        private long graceEnd = Long.MIN_VALUE;
         private boolean stopped;
         private boolean stopIsForGood;
         private long heardAt;
@@ -141,6 +144,7 @@ class SingletonMachineWalkTest {
             machine = new SingletonMachine(policy);
             prompt = random.nextInt(4) > 0;
             undead = random.nextInt(4) == 0;
+            outageGrace = random.nextInt(3) == 0 ? STOP + random(20 * SECOND) : 0;
             now = random.nextInt(10) * SECOND;
         }
 
@@ -194,7 +198,7 @@ class SingletonMachineWalkTest {
                     if (child == Phase.STARTING) {
                         child = Phase.RUNNING;
                         heardAt = now;
-                        step(new Event.Started());
+                        step(new Event.Started(random.nextBoolean()));
                     }
                 }
                 case 13, 14 -> confirm();
@@ -207,7 +211,14 @@ class SingletonMachineWalkTest {
                 case 16 -> {
                     if (holding && !lostTold) {
                         lostTold = true;
-                        step(new Event.Lost(LOSSES.get(random.nextInt(LOSSES.size()))));
+                        boolean isReserved = deadBy != NEVER && !lost;
+                        if (isReserved) { // outlast may limit the reservation to less than the grace
+                            long reserved = random(2 * outageGrace);
+                            deadBy += reserved;
+                            trulyDeadBy += reserved;
+                            graceEnd = now + outageGrace;
+                        }
+                        step(new Event.Lost(LOSSES.get(random.nextInt(LOSSES.size())), isReserved ? outageGrace : 0));
                     }
                 }
                 case 17 -> {
@@ -277,6 +288,7 @@ class SingletonMachineWalkTest {
             startableTold = false;
             lostTold = false;
             lost = false;
+            graceEnd = Long.MIN_VALUE;
             mayRace = false;
             deadBy = random.nextInt(10) == 0 ? NEVER : now - random(SECOND) + LEASE;
             trulyDeadBy = deadBy;
@@ -437,8 +449,9 @@ class SingletonMachineWalkTest {
                 killed = true;
             } else if (action instanceof Action.Stuck stuck) {
                 check(killed, "stuck after the kill");
-                check(stuck.lost() == lost, "stuck says whether the key is lost");
-                check(stuck.halting() == (lost && policy.halt()), "stuck says whether a halt follows");
+                boolean isUrgent = lost && now >= Math.min(graceEnd, Math.min(lostDeadBy, endBy()) - STOP - MARGIN);
+                check(stuck.lost() == isUrgent, "stuck says whether the key is lost, and no outage grace is left");
+                check(stuck.halting() == (isUrgent && policy.halt()), "stuck says whether a halt follows");
             } else if (action instanceof Action.Halt) {
                 check(
                         policy.halt() && lost && child != Phase.NONE && killed && state == State.STUCK,

@@ -1,0 +1,94 @@
+package dev.highlander.internal.reservation;
+
+import dev.highlander.lock.Condition.Problem;
+import dev.highlander.lock.Hold;
+import dev.highlander.lock.Lease;
+import dev.highlander.time.DurationText;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Reserves each term of one singleton, so that its child has more than 3 s to stop after a lost key. The rules G1 to G4 are in
+ * {@code proof/spec/reservation.md}.
+ */
+public final class OutageGrace {
+    private final Duration grace;
+    private final Duration reserved;
+    private final Optional<Duration> outlast;
+    private final Consumer<String> warnings;
+
+    /** Why this node stores no records, as of the latest attempt. */
+    private volatile Optional<Problem> absence = Optional.empty();
+
+    /**
+     * @param outlast the setting, which limits the reservation to {@code maxReserved}
+     * @param warnings gets each reason why the child has less than {@code grace}, perhaps many times
+     */
+    public OutageGrace(
+            Duration grace, Lease lease, Optional<Duration> outlast, Duration maxReserved, Consumer<String> warnings) {
+        this.grace = grace;
+        this.reserved = Collections.min(List.of(Collections.max(List.of(grace, lease.length())), maxReserved));
+        this.outlast = outlast;
+        this.warnings = warnings;
+    }
+
+    /** Begins to reserve a term whose child is starting. Call this on the decisions thread. */
+    public void reserve(Hold hold) {
+        if (!(hold instanceof ReservedHold term)) {
+            warnings.accept(Shortfall.UNSUPPORTED.advice(""));
+        } else if (reserved.isZero()) {
+            warnings.accept(Shortfall.SWITCHED_OFF.advice(""));
+        } else if (term.mayReserve()) {
+            Consumer<Optional<Problem>> then = found -> term.node.decisions.execute(() -> prepared(term, found));
+            term.node.prepareRecords(
+                    then, why -> then.accept(Optional.of(new Problem("UNREACHABLE", why, "This node tries again."))));
+        }
+    }
+
+    private void prepared(ReservedHold term, Optional<Problem> found) {
+        if (!term.mayReserve()) {
+            return;
+        }
+        absence = found;
+        Optional<Shortfall> shortfall = term.shortfallOfSettings(outlast, found.isEmpty());
+        if (shortfall.isPresent()) {
+            warnings.accept(new Exposure(
+                            term.node.name,
+                            shortfall.get(),
+                            found.map(Problem::toString).orElse(""))
+                    .remedy());
+            term.node.decisions.at(term.node.time.nanos() + term.node.lease.nanos(), () -> reserve(term));
+            return;
+        }
+        if (reserved.compareTo(grace) < 0) {
+            warnings.accept("It is limited by outlast, which is " + DurationText.of(reserved) + ". Raise that too.");
+        }
+        term.reserveForStop(reserved);
+    }
+
+    /** The grace in nanoseconds if {@code hold} has its reservation, and else zero. */
+    public long nanosUnder(Hold hold) {
+        return hold instanceof ReservedHold term && term.isReserved() ? grace.toNanos() : 0;
+    }
+
+    /** Says what would have given a child that is stuck under {@code hold} more time. */
+    public String advice(ReservedHold hold) {
+        return hold.shortfall(outlast, absence.isEmpty()) == Shortfall.TOO_SHORT
+                ? "The stop has taken longer than its outageGrace of " + DurationText.of(grace)
+                        + (reserved.compareTo(grace) < 0 ? ", as limited by outlast." : ".")
+                        + " Raise that setting above the longest call of the work."
+                : "Its outageGrace had no effect. " + hold.advice(outlast, absence.isEmpty());
+    }
+
+    /** See {@link ReservedHold#exposure}. */
+    public Optional<Exposure> exposure(ReservedHold hold) {
+        Optional<Problem> found = absence;
+        return hold.exposure(
+                outlast,
+                found.isEmpty(),
+                found.filter(why -> !why.code().equals("JOBS_NOT_STORED")).map(Problem::toString));
+    }
+}

@@ -1,0 +1,258 @@
+package dev.highlander;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import dev.highlander.internal.reservation.Exposure;
+import dev.highlander.internal.reservation.Reservation;
+import dev.highlander.internal.reservation.Shortfall;
+import dev.highlander.internal.singleton.OpenSingleton;
+import dev.highlander.job.JobSpec;
+import dev.highlander.job.Schedule;
+import dev.highlander.lock.Key;
+import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.supervisor.Exit;
+import dev.highlander.supervisor.Supervisor;
+import dev.highlander.testkit.FakeLocks;
+import dev.highlander.testkit.ManualTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.logging.Level;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The time to stop after a lost key, on one whole node in virtual time. */
+class OutageGraceTest {
+    private final Stage stage = Stage.simpleWithLease();
+    private final ManualTime time = stage.time;
+    private final FakeLocks locks = stage.locks.automatic();
+    private final ReservingLocks shelf = new ReservingLocks();
+    private final Stage.Puppets puppets = stage.puppets();
+    private final ChildSpec child = puppets.spec().outageGrace(ofSeconds(40));
+    private Highlander node = Highlander.with(shelf.around(locks))
+            .withoutShutdownHook()
+            .whenStuck(WhenStuck.HALT)
+            .halt(stage.halts);
+
+    @AfterEach
+    void stopAll() {
+        node.singletons().forEach(each -> ((OpenSingleton) each).beginToClose());
+        time.runUntilIdle();
+        puppets.all.forEach(each -> each.end(Exit.stopped()));
+        time.advance(ofMinutes(1));
+        assertThat(shelf.isUrgent).isFalse();
+    }
+
+    private OpenSingleton start(ChildSpec spec) {
+        Singleton singleton = node.start(spec);
+        time.advance(ofSeconds(2));
+        return (OpenSingleton) singleton;
+    }
+
+    private Reservation record() {
+        return Reservation.stored(Stage.KEY, shelf.records.getOrDefault(Reservation.idOf(Stage.KEY), ""));
+    }
+
+    /** Returns at the moment when the stop must begin. */
+    private void cutOff() {
+        shelf.isAway = true;
+        locks.cutOff();
+        time.advance(Duration.ofNanos(stage.hold().deadBy() - time.nanos()).minusSeconds(4));
+    }
+
+    private void reconnect() {
+        shelf.isAway = false;
+        locks.reconnect();
+    }
+
+    private long secondsUntilHalt() {
+        long from = time.nanos();
+        time.advance(ofMinutes(5));
+        assertThat(stage.halts.at).hasSize(1);
+        return Duration.ofNanos(stage.halts.at.get(0) - from).toSeconds();
+    }
+
+    private static List<String> warningsOf(Runnable action) {
+        return JobLines.in("dev.highlander", Level.WARNING, action);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 180, 0, 3", "3, 180, 0, 3", "4, 180, 10, 13", "40, 180, 40, 43", "40, 20, 20, 23", "40, 0, 0, 3"})
+    void it_reserves_between_a_lease_and_outlast_and_halts_three_seconds_later(
+            int grace, int outlast, int reserved, int halt) {
+        node = node.outlast(ofSeconds(outlast));
+        start(child.outageGrace(ofSeconds(grace)));
+        assertThat(record().length()).isEqualTo(ofSeconds(reserved));
+
+        cutOff();
+
+        assertThat(secondsUntilHalt()).isEqualTo(halt);
+        assertThat(stage.halts.prepared).singleElement().asString().contains("outageGrace");
+    }
+
+    @Test
+    void the_term_ends_at_the_loss_and_the_kill_comes_after_the_grace() {
+        Term term = start(child).term().orElseThrow();
+        assertThat(term.remaining()).isLessThanOrEqualTo(Stage.LEASE);
+
+        assertThat(warningsOf(this::cutOff)).isNotEmpty().noneMatch(line -> line.contains("goes on"));
+
+        assertThat(term.isHeld()).isFalse();
+        time.advance(ofMillis(39_999));
+        assertThat(puppets.last().asked).singleElement().asString().startsWith("stop LOST");
+        time.advance(ofMillis(1));
+        assertThat(term.isKilled()).isTrue();
+    }
+
+    @Test
+    void the_key_is_freed_only_after_the_end_and_the_next_term_reserves_again() {
+        start(child);
+        long token = record().token();
+        cutOff();
+        time.advance(ofSeconds(20));
+        reconnect();
+        time.advance(ofSeconds(15));
+        assertThat(record().isFree()).isFalse();
+        assertThat(locks.holds().get(0).isReleased()).isFalse();
+
+        puppets.last().end(Exit.stopped());
+        time.advance(ofSeconds(2));
+
+        assertThat(record().token()).isGreaterThan(token);
+        assertThat(record().length()).isEqualTo(ofSeconds(40));
+        assertThat(stage.halts.prepared).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 33", "true, 3"})
+    void a_reconnect_gains_no_time_and_ends_the_grace_if_it_finds_an_older_node(boolean hasOlderNode, int seconds) {
+        start(child);
+        cutOff();
+        time.advance(ofSeconds(10));
+
+        shelf.unmarked = hasOlderNode ? List.of("old") : List.of();
+        reconnect();
+
+        assertThat(secondsUntilHalt()).isEqualTo(seconds);
+    }
+
+    @Test
+    void without_a_confirmed_reservation_the_child_starts_and_has_three_seconds() {
+        shelf.refusesWrites = true;
+        assertThat(start(child).isRunning()).isTrue();
+
+        cutOff();
+
+        assertThat(secondsUntilHalt()).isEqualTo(3);
+    }
+
+    @Test
+    void a_stop_that_was_slow_before_the_loss_announces_no_halt_during_the_grace() {
+        start(child).stepDown(ofMinutes(1));
+        time.advance(ofSeconds(10));
+        cutOff();
+
+        time.advance(ofSeconds(39));
+
+        assertThat(stage.halts.prepared).isEmpty();
+        assertThat(secondsUntilHalt()).isEqualTo(4);
+        assertThat(stage.halts.prepared).hasSize(1);
+    }
+
+    @Test
+    void a_shutdown_gives_the_reservation_up_at_once() {
+        start(child).beginToClose();
+        time.runUntilIdle();
+
+        assertThat(record().isFree()).isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"UNSUPPORTED", "SWITCHED_OFF", "NO_RECORDS", "STOP_ON_OUTAGE", "VOLATILE_STORE"})
+    void the_log_says_once_for_all_keys_why_it_has_no_effect(Shortfall why) {
+        switch (why) {
+            case UNSUPPORTED -> node = stage.highlander;
+            case SWITCHED_OFF -> node = node.outlast(Duration.ZERO);
+            case NO_RECORDS -> locks.storeJobRecords(false);
+            case STOP_ON_OUTAGE -> shelf.stopsOnOutage = true;
+            default -> shelf.isVolatile = true;
+        }
+
+        List<String> warnings = warningsOf(() -> {
+            node.start(Key.of("other"), child);
+            start(child);
+            time.advance(ofMinutes(1));
+        });
+
+        assertThat(warnings)
+                .singleElement()
+                .asString()
+                .contains("outageGrace", why == Shortfall.NO_RECORDS ? "JOBS_NOT_STORED" : why.advice(""));
+        assertThat(shelf.records).isEmpty();
+    }
+
+    @Test
+    void the_status_learns_of_a_reason_that_the_user_has_not_chosen() {
+        shelf.isVolatile = true;
+
+        assertThat(start(child).runner().hints().exposure().map(Exposure::why)).contains(Shortfall.VOLATILE_STORE);
+    }
+
+    @Test
+    void all_keys_share_the_search_for_a_missing_table_and_reserve_when_it_appears() {
+        locks.storeJobRecords(false);
+        for (int i = 0; i < 50; i++) {
+            node.start(Key.of("key-" + i), child);
+            time.advance(ofMillis(100));
+        }
+        shelf.usesOfRecords.set(0);
+        time.advance(ofSeconds(30));
+        assertThat(shelf.usesOfRecords).hasValue(3);
+
+        locks.storeJobRecords(true);
+        time.advance(ofSeconds(20));
+
+        assertThat(Reservation.openIn(shelf.records.values())).hasSize(50);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1", "40, 0"})
+    void only_the_setting_of_the_tree_counts_and_no_restart_frees_its_key(int ofTree, int warnings) {
+        ChildSpec tree = ChildSpec.tree("child", Supervisor.oneForOne(child)).outageGrace(ofSeconds(ofTree));
+
+        assertThat(warningsOf(() -> start(tree))).hasSize(warnings);
+
+        assertThat(record().length()).isEqualTo(ofSeconds(ofTree));
+        assertThat(record().endsByRestart()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, true", "40, false"})
+    void a_nested_singleton_is_hurried_only_if_the_outer_one_has_no_time(int ofOuter, boolean isKilled) {
+        start(ChildSpec.of("outer", puppets).outageGrace(ofSeconds(ofOuter)));
+        OpenSingleton inner = start(child);
+        cutOff();
+
+        inner.beginToClose();
+        time.advance(ofSeconds(2));
+
+        assertThat(inner.term().orElseThrow().isKilled()).isEqualTo(isKilled);
+    }
+
+    @Test
+    void it_is_refused_on_a_job_and_out_of_range() {
+        ChildSpec job = node.jobs("job", JobSpec.of("job", Schedule.oncePerTerm(), run -> {}))
+                .outageGrace(ofSeconds(40));
+
+        assertThatIllegalArgumentException().isThrownBy(() -> node.start(job)).withMessageContaining("outlast");
+        assertThatIllegalArgumentException().isThrownBy(() -> node.wrap(job));
+        assertThatIllegalArgumentException().isThrownBy(() -> child.outageGrace(ofSeconds(-1)));
+        assertThatIllegalArgumentException().isThrownBy(() -> child.outageGrace(Duration.ofDays(2)));
+    }
+}
