@@ -89,11 +89,20 @@ public @interface ClusterSingleton {
      *
      * <p>A loop is interrupted at once, and again after this time, which is five seconds by default. A run of a {@code @Scheduled} method
      * is first interrupted after this time. Its default is the time for which the scheduler awaits termination, or else
-     * {@code spring.lifecycle.timeout-per-shutdown-phase}.
+     * {@code spring.lifecycle.timeout-per-shutdown-phase}. The stop of a {@code Lifecycle} bean is interrupted after this time, by default
+     * five seconds at a shutdown and 25 s otherwise.
      *
-     * <p>The grace does not apply if the key is lost. The singleton then has 3 s, because another instance is about to start.
+     * <p>The grace does not apply if the key is lost. The singleton then has 3 s, or its {@link #outageGrace}.
      */
     String grace() default "";
+
+    /**
+     * How long the singleton may take to stop after its key is lost, such as {@code 40s}, before Highlander halts the JVM. <b>After a crash,
+     * the takeover takes 1.25 times this time longer:</b> see {@link dev.highlander.supervisor.ChildSpec#outageGrace(java.time.Duration)}.
+     * With {@code 0}, it has 3 s. Not for {@code @Scheduled} methods, which have {@link #outlast}. May have {@code ${placeholders}} and
+     * {@code #{expressions}}.
+     */
+    String outageGrace() default "";
 
     /**
      * How long a method may go without calling {@link dev.highlander.Term#progress}, such as {@code 1m}. After that, it is

@@ -1,12 +1,19 @@
 package dev.highlander.spring.internal.scheduled;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import dev.highlander.Highlander;
+import dev.highlander.Singleton;
 import dev.highlander.Term;
 import dev.highlander.embedded.PostgresServer;
+import dev.highlander.internal.health.NodeHealth;
+import dev.highlander.internal.reservation.ReservationStatus.Kind;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.Fakes;
 import dev.highlander.spring.Ran;
+import dev.highlander.testkit.FakeLocks;
+import dev.highlander.time.Time;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -29,6 +36,42 @@ class OutlastTest {
                 .withUserConfiguration(ScheduledFixture.Scheduling.class, Jobs.class)
                 .run(context -> assertThat(List.of(ran.next(), ran.next(), ran.next()))
                         .containsExactlyInAnyOrder("plain 90", "own 5", "off 0"));
+    }
+
+    @Test
+    void a_loop_reserves_its_outage_grace_on_a_node_without_jobs() {
+        PostgresServer server = PostgresServer.shared(18);
+        Fakes.plain()
+                .withPropertyValues(
+                        "highlander.postgres.url=" + server.url(server.newDatabase()),
+                        "highlander.when-stuck=report",
+                        "feed.grace=40s")
+                .withUserConfiguration(Feed.class)
+                .run(context -> {
+                    Singleton feed =
+                            context.getBean(Highlander.class).singletons().get(0);
+                    await().atMost(2, TimeUnit.MINUTES).until(() -> NodeHealth.reservationOf(feed) == Kind.RESERVED);
+                });
+    }
+
+    @Test
+    void a_scheduled_method_with_an_outage_grace_is_refused() {
+        Fakes.on(FakeLocks.withoutLease(Time.system()))
+                .withUserConfiguration(ScheduledFixture.Scheduling.class, JobWithOutageGrace.class)
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("outlast"));
+    }
+
+    static class Feed {
+        @ClusterSingleton(value = "feed", outageGrace = "${feed.grace}")
+        void read() throws InterruptedException {
+            Thread.currentThread().join();
+        }
+    }
+
+    static class JobWithOutageGrace {
+        @Scheduled(fixedRate = 1000)
+        @ClusterSingleton(value = "job", outageGrace = "40s")
+        void run() {}
     }
 
     record Jobs(Ran ran) {

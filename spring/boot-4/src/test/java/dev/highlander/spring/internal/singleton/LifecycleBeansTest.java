@@ -16,6 +16,8 @@ import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.context.Lifecycle;
@@ -79,6 +81,59 @@ class LifecycleBeansTest {
             assertThat(singleton.state()).isEqualTo(State.RUNNING);
         }
         assertThat(locks.holds().get(0).isReleased()).isTrue();
+    }
+
+    @Test
+    void a_callback_after_the_grace_releases_the_key() {
+        callBackLate(false);
+    }
+
+    @Test
+    void a_callback_after_an_interrupted_stop_releases_the_key() {
+        callBackLate(true);
+    }
+
+    private void callBackLate(boolean stopIsInterrupted) {
+        locks.automatic();
+        Fakes.on(locks).withBean(SlowListener.class, stopIsInterrupted).run(context -> {
+            Singleton singleton = context.getBean(Highlander.class).singletons().get(0);
+            assertThat(singleton.awaitRunning(Duration.ofMinutes(2))).isTrue();
+            singleton.stepDown(Duration.ofMinutes(10));
+            await().atMost(Duration.ofMinutes(2)).until(() -> singleton.state() == State.STUCK);
+            assertThat(locks.holds().get(0).isReleased()).isFalse();
+
+            context.getBean(SlowListener.class).lastMessage.complete(null);
+
+            await().atMost(Duration.ofSeconds(30)).until(locks.holds().get(0)::isReleased);
+        });
+    }
+
+    @ClusterSingleton(value = "slow", grace = "0s")
+    static class SlowListener extends Engine implements SmartLifecycle {
+        final CompletableFuture<Void> lastMessage = new CompletableFuture<>();
+        private final boolean blocks;
+
+        SlowListener(boolean blocks) {
+            this.blocks = blocks;
+        }
+
+        @Override
+        public boolean isAutoStartup() {
+            return false;
+        }
+
+        @Override
+        public void stop(Runnable callback) {
+            stop();
+            var unused = lastMessage.thenRun(callback);
+            try {
+                new CountDownLatch(blocks ? 1 : 0).await();
+            } catch (InterruptedException e) {
+                if (blocks) {
+                    throw new IllegalStateException(e);
+                }
+            }
+        }
     }
 
     static class Engine implements Lifecycle {

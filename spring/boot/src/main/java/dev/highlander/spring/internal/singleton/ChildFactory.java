@@ -123,6 +123,7 @@ final class ChildFactory {
     private static boolean saysMoreThanTheKey(ClusterSingleton annotation) {
         return annotation.restart() != Restart.ALWAYS
                 || !annotation.grace().isBlank()
+                || !annotation.outageGrace().isBlank()
                 || !annotation.expectProgress().isBlank();
     }
 
@@ -262,6 +263,10 @@ final class ChildFactory {
                     || !annotation.expectProgress().isBlank()) {
                 throw new IllegalArgumentException("restart and expectProgress are not for @Scheduled methods.");
             }
+            if (values.duration(annotation.outageGrace()).isPresent()) {
+                throw new IllegalArgumentException(
+                        "outageGrace is not for @Scheduled methods, whose runs go on through an outage. Set outlast instead.");
+            }
             if (!ScheduledJobs.areOn(processor.get(), methods)) {
                 LOG.log(Level.INFO, "{0} does not run on this instance, because its schedule is off.", origin);
                 return Optional.empty();
@@ -361,6 +366,9 @@ final class ChildFactory {
         ChildSpec withGrace = values.duration(annotation.grace())
                 .map(grace -> child.shutdown(shutdown(grace)))
                 .orElse(child);
+        withGrace = values.duration(annotation.outageGrace())
+                .map(withGrace::outageGrace)
+                .orElse(withGrace);
         return values.duration(annotation.expectProgress())
                 .map(withGrace::expectProgress)
                 .orElse(withGrace);

@@ -1,10 +1,12 @@
 package dev.highlander.spring.internal.singleton;
 
+import dev.highlander.Term;
 import dev.highlander.supervisor.Service;
 import dev.highlander.supervisor.StopReason;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
@@ -12,7 +14,7 @@ import org.springframework.context.SmartLifecycle;
 /** Watches and stops a lifecycle bean. {@link OneCallStart} starts the bean. */
 final class LifecycleService implements Service<Lifecycle> {
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
-    private static final long LOOK_MILLIS = 100;
+    private static final long POLL_INTERVAL_NANOS = 100_000_000L;
 
     private final Lifecycle bean;
     private final Duration lookEvery;
@@ -32,38 +34,59 @@ final class LifecycleService implements Service<Lifecycle> {
         return bean;
     }
 
-    /** Returns when the bean has stopped. If the bean's own stop fails, this waits until the bean no longer runs. */
+    /** Returns when the bean has stopped. The kill interrupts only the bean's own code, because a wait that ended here would miss a late end. */
     @Override
-    public void stop(Lifecycle started, StopReason why) throws InterruptedException {
+    public void stop(Lifecycle started, StopReason why) {
         LifecycleWatch present = watch;
         if (present != null) {
             present.end();
         }
+        CompletableFuture<Void> callback = null;
         try {
-            stop(started);
+            // Spring calls stop(Runnable) only on a running bean, so a stopped bean need not call back.
+            if (started instanceof SmartLifecycle smart && smart.isRunning()) {
+                CompletableFuture<Void> stopped = new CompletableFuture<>();
+                callback = stopped;
+                smart.stop(() -> stopped.complete(null));
+                stopped.join();
+            } else {
+                started.stop();
+            }
         } catch (RuntimeException | Error e) {
-            if (started.isRunning()) {
-                LOG.log(
-                        Level.ERROR,
-                        "The stop of the singleton " + started.getClass().getName()
-                                + " failed, and its isRunning() is still true. Its key is kept until isRunning() returns false.",
+            if (!isKilled()) {
+                awaitNotRunning(e);
+                if (!isKilled()) { // after the kill, an exception would keep the key although the bean has ended
+                    throw e;
+                }
+            } else if (callback != null) {
+                logFailure(
+                        "was interrupted after its grace, and failed. Its key is kept until it calls back. If it never does,"
+                                + " restart this instance, and give the bean a longer grace.",
                         e);
+                callback.join();
+            } else {
+                throw e;
             }
-            while (started.isRunning()) {
-                Thread.sleep(LOOK_MILLIS);
-            }
-            throw e;
         }
     }
 
-    private static void stop(Lifecycle started) throws InterruptedException {
-        // Spring calls stop(Runnable) only on a running bean, so a stopped bean need not call back.
-        if (!(started instanceof SmartLifecycle smart) || !smart.isRunning()) {
-            started.stop();
-            return;
+    private static boolean isKilled() {
+        return Term.current().filter(Term::isKilled).isPresent();
+    }
+
+    private void awaitNotRunning(Throwable failure) {
+        if (bean.isRunning()) {
+            logFailure(
+                    "failed, and its isRunning() is still true. Its key is kept until isRunning() returns false.",
+                    failure);
         }
-        CountDownLatch stopped = new CountDownLatch(1);
-        smart.stop(stopped::countDown);
-        stopped.await();
+        while (bean.isRunning()) {
+            Thread.interrupted(); // or the next line would not wait
+            LockSupport.parkNanos(POLL_INTERVAL_NANOS);
+        }
+    }
+
+    private void logFailure(String what, Throwable failure) {
+        LOG.log(Level.ERROR, "The stop of the singleton " + bean.getClass().getName() + " " + what, failure);
     }
 }

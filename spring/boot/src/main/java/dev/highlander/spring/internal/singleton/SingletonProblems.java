@@ -156,8 +156,8 @@ final class SingletonProblems {
     static SetupException overruled(String origin) {
         return problem(
                 origin
-                        + " is a ChildSpec, and its @ClusterSingleton has a restart, a grace or an expectProgress, which must be set on the ChildSpec instead.",
-                "Use the ChildSpec's restart(…), shutdown(…) and expectProgress(…), and leave the key in the"
+                        + " is a ChildSpec, and its @ClusterSingleton has a restart, a grace, an outageGrace or an expectProgress, which must be set on the ChildSpec instead.",
+                "Use the ChildSpec's restart(…), shutdown(…), outageGrace(…) and expectProgress(…), and leave the key in the"
                         + " annotation.");
     }
 
