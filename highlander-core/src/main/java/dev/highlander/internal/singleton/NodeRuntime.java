@@ -190,7 +190,7 @@ public final class NodeRuntime {
             steps = time.steps();
             locks.guarantee().lease().ifPresent(lease -> {
                 watchForSuspend(decisions, lease);
-                Rehearsal.once(time);
+                Rehearsal.once(time, false);
             });
         }
         SingletonRunner runner = make.apply(shared);

@@ -4,6 +4,7 @@ import dev.highlander.SingletonListener;
 import dev.highlander.State;
 import dev.highlander.TermTask;
 import dev.highlander.Transition;
+import dev.highlander.internal.reservation.OutageGrace;
 import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.internal.singleton.RestartPolicy.Intensity;
 import dev.highlander.internal.singleton.SingletonMachine.Policy;
@@ -15,6 +16,7 @@ import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
 import dev.highlander.lock.Listeners;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Loss;
@@ -46,6 +48,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Rehearsal implements Locks, ReservationShelf.Source, SingletonListener {
     private static final AtomicBoolean DONE = new AtomicBoolean();
+    private static final AtomicBoolean DONE_WITH_COMPONENT = new AtomicBoolean();
     private static final String NAME = "rehearsal";
     private static final long LONG_NANOS = 60_000_000_000L;
 
@@ -58,7 +61,7 @@ final class Rehearsal implements Locks, ReservationShelf.Source, SingletonListen
     private volatile @Nullable Rehearsed hold;
     private int terms;
 
-    Rehearsal(Time time) {
+    Rehearsal(Time time, boolean hasComponent) {
         this.time = time;
         this.control = new NodeRuntime(this, new Silent(), IllegalStateException::new);
         Policy policy = new Policy(
@@ -69,7 +72,9 @@ final class Rehearsal implements Locks, ReservationShelf.Source, SingletonListen
                 RestartPolicy.started(
                         Restart.ALWAYS, new Intensity(3, LONG_NANOS, false, LONG_NANOS), Backoff.DEFAULT, () -> 0));
         TermTask body = term -> new CountDownLatch(1).await();
-        ChildSpec child = ChildSpec.of(NAME, new StartWithTerm(NAME, SpecFromTerm.task(NAME, body)));
+        ChildSpec child = hasComponent
+                ? ChildSpec.component(NAME, () -> {}, () -> {})
+                : ChildSpec.of(NAME, new StartWithTerm(NAME, SpecFromTerm.task(NAME, body)));
         this.runner = control.enter(threads -> new SingletonRunner(
                 Key.of(NAME),
                 child,
@@ -79,16 +84,17 @@ final class Rehearsal implements Locks, ReservationShelf.Source, SingletonListen
                 threads,
                 JvmHalt.real(),
                 SingletonHints.Settings.NONE,
-                Optional.empty(),
+                child.outageGrace()
+                        .map(grace -> new OutageGrace(grace, Lease.DEFAULT, Optional.empty(), grace, why -> {})),
                 false));
     }
 
-    /** Starts the rehearsal on the first call in this JVM. Does nothing on a test's clock. */
-    static void once(Time time) {
-        if (time == Time.system() && !DONE.getAndSet(true)) {
+    /** Starts the rehearsal with a task or a component, unless this JVM has had it. Does nothing on a test's clock. */
+    static void once(Time time, boolean hasComponent) {
+        if (time == Time.system() && !(hasComponent ? DONE_WITH_COMPONENT : DONE).getAndSet(true)) {
             var unused = time.fork("highlander-rehearsal", () -> {
                 try {
-                    var unusedToo = new Rehearsal(time).run();
+                    var unusedToo = new Rehearsal(time, hasComponent).run();
                 } catch (OutOfMemoryError | LinkageError e) {
                     // No thread is left, or the application has ended meanwhile. Nothing depends on the rehearsal.
                 }

@@ -11,6 +11,7 @@ import dev.highlander.internal.reservation.OutageGrace;
 import dev.highlander.internal.singleton.OpenSingletons.Closer;
 import dev.highlander.internal.singleton.SingletonMachine.Policy;
 import dev.highlander.internal.singleton.SingletonMachine.Restarts;
+import dev.highlander.internal.supervisor.ComponentStart;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
@@ -61,6 +62,9 @@ public record SingletonOpener(
                 : grace.isPresent() && child.start().diesWithProcess();
         SingletonRunner runner = runtime.enter(threads -> new SingletonRunner(
                 key, child, locks, policy, runtime, threads, halt, allHints, grace, isFreedByRestart));
+        if (child.start() instanceof ComponentStart && locks.guarantee().lease().isPresent()) {
+            Rehearsal.once(locks.time(), true);
+        }
         OpenSingleton singleton = new OpenSingleton(runner);
         for (OpenJob job : runner.jobs()) {
             job.renewTermBy(() -> singleton.stepDown(Duration.ZERO));

@@ -13,7 +13,8 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RehearsalTest {
     private static final Logger LOG = Logger.getLogger("dev.highlander");
@@ -36,21 +37,23 @@ class RehearsalTest {
         public void close() {}
     }
 
-    @Test
-    void it_loses_the_key_twice_then_gives_it_up_and_closes() {
-        Rehearsal rehearsal = new Rehearsal(Time.system());
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void it_loses_the_key_twice_then_gives_it_up_and_closes(boolean hasComponent) {
+        Rehearsal rehearsal = new Rehearsal(Time.system(), hasComponent);
 
         assertThat(rehearsal.run().join()).isEqualTo(Exit.stopped());
         assertThat(rehearsal.terms()).isEqualTo(4);
     }
 
-    @Test
-    void nobody_finds_it_or_reads_of_it() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void nobody_finds_it_or_reads_of_it(boolean hasComponent) {
         Handler handler = new Lines();
         LOG.addHandler(handler);
         LOG.setLevel(Level.ALL);
         try {
-            CompletableFuture<Exit> closed = new Rehearsal(Time.system()).run();
+            CompletableFuture<Exit> closed = new Rehearsal(Time.system(), hasComponent).run();
             assertThat(Highlander.find("rehearsal")).isEmpty();
             assertThat(closed.join()).isEqualTo(Exit.stopped());
             LOG.info("A line about a rehearsal is heard.");

@@ -20,6 +20,7 @@ final class First {
     private static final Program BY_HAND = new Program.OfClass(NaiveNode.class, Mode.TASK, 96, false);
     private static final Program LISTENING = new Program.OfClass(UrlNode.class, Mode.LISTENING_TASK, 96, true);
     private static final Program BY_URL = new Program.OfClass(UrlNode.class, Mode.TASK, 96, true);
+    private static final Program COMPONENT = new Program.OfClass(UrlNode.class, Mode.COMPONENT, 96, true);
     private static final Program IN_CLUSTER = new Program.OfClass(ClusterNode.class, Mode.TASK, 96, true);
 
     /** The launcher of a checkout tells where it is. */
@@ -50,6 +51,7 @@ final class First {
         return List.of(
                 new Way("plain `pg_advisory_lock`, clean stop", BY_HAND, End.STOP, true, true),
                 new Way("**Highlander** on Postgres, clean stop", BY_URL, End.STOP, false, true),
+                new Way("a component, clean stop", COMPONENT, End.STOP, false, true),
                 new Way("**Highlander** on a peer cluster, clean stop", IN_CLUSTER, End.STOP, false, false),
                 new Way("`highlander run` on Postgres, clean stop", COMMAND, End.STOP, false, true),
                 new Way("plain `pg_advisory_lock`, process killed", BY_HAND, End.KILL, true, true),
@@ -61,6 +63,7 @@ final class First {
                         false,
                         true),
                 new Way("**Highlander** on a peer cluster, process killed", IN_CLUSTER, End.KILL, false, false),
+                new Way("a component, process killed", COMPONENT, End.KILL, false, true),
                 new Way("2 GB in use, hand-written lock, killed", BY_HAND, End.KILL_LARGE, true, true),
                 new Way("2 GB in use, **Highlander** with `listen`, killed", LISTENING, End.KILL_LARGE, false, true));
     }

@@ -121,6 +121,7 @@ public final class DrillNode {
                                         CommandBody.class,
                                         List.of(arguments.log().toString(), Long.toString(arguments.period())))
                                 .toArray(String[]::new)));
+            case COMPONENT -> JobComponent.spec(id, job);
             case IDLE_TASK -> highlander.task(id, this::idle);
         };
     }

@@ -37,7 +37,7 @@ public final class IdleCost implements AutoCloseable {
      */
     record Cost(String node, int connections, double statements) {}
 
-    private IdleCost(PostgresServer server, Path directory) {
+    private IdleCost(PostgresServer server, NodeArguments.Mode mode, Path directory) {
         this.counted = new ServerCost(server);
         for (int keys : KEYS) {
             String database = server.newDatabase();
@@ -51,8 +51,8 @@ public final class IdleCost implements AutoCloseable {
                                 directory.resolve("node-" + i + "-" + keys + ".log"),
                                 Lease.DEFAULT,
                                 keys,
-                                1000,
-                                NodeArguments.Mode.IDLE_TASK));
+                                Duration.ofHours(1).toMillis(),
+                                mode));
                 watch.follow(node);
                 nodes.put(name, node);
             }
@@ -60,9 +60,9 @@ public final class IdleCost implements AutoCloseable {
     }
 
     /** Counts for that many seconds, prints a table and returns its rows. */
-    static List<Cost> run(int seconds, Path directory) throws InterruptedException {
+    static List<Cost> run(int seconds, NodeArguments.Mode mode, Path directory) throws InterruptedException {
         try (PostgresServer server = ServerCost.builder().start();
-                IdleCost cost = new IdleCost(server, directory)) {
+                IdleCost cost = new IdleCost(server, mode, directory)) {
             cost.awaitChildren();
             MachineClock.until(MachineClock.nanos() + QUESTIONS_NANOS);
             List<Cost> costs = cost.count(seconds);
@@ -73,7 +73,10 @@ public final class IdleCost implements AutoCloseable {
 
     /** Argument: for how many seconds to count, 20 unless given. */
     public static void main(String[] args) throws IOException, InterruptedException {
-        run(args.length == 0 ? 20 : Integer.parseInt(args[0]), Files.createTempDirectory("idle-cost"));
+        run(
+                args.length == 0 ? 20 : Integer.parseInt(args[0]),
+                NodeArguments.Mode.IDLE_TASK,
+                Files.createTempDirectory("idle-cost"));
     }
 
     private void awaitChildren() throws InterruptedException {

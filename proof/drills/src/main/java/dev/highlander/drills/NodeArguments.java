@@ -33,7 +33,9 @@ public record NodeArguments(
         LISTENING_TASK,
         /** A task that makes sure of its term before each line. */
         CAREFUL_TASK,
-        /** The same as one run of a job. */
+        /** A component whose thread does the work of {@link #TASK}. */
+        COMPONENT,
+        /** The same as {@link #CAREFUL_TASK}, as one run of a job. */
         JOB,
         /** An operating-system command, which takes larger steps: whoever stops it is a process away. */
         COMMAND,

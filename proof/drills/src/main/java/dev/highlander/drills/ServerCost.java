@@ -20,7 +20,8 @@ import java.util.regex.Pattern;
  * have them all, and the time of its processes.
  */
 final class ServerCost {
-    private static final Pattern STATEMENT = Pattern.compile("(?m)^([^|\n]*)\\|LOG:  (statement|execute [^:]*):");
+    private static final Pattern STATEMENT =
+            Pattern.compile("(?m)^(?:highlander-jobs )?([^|\n]*)\\|LOG:  (statement|execute [^:]*):");
 
     private final PostgresServer server;
 
@@ -36,7 +37,7 @@ final class ServerCost {
     int connections(String node) {
         try (Connection connection = server.connect("postgres");
                 PreparedStatement statement = connection.prepareStatement(
-                        "select count(*) from pg_stat_activity where application_name = ?")) {
+                        "select count(*) from pg_stat_activity where replace(application_name, 'highlander-jobs ', '') = ?")) {
             statement.setString(1, node);
             try (var result = statement.executeQuery()) {
                 result.next();
