@@ -28,7 +28,8 @@ import java.util.function.Predicate;
 
 /**
  * The nodes of one namespace, which share two jobs under one key. The job {@code long} is always due, and runs until the drill ends it.
- * The job {@code brief} is due once a minute, so its last tick is still recent enough for a successor to repeat it.
+ * The job {@code brief} is due once a minute, so its last tick is still recent enough for a successor to repeat it. Java nodes of this
+ * version also have a {@link LaneComponent}.
  */
 final class Lane implements AutoCloseable {
     static final Lease LEASE = Lease.of(Duration.ofSeconds(5));
@@ -76,6 +77,8 @@ final class Lane implements AutoCloseable {
     private final Path folder;
     private final InputStream lines;
     private final Journal journal = new Journal();
+    private final InputStream linesOfComponents;
+    private final Journal components = new Journal();
     private final Map<String, Member> members = new LinkedHashMap<>();
     private int starts;
 
@@ -85,6 +88,8 @@ final class Lane implements AutoCloseable {
         this.kind = kind;
         this.folder = Drills.logs(drill + "-" + service + "-" + kind);
         Files.writeString(folder.resolve("command.pl"), COMMAND);
+        this.linesOfComponents = new FileInputStream(
+                Files.createFile(folder.resolve("components")).toFile());
         this.lines =
                 new FileInputStream(Files.createFile(folder.resolve("journal")).toFile());
     }
@@ -124,7 +129,8 @@ final class Lane implements AutoCloseable {
                             folder.toString(),
                             LEASE.length().toString(),
                             (isOld ? Duration.ZERO : OUTLAST).toString(),
-                            kind == Kind.LISTEN ? "auto" : "off"));
+                            kind == Kind.LISTEN ? "auto" : "off",
+                            (version.equals(Version.present()) ? OUTLAST : Duration.ZERO).toString()));
             isReady = () -> Files.exists(folder.resolve(name + ".ready"));
         }
         STARTS.acquire();
@@ -208,11 +214,18 @@ final class Lane implements AutoCloseable {
         return journal;
     }
 
+    /** How many components have taken more than a lease to stop. */
+    long longStops() {
+        return components.runs().stream().filter(Journal.Entry::isDone).count();
+    }
+
     /** Each wait fails at an overlap, at a repeated tick, and if a node has ended by itself. */
     void await(String what, Callable<Boolean> isSo) throws Exception {
         Drills.await(what + " in " + folder, () -> {
             journal.append(new String(lines.readAllBytes(), US_ASCII));
             assertThat(journal.violations()).as("violations in %s", folder).isEmpty();
+            components.append(new String(linesOfComponents.readAllBytes(), US_ASCII));
+            assertThat(components.violations()).as("components in %s", folder).isEmpty();
             members.forEach((name, member) -> assertThat(member.process.isAlive())
                     .as("%s is alive in %s", name, folder)
                     .isTrue());
@@ -232,5 +245,6 @@ final class Lane implements AutoCloseable {
             member.wire.close();
         }
         lines.close();
+        linesOfComponents.close();
     }
 }

@@ -31,7 +31,7 @@ final class LaneNode {
         this.journal = new FileOutputStream(folder.resolve("journal").toFile(), true);
     }
 
-    /** Takes the URL, the namespace, the node's name, the lane's folder, and the settings lease, outlast and listen. */
+    /** Takes the URL, the namespace, the node's name, the lane's folder, and the settings lease, outlast, listen and outageGrace. */
     public static void main(String[] arguments) throws IOException {
         System.setProperty("highlander.log.level", "INFO"); // the jar of the command brings its own log
         LockSettings settings = LockSettings.of(arguments[0])
@@ -42,6 +42,10 @@ final class LaneNode {
         Duration outlast = Duration.parse(arguments[5]);
         // A halt after a freeze would hide what the node does next.
         Highlander highlander = Highlander.connect(settings).whenStuck(WhenStuck.REPORT);
+        Duration outageGrace = Duration.parse(arguments[7]);
+        if (!outageGrace.isZero()) {
+            LaneComponent.open(highlander, Path.of(arguments[3], "components"), outageGrace);
+        }
         new LaneNode(Path.of(arguments[3]), arguments[2])
                 .serve(outlast.isZero() ? highlander : highlander.outlast(outlast));
     }

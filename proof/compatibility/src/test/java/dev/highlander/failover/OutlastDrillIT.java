@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** No fault on either side of a reservation's limit makes two runs overlap, or repeats a tick. All lanes run side by side. */
+/** No fault on either side of a reservation's limit makes two runs or components overlap, or repeats a tick. All lanes run side by side. */
 @Tag("drills")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 class OutlastDrillIT {
@@ -48,8 +48,11 @@ class OutlastDrillIT {
             for (Plan plan : plans(random)) {
                 results.merge(drill.strike(plan.strike, plan.aim), 1, Integer::sum);
             }
-            System.out.println(
-                    lane + " in all: " + results + ", " + lane.journal().runs().size() + " runs");
+            System.out.println(lane + " in all: " + results + ", "
+                    + lane.journal().runs().size() + " runs, " + lane.longStops() + " long stops of components");
+            if (kind == Lane.Kind.PLAIN || kind == Lane.Kind.LISTEN) {
+                assertThat(lane.longStops()).as("%s", lane).isPositive();
+            }
             if (kind == Lane.Kind.BESIDE_OLD) {
                 assertThat(results).as("%s", lane).doesNotContainKey(OutlastDrill.Result.OUTLASTED);
             } else {

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  */
 public record Version(String name, Path jar, Path spring, List<String> options) {
     /** The release that tests run beside this version: the latest, unless {@code -Dhighlander.released} names another. */
-    static final String TESTED = System.getProperty("highlander.released", "0.7.0");
+    public static final String TESTED = System.getProperty("highlander.released", "0.7.0");
 
     /** The commits of the releases. */
     static final Map<String, String> COMMITS = Map.of(
