@@ -73,6 +73,8 @@
     <micrometer.version>1.17.2</micrometer.version>
     <jackson.version>3.2.4</jackson.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <camel.version>4.22.3</camel.version>
+    <paho.version>1.2.5</paho.version>
     <archunit.version>1.5.0</archunit.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <logback.version>1.6.6</logback.version>

@@ -63,6 +63,7 @@
         <module>sample-tests/cdi</module>
         <module>sample-tests/lock-service</module>
         <module>manual</module>
+        <module>components</module>
       </modules>
     </profile>
 
@@ -73,6 +74,7 @@
         <module>bench</module>
         <module>sample-tests/spring-boot-4</module>
         <module>sample-tests/spring-boot-3</module>
+        <module>components</module>
       </modules>
     </profile>
 

@@ -29,7 +29,7 @@
  *   <li>{@link dev.highlander.job.JobSpec} gives a job a time limit or retries.
  *   <li>{@link dev.highlander.job.Run} tells a job's task for which time it was due.
  *   <li>{@link dev.highlander.lock.LockSettings} sets the namespace, the node's name and the lease.
- *   <li>{@link dev.highlander.supervisor.ChildSpec} describes a task or a service, with its restart and its stop.
+ *   <li>{@link dev.highlander.supervisor.ChildSpec} describes a task or a component, with its restart and its stop.
  *   <li>{@link dev.highlander.supervisor.Supervisor} runs several tasks together.
  * </ul>
  *

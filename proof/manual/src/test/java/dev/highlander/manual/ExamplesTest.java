@@ -28,6 +28,7 @@ class ExamplesTest {
             import dev.highlander.job.*;
             import dev.highlander.lock.*;
             import dev.highlander.spring.ClusterSingleton;
+            import dev.highlander.supervisor.ChildSpec;
             import java.security.Security;
             import java.time.*;
             import javax.sql.DataSource;
@@ -35,6 +36,7 @@ class ExamplesTest {
             class MailRelay {
                 Highlander highlander;
                 DataSource pool;
+                org.springframework.context.Lifecycle consumer;
                 String url;
                 ZoneId zone;
                 static void relay(Term term) {}

@@ -1,0 +1,35 @@
+package dev.highlander.components;
+
+import dev.highlander.guide.Components;
+import java.util.concurrent.Executors;
+import org.apache.camel.CamelContext;
+import org.apache.camel.builder.RouteBuilder;
+import org.apache.camel.impl.DefaultCamelContext;
+
+/** Camel's own timeouts for a stop are shorter than the slow work. */
+class CamelTest extends ComponentContract {
+    public static void main(String[] args) throws Exception {
+        ComponentNode node = new ComponentNode(args);
+        CamelContext camel = new DefaultCamelContext();
+        camel.getShutdownStrategy().setTimeout(2);
+        camel.getExecutorServiceManager().setShutdownAwaitTermination(1000);
+        RouteBuilder.addRoutes(
+                camel,
+                routes -> routes.from("scheduler:orders?initialDelay=0&delay=1000")
+                        .routeId(ComponentNode.KEY)
+                        .autoStartup(false)
+                        .process(Components.withoutErrors(exchange -> node.handle("exchange", () -> die(camel)))));
+        camel.start();
+        node.run(Components.route(ComponentNode.KEY, camel));
+    }
+
+    /** Other code stops the route without waiting for this exchange, which then ends with an error. */
+    private static void die(CamelContext camel) {
+        var unused = Executors.newSingleThreadExecutor().submit(() -> {
+            camel.getRouteController().stopRoute(ComponentNode.KEY);
+            return null;
+        });
+        ComponentNode.block(12);
+        throw new StackOverflowError();
+    }
+}
