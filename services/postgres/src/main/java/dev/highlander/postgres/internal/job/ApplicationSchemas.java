@@ -1,5 +1,6 @@
 package dev.highlander.postgres.internal.job;
 
+import dev.highlander.postgres.internal.session.LedgerTable;
 import dev.highlander.postgres.internal.session.PoolRights;
 import dev.highlander.postgres.internal.session.Query;
 import dev.highlander.postgres.internal.session.SideTables;
@@ -32,6 +33,21 @@ record ApplicationSchemas(List<String> names) {
             + " mine as (select relname from t where own and not common)"
             + " select '' where exists (select from t where own) and not exists (select from t join mine using (relname)"
             + " where not own group by nspname having 2 * count(*) > (select count(*) from mine))";
+
+    private static final String GRANT_TO_OWNER =
+            "select format('grant select on %s to %s with grant option', ?::text, nspowner::regrole)"
+                    + " from pg_namespace where nspname = ?"
+                    + " and nspowner <> coalesce(nullif(?::oid, 0), to_regrole(quote_ident(current_user))::oid)";
+
+    /**
+     * Returns the grant for a new {@code table} in one of these schemas, if another role owns that schema. Without it, that role's {@code
+     * pg_dump} would fail, and so would {@code grant ... on all tables} in its migrations.
+     */
+    List<String> grantsToOwner(Connection on, LedgerTable table, PoolRights.Creator creator) throws SQLException {
+        return names.contains(table.schema())
+                ? Query.texts(on, GRANT_TO_OWNER, table.sql(), table.schema(), creator.role())
+                : List.of();
+    }
 
     /** Returns the rights in each schema that is fit for the table, in the order of {@link #names}. */
     List<TableAccess> places(Connection on, PoolRights pool) throws SQLException {

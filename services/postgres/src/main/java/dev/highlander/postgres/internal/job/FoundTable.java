@@ -83,7 +83,7 @@ final class FoundTable {
         this.lockMillis = lockMillis;
     }
 
-    /** Call this before the first use. It has no effect with a ledger. */
+    /** Call this before the first use. It has no effect with a ledger. Never call it for outputs, which may hold secrets. */
     void fallBackOn(ApplicationSchemas schemas) {
         ofApplication = schemas;
     }
@@ -282,7 +282,15 @@ final class FoundTable {
     private void create(Connection connection, LedgerTable table, LedgerAdmission.@Nullable Found ledger)
             throws SQLException {
         if (ledger == null) {
-            kind.createOnly(connection, table.schema(), pool, lockMillis);
+            PoolRights.Creator creator = pool.creatorIn(connection, table.schema());
+            List<String> grants = ofApplication.grantsToOwner(connection, table, creator);
+            kind.createOnly(connection, table.schema(), creator, grants, lockMillis);
+            if (!grants.isEmpty() && TableAccess.of(connection, table).exists()) {
+                LOG.log(
+                        System.Logger.Level.INFO,
+                        "The schema's owner may read the new table, so that its migrations and backups keep working: "
+                                + grants.get(0));
+            }
         } else if (kind == SideTables.OUTPUTS) {
             kind.createWithoutGrants(connection, table.schema(), pool, lockMillis);
         } else {

@@ -155,12 +155,14 @@ public enum SideTables {
         return all;
     }
 
-    /** Creates this table without a ledger, unless another node has just created it in any schema. */
-    public void createOnly(Connection connection, String schema, PoolRights pool, long lockMillis) throws SQLException {
-        Creator creator = pool.creatorIn(connection, schema);
+    /** Creates this table without a ledger and executes {@code grants}, unless another node has just created it in any schema. */
+    public void createOnly(Connection connection, String schema, Creator creator, List<String> grants, long lockMillis)
+            throws SQLException {
+        List<String> all = new ArrayList<>(creation(schema, creator));
+        all.addAll(grants);
         String body = "begin if not exists ("
                 + EVERYWHERE.replace("?", "'" + table + "'") + ") then "
-                + String.join("; ", creation(schema, creator)) + "; end if; end";
+                + String.join("; ", all) + "; end if; end";
         String block = "do E'" + body.replace("\\", "\\\\").replace("'", "''") + "'"; // a name could end a dollar quote
         createAlone(connection, creator, lockMillis, List.of(block));
     }

@@ -10,6 +10,7 @@ import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.spring.Fakes;
+import dev.highlander.spring.Log;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -146,6 +147,32 @@ class OwnSchemaTest {
                 FLYWAY);
 
         assertThat(schemas()).containsExactly("shop");
+    }
+
+    @Test
+    void another_owner_of_the_schema_may_read_and_grant_the_table_and_nothing_else() {
+        String owner = "\"Owner's " + database + "\"";
+        admin.execute(
+                "create role " + owner + "; alter schema shop owner to " + owner + "; grant all on schema shop to "
+                        + role + "; grant all on all tables in schema shop to " + owner + " with grant option");
+        try (Log log = Log.of("dev.highlander.postgres")) {
+            assertThat(schemasAfter(FLYWAY)).containsExactly("shop");
+            assertThat(log.all()).anyMatch(line -> line.contains(owner));
+        }
+        assertThat(grantsToOthers()).containsExactly("highlander_jobs SELECT true");
+        admin.execute("set role " + owner + "; table shop.highlander_jobs; grant all on all tables in schema shop to "
+                + role);
+
+        admin.execute("drop table shop.highlander_jobs; alter role " + role + " set search_path = shop");
+        assertThat(schemasAfter()).as("in a schema that no framework names").containsExactly("shop");
+        assertThat(grantsToOthers()).isEmpty();
+    }
+
+    private List<String> grantsToOthers() {
+        return admin.queryForList(
+                "select relname || ' ' || privilege_type || ' ' || is_grantable from pg_class, aclexplode(relacl)"
+                        + " where relname like 'highlander%' and grantee <> relowner",
+                String.class);
     }
 
     private void createSchema(String schema, String... tables) {
