@@ -45,8 +45,9 @@ class RealCronIT {
             mv "$file" "/out/$minute.$1.${side:-cron}"
             """;
 
-    /** The variables that only the agent sets. */
-    private static final Pattern OF_AGENT = Pattern.compile("(?m)^variable (USER|HIGHLANDER_\\w+)=.*\n");
+    /** The variables that only the agent sets, and the folders that the import appends to Debian's {@code PATH}. */
+    private static final Pattern OF_AGENT =
+            Pattern.compile("(?m)^variable (USER|HIGHLANDER_\\w+)=.*\n|(?<=^variable PATH=/usr/bin:/bin):.*");
 
     /** Cron mails only output, so only the agent sends this mail. */
     private static final String SILENT_FAILURE = "[app] probe-silent-failure";

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  * The settings that cron takes from the machine instead of the crontab.
  *
  * @param zone empty if it has no name
+ * @param zoneWithoutTz the zone of {@code /etc/localtime}, which cron uses if {@code TZ} is set only in the present shell
  * @param locale the variables of the machine's locale, which may differ from those of the present shell
  * @param otherVariables the names of the other variables in {@code /etc/environment}
  * @param hasLimits whether {@code limits.conf} sets any limit
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
  */
 public record CronSurroundings(
         Optional<ZoneId> zone,
+        Optional<ZoneId> zoneWithoutTz,
         Map<String, String> locale,
         Set<String> otherVariables,
         boolean hasLimits,
@@ -56,6 +58,7 @@ public record CronSurroundings(
                         .put(found.group(1), found.group(2).strip()));
         return new CronSurroundings(
                 MachineZone.find(environment, root),
+                MachineZone.find(Map.of(), root),
                 locale,
                 others.keySet(),
                 hasLimits(root.resolve("etc/security")),

@@ -48,8 +48,14 @@ final class CrontabReader {
     private static final Set<String> NEEDLESS =
             Set.of("once-per", "if-free", "quiet", "hide-credentials", "job-records");
 
-    /** The {@code PATH} of Debian's cron. */
-    private static final String PATH = "/usr/bin:/bin";
+    /** The {@code PATH} of Debian's cron, and then the folders that Ubuntu, cronie and BusyBox add. */
+    static final String PATH =
+            "/usr/bin:/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/sbin:/usr/games:/usr/local/games:/snap/bin";
+
+    /** The lines with which a distribution maintains each machine. */
+    private static final Pattern HOUSEKEEPING = Pattern.compile(
+            "/etc/(periodic|cron\\.(hourly|daily|weekly|monthly|yearly))\\b"
+                    + "|\\b(anacron|run-crons|logrotate|e2scrub_all(_cron)?|fstrim|checkarray|raid-check|debian-sa1|sessionclean)\\b");
 
     private static final Pattern BOURNE_SHELL = Pattern.compile("(.*/)?(ba|da|a|k|z)?sh");
     private static final Pattern PIPE = Pattern.compile("(?<![|>])\\|(?!\\|)");
@@ -279,6 +285,10 @@ final class CrontabReader {
                 said.add(
                         "This database dump locks the tables that it reads. If Highlander uses that database, add --single-transaction. Otherwise a long dump stops all jobs, including this one.");
             }
+            if (HOUSEKEEPING.matcher(script).find()) {
+                said.add(
+                        "The line seems to maintain the system, which every machine needs, but a job runs on only one. If so, remove the job, and leave the line to cron.");
+            }
             if (text.contains("\\\\")) {
                 said.add(
                         "Two backslashes in the command become one, as in Debian's cron. Double them again if your cron keeps both.");
@@ -356,6 +366,12 @@ final class CrontabReader {
                 .filter(zone -> !zone.normalized().equals(ZoneOffset.UTC))
                 .map(ZoneId::getId)
                 .orElse("UTC");
+        if (!machine.zone().map(ZoneId::getRules).equals(machine.zoneWithoutTz().map(ZoneId::getRules))) {
+            remark("The jobs get the zone " + name + " because of your variable TZ, but /etc/localtime has "
+                    + machine.zoneWithoutTz().map(ZoneId::getId).orElse("a zone without a name")
+                    + ". Change zone unless cron itself runs with that TZ.");
+            return name;
+        }
         remark(
                 machine.zone().isPresent()
                         ? "The jobs get this machine's zone, " + name
@@ -460,7 +476,7 @@ final class CrontabReader {
         if (job.environment.putIfAbsent("PATH", ImportedJob.scalar(PATH)) == null
                 && machine.otherVariables().contains("PATH")) {
             remark("The jobs get PATH=" + PATH
-                    + ", as from Debian's cron. If your cron runs with -P, replace it with the PATH of"
+                    + ". If your cron runs with -P, as on Ubuntu, replace it with the PATH of"
                     + " /etc/environment.");
         }
         machine.locale().forEach((name, value) -> job.environment.putIfAbsent(name, ImportedJob.scalar(value)));

@@ -21,6 +21,8 @@ final class EarlierNames {
     private static final List<Likeness> SAME_COMMAND = List.of(
             job -> List.of(script(job), job.user(), times(job), job.environment(), zone(job)),
             job -> List.of(script(job), job.user(), times(job), job.environment()),
+            job -> List.of(script(job), job.user(), times(job), withoutPath(job), zone(job)),
+            job -> List.of(script(job), job.user(), times(job), withoutPath(job)),
             job -> List.of(script(job), job.user(), times(job)),
             job -> List.of(script(job), job.user()),
             job -> List.of(script(job), times(job)));
@@ -109,6 +111,13 @@ final class EarlierNames {
         List<String> words = job.words();
         int last = words.size() - 1;
         return last > 1 && words.get(last - 1).equals("-c") ? words.get(last) : String.join(" ", words);
+    }
+
+    /** The {@code PATH} that an import adds depends on its version. */
+    private static Map<String, String> withoutPath(JobDefinition job) {
+        Map<String, String> others = new LinkedHashMap<>(job.environment());
+        others.remove("PATH");
+        return others;
     }
 
     /** The schedule without its zone, which depends on the machine of the import. */

@@ -51,7 +51,9 @@ final class LeadingTest {
                 depth++;
             }
             if (!word.isWord() && word.kind() != Kind.OPERATOR) {
-                shape.append(depth == 0 && typed.startsWith("#") ? '#' : '?');
+                // In $(a)#b, the # belongs to the word.
+                boolean isComment = typed.startsWith("#") && !script.startsWith(")", word.start() - 1);
+                shape.append(depth == 0 && isComment ? '#' : '?');
             } else if (depth > 0) {
                 shape.append('w');
             } else if (word.isWord()) {

@@ -7,8 +7,10 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -56,18 +58,26 @@ public final class MachineZone {
                 || !new String(rules, StandardCharsets.ISO_8859_1).matches("(?s)TZif.*\n(?![A-Z]+0\n)[^\n]+\n");
     }
 
-    /** Several names may have the same file. Those with a region come first, so that Europe/London wins over GB. */
+    /** Several names may have the same file. Europe/Berlin wins over its alias Arctic/Longyearbyen, and Europe/London over GB. */
     private static Optional<ZoneId> copied(byte[] rules, Path zones) throws IOException {
-        Comparator<String> order = Comparator.comparing(name -> !name.contains("/"));
-        for (String name :
-                ZoneId.getAvailableZoneIds().stream().sorted().sorted(order).toList()) {
+        Path table = zones.resolve("zone1970.tab"); // lists no aliases
+        List<String> listed = Files.isReadable(table)
+                ? List.of(Files.readString(table, StandardCharsets.ISO_8859_1).split("\\s", 0))
+                : List.of();
+        List<String> names = new ArrayList<>();
+        for (String name : ZoneId.getAvailableZoneIds()) {
             Path file = zones.resolve(name);
             if (file.toFile().length() == rules.length
                     && Arrays.equals(Files.readAllBytes(file), rules)
                     && mayHave(ZoneId.of(name), rules)) {
-                return named(name);
+                names.add(name);
             }
         }
-        return Optional.empty();
+        return names.stream()
+                .min(Comparator.comparing((String name) -> !listed.contains(name))
+                        .thenComparing(name -> Files.isSymbolicLink(zones.resolve(name)))
+                        .thenComparing(name -> !name.contains("/"))
+                        .thenComparing(name -> name))
+                .map(ZoneId::of);
     }
 }

@@ -63,6 +63,18 @@ class CronSurroundingsTest {
         assertThat(zone(Map.of())).isEqualTo("Europe/London");
     }
 
+    @Test
+    void a_copied_zone_is_not_named_after_an_alias() throws IOException {
+        write("etc/localtime", "german");
+        Path berlin = write("usr/share/zoneinfo/Europe/Berlin", "german");
+        Files.createSymbolicLink(berlin.resolveSibling("Amsterdam"), berlin);
+        assertThat(zone(Map.of())).isEqualTo("Europe/Berlin");
+
+        write("usr/share/zoneinfo/Arctic/Longyearbyen", "german");
+        write("usr/share/zoneinfo/zone1970.tab", "DE,SJ\t+5230+01322\tEurope/Berlin\tmost of Germany\n");
+        assertThat(zone(Map.of())).isEqualTo("Europe/Berlin");
+    }
+
     /** {@code docker run -v /etc/localtime:/etc/localtime} puts the host's rules in the place of the link's target. */
     @Test
     void a_zone_that_is_mounted_over_utc_is_known_by_its_rules() throws IOException {

@@ -40,6 +40,7 @@ class CrontabImportTest {
     private static CronSurroundings machine(boolean canMail, Set<String> otherVariables) {
         return new CronSurroundings(
                 Optional.of(ZoneId.of("Asia/Tokyo")),
+                Optional.of(ZoneId.of("Asia/Tokyo")),
                 Map.of("LANG", "ja_JP.UTF-8"),
                 otherVariables,
                 false,
@@ -209,7 +210,33 @@ class CrontabImportTest {
                 .map(job ->
                         job.environment().get("PATH") + " " + job.environment().get("LANG") + " "
                                 + job.workingDirectory().map(Path::toString).orElse("home"))
-                .containsExactly("/usr/bin:/bin ja_JP.UTF-8 home", "/usr/bin:/bin ja_JP.UTF-8 /", "/x C /y");
+                .containsExactly(
+                        CrontabReader.PATH + " ja_JP.UTF-8 home", CrontabReader.PATH + " ja_JP.UTF-8 /", "/x C /y");
+        assertThat(CrontabReader.PATH.split(":", 0))
+                .startsWith("/usr/bin", "/bin")
+                .contains("/usr/sbin", "/sbin", "/usr/local/bin", "/usr/local/sbin", "/snap/bin");
+    }
+
+    @Test
+    void a_zone_from_tz_is_told_apart_from_that_of_the_machine() throws IOException {
+        Files.createDirectory(directory.resolve("etc"));
+        CronSurroundings machine = CronSurroundings.read(directory, Map.of("TZ", "Asia/Tokyo"), "app", user -> false);
+
+        assertThat(convert(machine, "@daily /opt/a").remarks())
+                .anySatisfy(remark -> assertThat(remark).contains("Asia/Tokyo", "TZ", "UTC"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "run-parts /etc/periodic/15min, true",
+        "cd / && run-parts --report /etc/cron.hourly, true",
+        "/usr/sbin/logrotate /etc/logrotate.conf, true",
+        "run-parts /srv/app/nightly, false"
+    })
+    void a_line_that_maintains_the_system_gets_a_remark(String line, boolean isOfSystem) {
+        assertThat(convert("@daily root " + line).remarks())
+                .filteredOn(remark -> remark.startsWith("crontab:1:"))
+                .hasSize(isOfSystem ? 1 : 0);
     }
 
     @ParameterizedTest
@@ -242,6 +269,8 @@ class CrontabImportTest {
                 "test -e a && echo \"$(echo \"b #c\")\"; d",
                 "test -e a && echo { ; echo }",
                 "test -e a && b 'c",
+                "test -e a && x $(y)#z",
+                "test -e a && x $((1))#z; b",
                 "test -e a && b \\",
                 "SHELL=/bin/tcsh\n@daily test -e a && b",
             })
@@ -278,7 +307,7 @@ class CrontabImportTest {
                 """;
         String since =
                 convert("crontab", "app", first + second, namesFrom(before)).yaml();
-        for (String earlier : List.of(before, since)) {
+        for (String earlier : List.of(before, since, since.replace(CrontabReader.PATH, "/usr/bin:/bin"))) {
             assertThat(jobs(convert("crontab", "app", second + first, namesFrom(earlier))))
                     .map(job -> job.key().toString())
                     .containsExactly("of-b", "of-a");
@@ -639,8 +668,8 @@ class CrontabImportTest {
     @Test
     void a_command_keeps_the_variables_that_cron_itself_reads() throws IOException {
         assertThat(jobs(convert("MAILTO=ops\nRANDOM_DELAY=5\n@daily /a")).get(0).environment())
-                .isEqualTo(
-                        Map.of("MAILTO", "ops", "RANDOM_DELAY", "5", "PATH", "/usr/bin:/bin", "LANG", "ja_JP.UTF-8"));
+                .isEqualTo(Map.of(
+                        "MAILTO", "ops", "RANDOM_DELAY", "5", "PATH", CrontabReader.PATH, "LANG", "ja_JP.UTF-8"));
     }
 
     @Test
