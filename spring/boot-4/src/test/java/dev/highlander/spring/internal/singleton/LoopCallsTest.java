@@ -36,7 +36,7 @@ class LoopCallsTest {
 
     @TestFactory
     Stream<DynamicTest> a_schedule_that_certainly_calls_a_loop_is_refused() {
-        return Stream.of(Direct.class, ThroughInterface.class, InTry.class, WithOwnKey.class, InOwnBean.class)
+        return Stream.of(Direct.class, InTry.class, WithOwnKey.class, InOwnBean.class)
                 .map(each -> DynamicTest.dynamicTest(
                         each.getSimpleName(),
                         () -> Refusals.assertRefused(application(each), "tick() of the bean", "has @Scheduled")));
@@ -45,6 +45,8 @@ class LoopCallsTest {
     @TestFactory
     Stream<DynamicTest> any_other_call_by_a_schedule_or_at_the_start_gets_a_warning() {
         return Stream.of(
+                        ThroughInterface.class,
+                        OtherImplementation.class,
                         Conditional.class,
                         InCatch.class,
                         InSwitch.class,
@@ -155,6 +157,20 @@ class LoopCallsTest {
         @Scheduled(cron = RARELY)
         void tick() {
             mails.send();
+        }
+    }
+
+    static class OtherImplementation extends Caller {
+        private final Sender report = new Report();
+
+        record Report() implements Sender {
+            @Override
+            public void send() {}
+        }
+
+        @Scheduled(cron = RARELY)
+        void tick() {
+            report.send();
         }
     }
 

@@ -74,10 +74,13 @@ final class LoopCalls {
     private void report(SingletonAnnotations caller, Method entry, MethodCalls calls, Loop loop) {
         String origin = loop.bean().origin(loop.method());
         String name = entry.getName() + "() of the bean \"" + caller.name() + "\"";
+        String doubt = calls.behind(entry).anyMatch(call -> certainlyReaches(call, caller, loop))
+                ? ""
+                : " Ignore this warning if the call reaches another implementation.";
         if (!isScheduled(entry)) {
             LOG.log(
                     Level.WARNING,
-                    SingletonProblems.loopAtStart(origin, name, loop.restart()).getMessage());
+                    SingletonProblems.loopAtStart(origin, name, loop.restart()).getMessage() + doubt);
             return;
         }
         SetupException problem = SingletonProblems.loopInSchedule(origin, name, loop.restart());
@@ -86,7 +89,7 @@ final class LoopCalls {
                 && isOn(entry)) {
             throw problem;
         }
-        LOG.log(Level.WARNING, problem.getMessage());
+        LOG.log(Level.WARNING, problem.getMessage() + doubt);
     }
 
     private boolean reaches(Call call, SingletonAnnotations caller, Loop loop) {
@@ -95,8 +98,13 @@ final class LoopCalls {
                 .isPresent();
     }
 
+    /** A call through an interface or a superclass may reach an implementation that is not a bean, such as a lambda. */
     private boolean certainlyReaches(Call call, SingletonAnnotations caller, Loop loop) {
-        return receiver(call, loop).filter(this::isOnlyBean).isPresent() && uses(caller, loop);
+        return receiver(call, loop)
+                        .filter(ClassUtils.getUserClass(loop.bean().type())::equals)
+                        .filter(this::isOnlyBean)
+                        .isPresent()
+                && uses(caller, loop);
     }
 
     /** The type through which {@code call} may reach the loop. A type of the JDK, such as {@link Runnable}, says too little. */
