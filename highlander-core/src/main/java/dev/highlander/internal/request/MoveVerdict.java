@@ -8,6 +8,7 @@ import dev.highlander.internal.request.MoveMessage.Share;
 import dev.highlander.lock.Key;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Puts the result of a finished {@link MoveMachine} into words.
@@ -28,7 +29,8 @@ record MoveVerdict(RequestFindings before, MoveMachine machine, boolean stillSto
                 return new Receipt(Outcome.LATE, message, List.of(), List.of(node), List.of(node), List.of(), false);
             }
             String done = before.request().target().isPresent() ? " has " + key : " leaves " + key + " to other nodes";
-            return new Receipt(Outcome.DONE, node + done + ".", warnings(), List.of(node), List.of(), List.of(), false);
+            return new Receipt(
+                    Outcome.DONE, node + done + ".", warnings(node), List.of(node), List.of(), List.of(), false);
         }
         // A success may come before all nodes have answered, so only a failure knows who is silent.
         List<String> silent = machine.refuser().isPresent()
@@ -48,12 +50,22 @@ record MoveVerdict(RequestFindings before, MoveMachine machine, boolean stillSto
                 false);
     }
 
-    private List<String> warnings() {
-        boolean isAlone = before.request().target().isEmpty()
-                && before.answers().contenders().stream().noneMatch(each -> each.share() == Share.WAITS);
-        return isAlone
-                ? List.of("No other node waits for " + before.request().name() + ", so it will not run for a minute.")
-                : List.of();
+    /** A busy standby may miss the roll call, and answer only during the move or not at all. */
+    private List<String> warnings(String leaver) {
+        List<Contends> answers = Stream.concat(before.answers().contenders().stream(), machine.answers().stream())
+                .toList();
+        if (before.request().target().isPresent()
+                || answers.stream()
+                        .anyMatch(each -> each.share() == Share.WAITS
+                                || (each.share() == Share.HAS && !each.node().equals(leaver)))) {
+            return List.of();
+        }
+        List<String> silent = Stream.concat(before.silent().stream(), claimants().stream())
+                .distinct()
+                .filter(node -> answers.stream().noneMatch(each -> each.node().equals(node)))
+                .toList();
+        return List.of(Sentences.noStandby(before.request().name(), silent)
+                + (silent.isEmpty() ? ", so" : ". If none does,") + " it will not run for a minute.");
     }
 
     private List<String> claimants() {

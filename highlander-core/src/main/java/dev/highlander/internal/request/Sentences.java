@@ -115,4 +115,11 @@ public final class Sentences {
                         list(nodes) + " did not answer."
                                 + " It may be frozen, cut off or very busy. A node without a singleton, or with an old version, does not answer either.");
     }
+
+    /** Says, without a full stop, that no answer has shown a standby for {@code keys}. */
+    static String noStandby(String keys, List<String> silent) {
+        return silent.isEmpty()
+                ? "No other node waits for " + keys
+                : list(silent) + " did not answer in time, so it is unknown whether another node waits for " + keys;
+    }
 }

@@ -217,7 +217,11 @@ record StandstillVerdict(
                         remarks.add(name() + " is the name of one process. If the drain has to outlast a restart, use "
                                 + Sentences.command("drain " + Sentences.word(each.machine())) + "."));
         if (!before.orphans().isEmpty()) {
-            remarks.add("No other node waits for " + Sentences.list(before.orphans()) + ". Start another node, or use "
+            List<String> unheard = before.silent().stream()
+                    .filter(node -> !NodeNames.isCalled(node, name()))
+                    .toList();
+            remarks.add(Sentences.noStandby(Sentences.list(before.orphans()), unheard)
+                    + (unheard.isEmpty() ? ". Start" : ". If none does, start") + " another node, or use "
                     + Sentences.command("undrain " + Sentences.word(name())) + ".");
         }
         return remarks;

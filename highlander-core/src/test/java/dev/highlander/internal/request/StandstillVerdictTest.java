@@ -118,6 +118,31 @@ class StandstillVerdictTest {
     }
 
     @Test
+    void a_drain_and_a_step_down_do_not_deny_a_standby_that_answers_late_or_never() {
+        contenders = List.of();
+        RequestFindings drain = findings(Request.drain("web-1"), here(WEB, Stand.FREE));
+        Answers obeyed = answers(here(WEB, Stand.STILL), here("web-2", Stand.APART));
+
+        assertThat(new StandstillVerdict(drain, obeyed, BOTH, true).receipt().warnings())
+                .singleElement()
+                .asString()
+                .contains("web-2");
+        assertThat(warningsOfStepDown()).singleElement().asString().contains("web-2");
+        assertThat(warningsOfStepDown(new Contends("2", RELAY, Share.WAITS, "web-2")))
+                .isEmpty();
+    }
+
+    private List<String> warningsOfStepDown(MoveMessage... late) {
+        MoveMachine machine = MoveMachine.stepDown(RELAY, "ops", 0, MoveMachine.STEP_DOWN_NANOS);
+        machine.on(List.of(late), 0);
+        machine.on(List.of(new Contends("1", RELAY, Share.HAS, WEB)), 0);
+        machine.on(List.of(new Contends("1", RELAY, Share.LEAVES, WEB)), 0);
+        return new MoveVerdict(findings(Request.stepDown("relay"), here(WEB, Stand.FREE)), machine, false)
+                .receipt()
+                .warnings();
+    }
+
+    @Test
     void a_node_that_fell_silent_has_obeyed_only_if_it_is_known_to_be_gone() {
         Answers vanished = new Answers(List.of(), List.of(WEB), List.of(), List.of(), false);
 
