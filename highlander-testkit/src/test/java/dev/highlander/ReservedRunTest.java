@@ -44,6 +44,7 @@ import java.nio.charset.Charset;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
@@ -772,6 +773,39 @@ class ReservedRunTest {
         });
 
         assertThat(log).contains(Sentences.RESTART_ENDS_WAIT, "export: freed the reservation");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    @ResourceLock("the log of singletons")
+    void a_restart_waits_for_a_busy_session_and_names_it_once() {
+        crashDuringRun();
+        shelf.busy = Map.of("417", "session 417");
+
+        String log = loggedIn(() -> {
+            OpenSingleton job = start(node, HOURLY);
+            time.advance(ofSeconds(60));
+            assertThat(job.isRunning()).isFalse();
+
+            shelf.busy = Map.of();
+            time.advance(ofSeconds(12));
+            assertThat(job.isRunning()).isTrue();
+        });
+
+        assertThat(log).containsOnlyOnce("session 417");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    @ResourceLock("the log of singletons")
+    void a_session_that_stays_busy_delays_the_key_no_longer_than_the_reservation() {
+        crashDuringRun();
+        shelf.busy = Map.of("417", "session 417");
+        OpenSingleton job = start(node, HOURLY);
+
+        time.advance(Reservation.waitingTime(Reservation.USUAL).plusSeconds(2));
+
+        assertThat(job.isRunning()).isTrue();
     }
 
     @Test

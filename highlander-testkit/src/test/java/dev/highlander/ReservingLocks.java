@@ -18,6 +18,7 @@ final class ReservingLocks implements ReservationShelf {
     final AtomicInteger reads = new AtomicInteger();
     final AtomicInteger usesOfRecords = new AtomicInteger();
     volatile List<String> unmarked = List.of();
+    volatile Map<String, String> busy = Map.of();
     volatile String refused = "";
     volatile Runnable beforeRequest = () -> {};
     volatile boolean isAway;
@@ -85,6 +86,12 @@ final class ReservingLocks implements ReservationShelf {
     public List<String> unmarkedNodes() {
         reach();
         return unmarked;
+    }
+
+    @Override
+    public Map<String, String> busySessions() {
+        reach();
+        return busy;
     }
 
     @Override

@@ -55,6 +55,7 @@ public final class NodeReservations implements AutoCloseable {
     private final String process = UUID.randomUUID().toString().substring(0, 13);
     private final Lane<String, Map<String, String>> reads;
     private final Lane<String, List<String>> looks;
+    private final Lane<String, Map<String, String>> sessions;
     private final Lane<Runnable, Boolean> writes;
     private final Lane<String, Optional<Problem>> preparations;
     private final Subscription conditions;
@@ -87,6 +88,7 @@ public final class NodeReservations implements AutoCloseable {
         this.name = locks.node().name();
         this.reads = new Lane<>(Integer.MAX_VALUE, shelf::read);
         this.looks = new Lane<>(Integer.MAX_VALUE, any -> unmarked = shelf.unmarkedNodes());
+        this.sessions = new Lane<>(Integer.MAX_VALUE, any -> shelf.busySessions());
         this.writes = new Lane<>(1, one -> {
             one.get(0).run();
             return true;
@@ -197,6 +199,10 @@ public final class NodeReservations implements AutoCloseable {
             absenceKnownUntil = time.nanos() + lease.nanos();
         }
         return absence;
+    }
+
+    void listBusySessions(Consumer<Map<String, String>> then, Consumer<String> failed) {
+        sessions.add(new Call<>("", then, failed));
     }
 
     void write(Runnable write, Consumer<String> failed) {

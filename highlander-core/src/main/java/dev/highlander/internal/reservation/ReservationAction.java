@@ -37,6 +37,12 @@ sealed interface ReservationAction {
     /** Try to bind the port of this fingerprint, and answer with {@code probed}. */
     record Probe(String fingerprint) implements ReservationAction {}
 
+    /** List the database's busy sessions, and answer with {@code listed} or {@code listFailed}. */
+    record ListSessions() implements ReservationAction {}
+
+    /** Log that the reservation of the dead process {@code node} stays, because one of its statements may still run. */
+    record ReportKept(String node, String why) implements ReservationAction {}
+
     /** Log that this process has freed the reservation of a dead one, which had the name {@code node}. */
     record ReportFreed(String node) implements ReservationAction {}
 

@@ -4,15 +4,21 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a restarted process frees the reservation that its dead predecessor has left on one key: rules 13 and 14 of
+ * Decides when a restarted process frees the reservation that its dead predecessor has left on one key: rules 13 to 15 of
  * {@code proof/spec/reservation.md}. Without it, the key would wait four minutes.
  *
  * <p>For example, a process is killed at 0 s and restarted at 5 s. It reads the reservation, and can bind the port that the record
  * names. It waits one lease, and frees exactly that text at 15 s. Whichever node holds the key then starts.
+ *
+ * <p>A database goes on with the statement of a dead client. So the key also waits until each session has been seen idle or gone since the
+ * proof. The age of a statement proves nothing, because each step of a batch or a procedure may appear as a new statement.
  *
  * <p>A clone of a running machine can bind the port of a living holder. These invariants keep that false proof harmless, unless the
  * holder is cut off just when the clone starts:
@@ -29,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 class RestartMachine implements ReservationAction.Answers {
     private static final long NEVER = Long.MAX_VALUE;
     private static final long AT_ONCE = Long.MIN_VALUE;
+    private static final int MAX_NAMED_SESSIONS = 5;
 
     private final Key key;
     private final String writer;
@@ -38,9 +45,14 @@ class RestartMachine implements ReservationAction.Answers {
     private long now;
     private long readAt = AT_ONCE;
     private long freeAt = NEVER;
+    private long listAt = AT_ONCE;
     private long writes;
     private boolean isAsking;
     private boolean hasRead;
+    private boolean hasReportedKept;
+
+    /** The sessions that were busy in every list since the proof; null before the first list. */
+    private @Nullable Map<String, String> suspects;
 
     /** The text of the latest answer. */
     private String stored = "";
@@ -103,6 +115,42 @@ class RestartMachine implements ReservationAction.Answers {
         return lease.nanos();
     }
 
+    /** {@code busy} describes each session that may be executing a statement, by its id. */
+    void listed(Map<String, String> busy) {
+        Map<String, String> remaining = new TreeMap<>(busy);
+        if (suspects != null) {
+            remaining.keySet().retainAll(suspects.keySet());
+        }
+        suspects = remaining;
+        afterList(remaining.values().stream()
+                .limit(MAX_NAMED_SESSIONS)
+                .collect(Collectors.joining(
+                        ", ",
+                        "Not seen idle since this start: ",
+                        remaining.size() > MAX_NAMED_SESSIONS ? ", and more." : ".")));
+    }
+
+    void listFailed(String why) {
+        afterList(why);
+    }
+
+    private void afterList(String obstacle) {
+        isAsking = false;
+        listAt = nextMultipleOf(lease.margin() / 4); // often, to see a living client between two statements
+        if (mayStatementRun() && now >= freeAt) {
+            readAt = AT_ONCE; // the lists end when a waiter has freed the key
+            if (!hasReportedKept) {
+                hasReportedKept = true;
+                actions.add(new ReservationAction.ReportKept(
+                        Objects.requireNonNull(dead).node(), obstacle));
+            }
+        }
+    }
+
+    private boolean mayStatementRun() {
+        return suspects == null || !suspects.isEmpty();
+    }
+
     @Override
     public void written() {
         found(Objects.requireNonNull(sent).text());
@@ -111,16 +159,24 @@ class RestartMachine implements ReservationAction.Answers {
     @Override
     public void failed(String why) {
         isAsking = false;
-        // All keys of a node retry together, in one request.
-        readAt = now - Math.floorMod(now, lease.margin()) + lease.margin();
+        readAt = nextMultipleOf(lease.margin());
+    }
+
+    /** All keys of a node ask at the same moments, so that they share a request. */
+    private long nextMultipleOf(long nanos) {
+        return now - Math.floorMod(now, nanos) + nanos;
     }
 
     List<ReservationAction> step() {
         if (now >= wakeAt()) {
-            actions.add(mustRead() ? new ReservationAction.Read() : free());
             isAsking = true;
-            readAt = NEVER;
-            freeAt = NEVER;
+            if (mustList()) {
+                actions.add(new ReservationAction.ListSessions());
+            } else {
+                actions.add(mustRead() ? new ReservationAction.Read() : free());
+                readAt = NEVER;
+                freeAt = NEVER;
+            }
         }
         List<ReservationAction> due = List.copyOf(actions);
         actions.clear();
@@ -137,7 +193,11 @@ class RestartMachine implements ReservationAction.Answers {
         return readAt != NEVER && (!hasRead || dead != null);
     }
 
+    private boolean mustList() {
+        return !mustRead() && freeAt != NEVER && mayStatementRun();
+    }
+
     long wakeAt() {
-        return isAsking ? NEVER : mustRead() ? readAt : freeAt;
+        return isAsking ? NEVER : mustRead() ? readAt : mustList() ? listAt : freeAt;
     }
 }

@@ -69,6 +69,14 @@ public final class RestartRunner {
             read();
         } else if (action instanceof ReservationAction.Probe probe) {
             node.write(() -> probe(probe.fingerprint()), why -> post(() -> machine.probed(false)));
+        } else if (action instanceof ReservationAction.ListSessions) {
+            node.listBusySessions(busy -> post(() -> machine.listed(busy)), why -> post(() -> machine.listFailed(why)));
+        } else if (action instanceof ReservationAction.ReportKept kept) {
+            node.log(
+                    System.Logger.Level.WARNING,
+                    key + ": the process of the run on " + kept.node()
+                            + " has ended, but the database may still execute its statement."
+                            + " The key waits until that is ruled out, or the reservation ends. " + kept.why());
         } else if (action instanceof ReservationAction.Write write) {
             node.write(() -> replace(write), why -> {
                 failed(why);

@@ -11,8 +11,8 @@ import java.util.Optional;
  * The part of a lock service that reservations need: their records, which are on the {@link KeyShelf}, and the nodes that would
  * ignore them. A node carries a <em>mark</em> in the lock service if it obeys reservations.
  *
- * <p>{@link #read}, {@link #replace} and {@link #unmarkedNodes} block for a bounded time, and throw
- * {@link dev.highlander.lock.LocksUnavailableException} with a remedy if the answer is unknown. Two threads may call them at once. They
+ * <p>{@link #read}, {@link #replace}, {@link #unmarkedNodes} and {@link #busySessions} block for a bounded time, and throw
+ * {@link dev.highlander.lock.LocksUnavailableException} with a remedy if the answer is unknown. Several threads may call them at once. They
  * work on a node without the records of jobs, create no table, and never cost a running child its key. All other methods return at once.
  */
 public interface ReservationShelf {
@@ -59,6 +59,14 @@ public interface ReservationShelf {
 
     /** The names of the namespace's connected nodes that lack the mark, perhaps with this node. Frozen nodes count, but visitors do not. */
     List<String> unmarkedNodes();
+
+    /**
+     * Describes the other sessions in the database of the locks that may be executing a statement now, by their ids. A session whose
+     * state is hidden counts. Empty unless the locks are on Postgres, MySQL or MariaDB.
+     */
+    default Map<String, String> busySessions() {
+        return Map.of();
+    }
 
     /** Says whether a run relies on a reservation. If so, the node reconnects without backing off, so that it sees an unmarked node in time. */
     void reconnectUrgently(boolean isUrgent);

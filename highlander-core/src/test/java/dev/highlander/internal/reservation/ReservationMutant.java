@@ -6,6 +6,7 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
@@ -48,6 +49,8 @@ enum ReservationMutant {
     FINGERPRINT_OF_WAITER,
     FREES_AT_ONCE,
     FREES_RENEWED,
+    IGNORES_STATEMENT,
+    HIDDEN_IS_IDLE,
     PROVES_AFTER_RECONNECT;
 
     Hazard hazard() {
@@ -100,6 +103,20 @@ enum ReservationMutant {
         @Override
         void probed(boolean isReleased) {
             super.probed(isReleased || is(NO_BIND));
+        }
+
+        @Override
+        void listed(Map<String, String> busy) {
+            super.listed(is(IGNORES_STATEMENT) ? Map.of() : busy);
+        }
+
+        @Override
+        void listFailed(String why) {
+            if (is(HIDDEN_IS_IDLE)) {
+                listed(Map.of());
+            } else {
+                super.listFailed(why);
+            }
         }
 
         @Override

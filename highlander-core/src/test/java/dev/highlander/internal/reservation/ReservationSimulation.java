@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.Set;
@@ -20,6 +21,7 @@ import java.util.function.Supplier;
  * answers are delayed or lost, and a write may be executed long after it has failed. A child that has to stop runs until its very deadline.
  *
  * <p>A node that has crashed is usually restarted. Two of the nodes share a machine, which has so few ports that they are soon reused.
+ * The database may go on with the dead run's statement until its deadline, and that counts as a copy.
  *
  * <p>The lock is taken as correct: a hold is startable after a settle, or on proof that the hold before it has ended.
  */
@@ -78,6 +80,7 @@ final class ReservationSimulation {
     private long calmUntil;
     private long tokens;
     private long restarts;
+    private long statementEnd;
     private long startedToken;
     private String tally = "";
     private Term lock;
@@ -110,7 +113,7 @@ final class ReservationSimulation {
 
     Set<Seen> run() {
         for (; now < FAULTS_END + 6 * LONGEST && !hasLeftCondition; now += STEP) {
-            if (terms.stream().filter(Term::runs).count() > 1) {
+            if (terms.stream().filter(Term::runs).count() + (now < statementEnd ? 1 : 0) > 1) {
                 seen.add(Seen.TWO_COPIES);
             }
             if (!isCalm()) {
@@ -227,7 +230,11 @@ final class ReservationSimulation {
         void crash() {
             if (term != null) {
                 term.isDead = true;
-                term.end(random.nextBoolean()); // with or without a certificate of death
+                boolean hasCertificate = random.nextBoolean();
+                if (!hasCertificate && hazard == Hazard.NONE && term.runs() && term.token % 2 == 0) {
+                    statementEnd = (long) (term.deadBy() / rate);
+                }
+                term.end(hasCertificate);
             }
             frozenUntil = 0;
             takePort();
@@ -304,7 +311,13 @@ final class ReservationSimulation {
             if (action instanceof ReservationAction.Probe probe) {
                 boolean isReleased = isClone || isReleased(probe.fingerprint());
                 network.add(new Due(now, () -> on(asker, () -> asker.probed(isReleased))));
-            } else if (!(action instanceof ReservationAction.ReportFreed)) {
+            } else if (action instanceof ReservationAction.ListSessions) {
+                Map<String, String> busy = now < statementEnd ? Map.of("1", "session 1") : Map.of();
+                boolean isHidden = !busy.isEmpty() && random.nextInt(10) == 0;
+                Runnable answer =
+                        node.isAway || isHidden ? () -> asker.listFailed("unknown") : () -> asker.listed(busy);
+                network.add(new Due(now, () -> on(asker, answer)));
+            } else if (action instanceof ReservationAction.Read || action instanceof ReservationAction.Write) {
                 boolean fails = node.isAway || (!isCalm() && random.nextInt(20) == 0);
                 if (fails) {
                     network.add(new Due(now + delay(), () -> on(asker, () -> asker.failed("timed out"))));

@@ -2,21 +2,24 @@ package dev.highlander.internal.reservation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.internal.reservation.ReservationAction.ListSessions;
 import dev.highlander.internal.reservation.ReservationAction.Probe;
 import dev.highlander.internal.reservation.ReservationAction.Read;
 import dev.highlander.internal.reservation.ReservationAction.ReportFreed;
+import dev.highlander.internal.reservation.ReservationAction.ReportKept;
 import dev.highlander.internal.reservation.ReservationAction.Write;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Rules 13 and 14, step by step. Term 7 has died after the fifth version of its reservation, and the lease is 10 s. */
+/** Rules 13 to 15, step by step. Term 7 has died after the fifth version of its reservation, and the lease is 10 s. */
 class RestartMachineTest {
     private static final Key KEY = Key.of("report");
     private static final String PORT = "40000.here";
@@ -33,10 +36,33 @@ class RestartMachineTest {
     @Test
     void it_binds_after_the_read_waits_one_lease_and_frees_exactly_that_text() {
         assertThat(at(1, () -> machine.found(DEAD.text()))).containsExactly(new Probe(PORT));
-        assertThat(at(2, () -> machine.probed(true))).isEmpty();
+        assertThat(at(2, () -> machine.probed(true))).containsExactly(new ListSessions());
+        assertThat(list(2)).isEmpty();
         assertThat(at(11, () -> {})).isEmpty();
         assertThat(at(12, () -> {})).containsExactly(new Write(DEAD.text(), FREED));
         assertThat(at(12, machine::written)).containsExactly(new ReportFreed("a"));
+        assertThat(machine.wakeAt()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void a_session_that_was_idle_once_does_not_delay_the_key() {
+        prove(0, DEAD, "1", "2");
+        assertThat(at(1, () -> {})).containsExactly(new ListSessions());
+        list(1, "2", "3");
+        assertThat(at(2, () -> {})).containsExactly(new ListSessions());
+        list(2, "1", "3");
+
+        assertThat(at(10, () -> {})).containsExactly(new Write(DEAD.text(), FREED));
+    }
+
+    @Test
+    void a_failed_list_keeps_the_key_and_the_lists_end_with_the_reservation() {
+        at(0, () -> machine.found(DEAD.text()));
+        at(0, () -> machine.probed(true));
+
+        assertThat(at(10, () -> machine.listFailed("hidden")))
+                .containsExactly(new ReportKept("a", "hidden"), new Read());
+        assertThat(at(10, () -> machine.found(DEAD.freed("waiter.1").text()))).isEmpty();
         assertThat(machine.wakeAt()).isEqualTo(Long.MAX_VALUE);
     }
 
@@ -135,9 +161,15 @@ class RestartMachineTest {
         assertThat(at(10, () -> {})).containsExactly(new Write(DEAD.text(), FREED));
     }
 
-    private void prove(int second, Reservation record) {
+    private void prove(int second, Reservation record, String... busy) {
         assertThat(at(second, () -> machine.found(record.text()))).containsExactly(new Probe(PORT));
-        assertThat(at(second, () -> machine.probed(true))).isEmpty();
+        if (at(second, () -> machine.probed(true)).contains(new ListSessions())) {
+            assertThat(list(second, busy)).isEmpty();
+        }
+    }
+
+    private List<ReservationAction> list(int second, String... busy) {
+        return at(second, () -> machine.listed(Stream.of(busy).collect(Collectors.toMap(id -> id, id -> "#" + id))));
     }
 
     private List<ReservationAction> at(int second, Runnable event) {

@@ -19,6 +19,7 @@ import dev.highlander.postgres.internal.session.SideTables;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -83,6 +85,31 @@ final class ReservationShelfTest {
         assertThat(shelf.read(IDS)).isEqualTo(Map.of(ID, "two"));
         assertThat(database.ask("select pid from pg_stat_activity where usename = '" + database.role + "'"))
                 .hasSize(1);
+    }
+
+    @Test
+    void a_session_is_busy_while_it_executes_a_statement_or_its_state_is_hidden() throws Exception {
+        String owner = "owner_" + database.name;
+        database.execute("create role " + owner + " role " + database.role + "; alter role " + database.role
+                + " set role = " + owner);
+        ReservationShelf shelf = shelf(node("a"));
+        String admin =
+                database.ask("select pg_backend_pid() from pg_advisory_lock(1)").get(0);
+        try (Connection pooled = DriverManager.getConnection(database.url().jdbcUrl(), database.role, "x")) {
+            String own = Query.one(pooled, "select pg_backend_pid()");
+            assertThat(shelf.busySessions()).containsOnlyKeys(admin);
+
+            database.execute("grant pg_read_all_stats to " + database.role);
+            assertThat(shelf.busySessions()).isEmpty();
+
+            FutureTask<?> statement = new FutureTask<>(() -> Query.texts(pooled, "select pg_advisory_lock(1)"));
+            new Thread(statement).start();
+            await().atMost(Nodes.PATIENCE).until(() -> shelf.busySessions().containsKey(own));
+
+            database.execute("select pg_advisory_unlock(1)");
+            statement.get();
+            assertThat(shelf.busySessions()).isEmpty();
+        }
     }
 
     @Test

@@ -57,7 +57,9 @@ public sealed interface Reply {
     /** The names of nodes, by the rows of their lives. */
     record Unmarked(Map<NodeRow, String> names) implements Reply {}
 
-    /** The table of reservations can't be used now. Only the caller has a problem, so no other request is delayed. */
+    record BusySessions(Map<String, String> descriptions) implements Reply {}
+
+    /** A question about reservations has no answer now. Only the caller has a problem, so no other request is delayed. */
     record Unusable(Problem problem) implements Reply {}
 
     record Held(Optional<Holder> holder) implements Reply {}

@@ -116,4 +116,6 @@ public sealed interface Request {
 
     /** Reads the lives of the namespace's nodes that ignore reservations. */
     record ReadUnmarked(long number) implements AboutReservations {}
+
+    record ReadBusySessions(long number) implements AboutReservations {}
 }

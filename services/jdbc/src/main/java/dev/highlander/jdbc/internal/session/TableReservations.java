@@ -60,6 +60,11 @@ final class TableReservations implements ReservationShelf {
     }
 
     @Override
+    public Map<String, String> busySessions() {
+        return ((Reply.BusySessions) ask(Request.ReadBusySessions::new)).descriptions();
+    }
+
+    @Override
     public void reconnectUrgently(boolean isUrgent) {
         session.on(new Event.Urgency(isUrgent));
     }

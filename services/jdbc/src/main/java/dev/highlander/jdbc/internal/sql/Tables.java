@@ -185,6 +185,8 @@ public final class Tables {
             return reservations.replace(replace.id(), replace.expected(), replace.text());
         } else if (request instanceof Request.ReadUnmarked) {
             return unmarked();
+        } else if (request instanceof Request.ReadBusySessions) {
+            return new ServerActivity(statements).busySessions();
         } else if (request instanceof Request.Load) {
             return load();
         } else if (request instanceof Request.CountJobs) {

@@ -1,5 +1,6 @@
 package dev.highlander.postgres.internal.job;
 
+import dev.highlander.internal.shared.PostgresActivity;
 import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
@@ -7,6 +8,7 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.postgres.internal.protocol.LockId;
 import dev.highlander.postgres.internal.session.PostgresSession;
+import dev.highlander.postgres.internal.session.Query;
 import dev.highlander.postgres.internal.session.ReservationMark;
 import dev.highlander.postgres.internal.session.ReservationTables;
 import dev.highlander.postgres.internal.session.SessionSettings;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -141,6 +144,13 @@ public final class PostgresReservations implements ReservationShelf {
             agreed = look.mark();
         }
         return look.unmarked();
+    }
+
+    @Override
+    public Map<String, String> busySessions() {
+        List<Map.Entry<String, String>> rows = session.await((mark, on) -> Query.all(
+                on, PostgresActivity.BUSY_SESSIONS, List.of(), row -> Map.entry(row.getString(1), row.getString(2))));
+        return rows.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     @Override

@@ -1,0 +1,75 @@
+package dev.highlander.jdbc.internal.sql;
+
+import dev.highlander.internal.shared.PostgresActivity;
+import dev.highlander.jdbc.internal.protocol.Reply;
+import dev.highlander.jdbc.internal.sql.TableSql.Sql;
+import dev.highlander.lock.Condition.Problem;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Finds the sessions that may be executing a statement, on Postgres, MySQL and MariaDB. */
+record ServerActivity(Statements statements) {
+    /** Covers the whole server, because a session can write to any database, and a procedure changes the one that is shown. */
+    private static final String CLIENTS = "select id, user, command <> 'Sleep' and command not like 'Binlog Dump%'"
+            + " and id <> connection_id() from information_schema.processlist"
+            + " where command not in ('Daemon', 'Connect') and user <> 'system user'";
+
+    private record Client(String id, String user, boolean isBusy) {}
+
+    /** Throws only errors that concern the locks too, because an exception ends the connection. */
+    Reply busySessions() throws SQLException {
+        try {
+            return switch (statements.dialect()) {
+                case POSTGRES ->
+                    new Reply.BusySessions(
+                            statements.queryMap(Sql.of(PostgresActivity.BUSY_SESSIONS), row -> row.getString(2)));
+                case MYSQL, MARIADB -> inProcessList();
+                case SQL_SERVER, ORACLE, H2, HSQLDB, OTHER -> new Reply.BusySessions(Map.of());
+            };
+        } catch (SQLException e) {
+            if (Errors.meaningOf(e) == Errors.Meaning.UNREACHABLE) {
+                throw e;
+            }
+            return hidden(Problems.text(e), "Let the user of the locks read the server's list of sessions.");
+        }
+    }
+
+    /**
+     * Without the privilege PROCESS, the list silently omits other users, but the server's counters include them. A client explains a
+     * counted connection only if it is listed both before and after the count, or a new client could mask a hidden one.
+     */
+    private Reply inProcessList() throws SQLException {
+        Set<String> before = clients().stream().map(Client::id).collect(Collectors.toSet());
+        long connected = counter("Threads_connected");
+        List<Client> clients = clients();
+        boolean isComplete = clients.stream().map(Client::user).distinct().count() > 1
+                || clients.stream().map(Client::id).filter(before::contains).count() >= connected;
+        if (!isComplete && counter("Threads_running") != 1) {
+            return hidden(
+                    "the server hides those of other users",
+                    "Let an administrator execute: grant process on *.* to " + statements.user()
+                            + ". Then restart this node.");
+        }
+        return new Reply.BusySessions(clients.stream()
+                .filter(Client::isBusy)
+                .collect(Collectors.toMap(Client::id, each -> "session " + each.id + " of the user " + each.user)));
+    }
+
+    private List<Client> clients() throws SQLException {
+        return statements.query(
+                Sql.of(CLIENTS), row -> new Client(row.getString(1), row.getString(2), row.getBoolean(3)));
+    }
+
+    private long counter(String name) throws SQLException {
+        return statements.query(Sql.of("show global status like '" + name + "'"), row -> row.getLong(2)).stream()
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    private static Reply hidden(String why, String remedy) {
+        return new Reply.Unusable(new Problem("PRIVILEGE", "This node can't list all sessions: " + why + ".", remedy));
+    }
+}
