@@ -93,7 +93,7 @@ groups:
           severity: critical
         annotations:
           summary: "The singleton {{ $labels.key }} on {{ $labels.instance }} ignores its stop."
-          description: "Its key is kept until it ends, so no other node runs it. For Java code, take a thread dump, restart that process, and make the task end when it is interrupted. A command is stuck in the kernel: check its disks and mounts."
+          description: "Its key is kept until it ends, so no other node runs it. For Java code, its log says why. Unless the stop is only slow, take a thread dump and restart that process. A command is stuck in the kernel: check its disks and mounts."
       # min() takes the node that knows the most. The second line is for nodes of 0.3.0, which do not judge their jobs.
       # A pause may cut a run short, so a job has a new hour after its resume.
       - alert: HighlanderJobNotSucceeded

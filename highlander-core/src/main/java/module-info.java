@@ -91,6 +91,8 @@ module dev.highlander.core {
     exports dev.highlander.internal.singleton to
             dev.highlander.page,
             dev.highlander.spring;
+    exports dev.highlander.internal.supervisor to
+            dev.highlander.spring;
     exports dev.highlander.internal.thread to
             dev.highlander.cluster,
             dev.highlander.jdbc,

@@ -202,12 +202,7 @@ class ShutdownOfTheJvmTest {
     @Tag("thorough")
     void a_stop_that_ends_its_jvm_keeps_the_key_because_the_work_goes_on_during_the_hooks() throws Exception {
         exits(ExitingStop.class, "step-down", false);
-    }
-
-    @Test
-    @Tag("thorough")
-    void a_service_that_has_lost_its_key_may_end_its_jvm_in_its_stop() throws Exception {
-        exits(ExitingStop.class, "loss", true);
+        exits(ExitingStop.class, "loss", false);
     }
 
     private static void exits(Class<?> main, String argument, boolean isReleased) throws Exception {

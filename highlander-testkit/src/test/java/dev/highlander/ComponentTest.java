@@ -9,13 +9,14 @@ import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.ManagedComponent;
 import dev.highlander.supervisor.Shutdown;
+import dev.highlander.supervisor.Task;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.testkit.ManualTime;
+import dev.highlander.time.Time;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -102,7 +103,6 @@ class ComponentTest {
 
         assertThat(end.reason()).isEqualTo(Reason.START_FAILED);
         assertThat(end.cause()).contains(failure);
-        assertThat(failure.getSuppressed()).hasSize(stopThrows ? 1 : 0);
     }
 
     @Test
@@ -137,9 +137,9 @@ class ComponentTest {
             });
         }));
 
-        time.advance(ofSeconds(10));
+        time.advance(ofSeconds(1));
 
-        assertThat(singleton.state()).isEqualTo(State.STOPPING);
+        time.runUntil(() -> singleton.state() == State.STOPPING);
         Transition end = finishWork();
         assertThat(end.reason()).isEqualTo(Reason.FAILED);
         assertThat(failure.equals(end.cause().orElseThrow())).isEqualTo(checkThrows);
@@ -149,16 +149,32 @@ class ComponentTest {
     }
 
     @Test
-    void the_check_runs_each_second_until_the_stop() {
-        AtomicInteger checks = new AtomicInteger();
-        Singleton singleton =
-                run(ChildSpec.component("orders", () -> {}, this::slowStop, () -> checks.incrementAndGet() > 0));
-        time.advance(ofSeconds(5));
+    void a_check_that_hangs_is_not_repeated_and_counts_as_a_death_after_a_minute() {
+        Singleton singleton = run(ChildSpec.component("orders", () -> {}, this::slowStop, () -> {
+            calls.add("check");
+            workEnds.await();
+            return true;
+        }));
+        time.advance(ofSeconds(60));
+        time.runUntil(() -> calls.contains("check"));
+        assertThat(singleton.state()).isEqualTo(State.RUNNING);
 
-        stepDown(singleton);
-        time.advance(ofSeconds(5));
+        time.advance(ofSeconds(1));
 
-        assertThat(checks).hasValue(5);
+        assertThat(finishWork().reason()).isEqualTo(Reason.FAILED);
+        assertThat(calls).containsExactly("check", "stop");
+    }
+
+    @Test
+    void only_the_start_has_a_term_so_that_the_stop_gets_connections_after_a_loss() throws InterruptedException {
+        Task note = () -> calls.add(Term.current().isPresent() ? "term" : "none");
+        try (Highlander real =
+                Highlander.with(FakeLocks.withoutLease(Time.system()).automatic())) {
+            assertThat(real.start(ChildSpec.component("orders", note, note)).awaitRunning(ofMinutes(2)))
+                    .isTrue();
+        }
+
+        assertThat(calls).containsExactly("term", "none");
     }
 
     @Test

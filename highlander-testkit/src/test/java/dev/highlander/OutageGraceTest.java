@@ -198,10 +198,14 @@ class OutageGraceTest {
     }
 
     @Test
-    void the_status_learns_of_a_reason_that_the_user_has_not_chosen() {
-        shelf.isVolatile = true;
+    void a_store_that_ceases_to_be_durable_ends_the_reservation_and_the_status_says_so() {
+        OpenSingleton singleton = start(child);
 
-        assertThat(start(child).runner().hints().exposure().map(Exposure::why)).contains(Shortfall.VOLATILE_STORE);
+        shelf.isVolatile = true;
+        time.advance(Stage.LEASE);
+
+        assertThat(record().isFree()).isTrue();
+        assertThat(singleton.runner().hints().exposure().map(Exposure::why)).contains(Shortfall.VOLATILE_STORE);
     }
 
     @Test

@@ -216,7 +216,7 @@ public final class ChildRun {
 
     private IllegalStateException ignoredKill(@Nullable Throwable why) {
         return new IllegalStateException(
-                "The child " + spec.id() + " was ending by itself, but ignored its kill."
+                "The child " + spec.id() + " was ending by itself, but has not stopped within its grace."
                         + " It counts as running until it has ended.",
                 why);
     }

@@ -44,13 +44,14 @@ public interface ManagedComponent {
      * called after {@link #start} has returned or thrown, and also after the component has died.
      *
      * <p>If this method throws after a successful start, the work may still run. The component then counts as stuck, and keeps its key until
-     * the process ends. So catch each exception that leaves nothing running, such as one for a connection that is already closed.
+     * the process ends. If the key is lost, the JVM is halted. So catch each exception that leaves nothing running, such as one for a
+     * connection that is already closed, or a database that is away.
      */
     void stop() throws Exception;
 
     /**
-     * Whether the component still works. Highlander asks once a second after the start, so answer at once. After false or an exception, it
-     * stops the component, and restarts it like a task that has failed.
+     * Whether the component still works. Highlander asks once a second after the start, so answer at once. After false, an exception or a
+     * minute without an answer, it stops the component, and restarts it like a task that has failed.
      */
     default boolean isAlive() throws Exception {
         return true;

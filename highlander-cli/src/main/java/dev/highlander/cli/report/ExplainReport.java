@@ -130,6 +130,7 @@ public record ExplainReport(
                 "In return, if its node is killed, frozen or cut off during a run, the takeover takes up to "
                         + DurationText.of(Reservation.waitingTime(length)) + " longer.",
                 "All jobs that share the key wait for this extra time. The check of --takeover-within does not include it.",
+                "A component or another singleton with an outageGrace reserves that time too, which adds 50 s by default.",
                 "With fast takeover, a Java application (not an agent) skips the extra time if it can confirm over the network that the old process is dead.",
                 "If a crashed Java application (not an agent) restarts on the same Linux machine or pod, the extra time ends one lease after the restart.",
                 "Reservations need job records on Postgres, SQL tables, Kubernetes, MongoDB or "

@@ -56,7 +56,7 @@ public class NodeHealth implements AutoCloseable {
      */
     public Optional<String> complaint(List<Singleton> singletons) {
         return singletons.stream().anyMatch(each -> each.state() == State.STUCK)
-                ? Optional.of("A singleton has not ended although it was killed.")
+                ? Optional.of("A singleton has not stopped within its grace.")
                 : Optional.of(verdict())
                         .filter(it -> !it.well() && singletons.stream().noneMatch(NodeHealth::isReserved))
                         .map(Reachability.Verdict::text);

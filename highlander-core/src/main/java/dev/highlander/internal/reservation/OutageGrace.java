@@ -60,13 +60,35 @@ public final class OutageGrace {
                             shortfall.get(),
                             found.map(Problem::toString).orElse(""))
                     .remedy());
-            term.node.decisions.at(term.node.time.nanos() + term.node.lease.nanos(), () -> reserve(term));
+            afterALease(term, () -> reserve(term));
             return;
         }
         if (reserved.compareTo(grace) < 0) {
-            warnings.accept("It is limited by outlast, which is " + DurationText.of(reserved) + ". Raise that too.");
+            warnings.accept("It is limited by outlast, which is " + DurationText.of(reserved)
+                    + ". Raise that setting of the node too.");
         }
         term.reserveForStop(reserved);
+        review(term);
+    }
+
+    /** A term may last for months, and its Redis may cease to be durable meanwhile. */
+    private void review(ReservedHold term) {
+        afterALease(term, () -> {
+            if (term.node.shelf.reserves(outlast.isPresent())) {
+                review(term);
+            } else {
+                term.reserveForStop(Duration.ZERO);
+                reserve(term);
+            }
+        });
+    }
+
+    private static void afterALease(ReservedHold term, Runnable work) {
+        term.node.decisions.at(term.node.time.nanos() + term.node.lease.nanos(), () -> {
+            if (term.mayReserve()) {
+                work.run();
+            }
+        });
     }
 
     /** The grace in nanoseconds if {@code hold} has its reservation, and else zero. */

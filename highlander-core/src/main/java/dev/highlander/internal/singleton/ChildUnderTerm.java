@@ -42,7 +42,7 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
     private final Consumer<ChildSpec> starts;
     private final ChildRun run;
     private volatile @Nullable ServiceChild<?> service;
-    private volatile @Nullable String stopFailure;
+    private volatile @Nullable StopFailedException stopFailure;
     private volatile long killedAt = Long.MAX_VALUE;
     private volatile boolean ended;
 
@@ -138,7 +138,7 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
 
     /** Kills the child. Its hooks still run if it was never asked to end. */
     void kill(StopReason why) {
-        if (!isComponent()) { // a killed term cancels the statements of the stop, which is as bad as an interrupt
+        if (!isComponent()) { // a kill would abort the connections that its start has opened
             term.kill();
         }
         List<Consumer<StopReason>> hooks = term.takeHooks(why);
@@ -166,12 +166,15 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
 
     /** Says why the child is stuck and what to do, unless it has simply ignored its kill. */
     Optional<String> whyStuck() {
-        return Optional.ofNullable(
-                stopFailure == null && isComponent()
-                        ? "The component " + spec.id()
-                                + " has not stopped within its grace. If it hangs, take a thread dump"
-                                + " and restart this process."
-                        : stopFailure);
+        String slow = "The stop of " + spec.id()
+                + " has not ended within its grace. If it hangs, take a thread dump and restart this process.";
+        return stopFailure()
+                .map(Throwable::getMessage)
+                .or(() -> Optional.of(slow).filter(any -> service != null || isComponent()));
+    }
+
+    Optional<StopFailedException> stopFailure() {
+        return Optional.ofNullable(stopFailure);
     }
 
     @Override
@@ -202,8 +205,8 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
 
     @Override
     public void broken(Throwable why) {
-        if (why instanceof StopFailedException) {
-            stopFailure = why.getMessage();
+        if (why instanceof StopFailedException failure) {
+            stopFailure = failure;
         }
         LOG.log(Level.ERROR, why.getMessage(), why.getCause());
         events.accept(this, new Event.Broken(why));

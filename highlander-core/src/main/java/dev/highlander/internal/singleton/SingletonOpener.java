@@ -56,6 +56,9 @@ public record SingletonOpener(
         Policy policy = policy(child, restarts, jobs.isPresent() ? RunTerm.CLEAN_UP_NANOS : 0);
         SingletonHints.Settings allHints = ofAgent.isPresent() ? hints.with(ofAgent.get()) : hints;
         Optional<OutageGrace> grace = outageGraceOf(child);
+        if (grace.isPresent()) {
+            SingletonRunner.opensOnCurrentThread(child);
+        }
         // The commands of an agent or in a tree can outlive the process, so its death proves nothing.
         boolean isFreedByRestart = jobs.isPresent()
                 ? ofAgent.isEmpty()

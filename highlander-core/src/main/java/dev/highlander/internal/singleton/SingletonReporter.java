@@ -168,11 +168,12 @@ final class SingletonReporter {
         return Optional.ofNullable(lastFailure);
     }
 
-    /** Warns if {@code child}, which is the singleton's own or one in its tree, asks in vain for an outage grace. */
+    /** Warns if {@code child}, which is the singleton's own or one inside it, asks in vain for an outage grace. */
     void starting(ChildSpec child) {
         Duration wanted = child.outageGrace().orElse(Duration.ZERO);
         if (wanted.compareTo(spec.outageGrace().orElse(Duration.ZERO)) > 0) {
-            runtime.warnOfOutageGrace(child.id(), "It is in a tree, whose own outageGrace counts. Set it on the tree.");
+            runtime.warnOfOutageGrace(
+                    child.id(), "It is inside a tree or another singleton, which has less time. Set it there too.");
         } else if (!wanted.isZero() && spec.start() instanceof Command) {
             runtime.warnOfOutageGrace(
                     child.id(), "It is a command, which is killed in time instead. Remove the setting.");

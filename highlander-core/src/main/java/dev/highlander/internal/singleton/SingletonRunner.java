@@ -19,6 +19,8 @@ import dev.highlander.internal.reservation.Shortfall;
 import dev.highlander.internal.singleton.SingletonMachine.Action;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
 import dev.highlander.internal.singleton.StopRules.CleanUp;
+import dev.highlander.internal.supervisor.ServiceChild;
+import dev.highlander.internal.supervisor.StopFailedException;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
@@ -264,7 +266,18 @@ public final class SingletonRunner implements Child {
                 : Optional.empty();
     }
 
+    /** Warns if the current thread nests {@code inner} in a singleton that has less time to stop. */
+    static void opensOnCurrentThread(ChildSpec inner) {
+        WITH_CHILD.stream()
+                .filter(outer -> outer.jobs().isEmpty() && outer.childOwns(Thread.currentThread()))
+                .forEach(outer -> outer.reporter.starting(inner));
+    }
+
+    /** The stop of a component has no term, like its own threads. Otherwise it would get no connection after a loss, and would fail. */
     public static Optional<Term> termOf(Thread thread) {
+        if (thread == Thread.currentThread() && ServiceChild.isInStopOfComponent()) {
+            return Optional.empty();
+        }
         for (SingletonRunner each : WITH_CHILD) {
             // Ask the jobs first, because a run can begin before the start of their child has returned.
             for (OpenJob job : each.jobs()) {
@@ -572,7 +585,11 @@ public final class SingletonRunner implements Child {
 
     private void halt(@Nullable HaltReprieve reprieve) {
         ChildUnderTerm killed = child;
-        if (reprieve != null && killed != null) {
+        if (outageGrace.isEmpty()
+                && stopFailure().filter(StopFailedException::isExit).isPresent()) {
+            Lease lease = locks.guarantee().lease().orElse(Lease.DEFAULT);
+            decisions.at(StopRules.haltDuringExitAt(deadBy(), locks.time().nanos(), lease), halt::now);
+        } else if (reprieve != null && killed != null) {
             haltLater(killed, reprieve);
         } else if (killed == null || !killed.hasEnded()) {
             halt.now();
@@ -598,15 +615,23 @@ public final class SingletonRunner implements Child {
 
     private void stuck(boolean lost, boolean halting) {
         String breakpoint = Debugger.OF_THIS_JVM.advice(lost);
-        String cause = lost ? LogLines.disturbed(disturbances) + breakpoint + " " + advice() : breakpoint;
+        Optional<String> failure = stopFailure().map(why -> " " + why.getMessage());
+        String cause =
+                lost && failure.isEmpty() ? LogLines.disturbed(disturbances) + breakpoint + " " + advice() : breakpoint;
         reporter.stuck(
                 LogLines.stuck(spec.id(), whyStuck(), LogLines.fateOfKey(machine.isLost(), lost, halting) + cause));
         if (halting) {
             ChildUnderTerm present = child;
             halt.prepare(
-                    key + " lost its key and did not stop in time, and another node may be about to start it." + cause,
+                    key + " lost its key and did not stop in time, and another node may be about to start it."
+                            + failure.orElse(cause),
                     thread -> present != null && present.owns(thread));
         }
+    }
+
+    private Optional<StopFailedException> stopFailure() {
+        ChildUnderTerm present = child;
+        return present == null ? Optional.empty() : present.stopFailure();
     }
 
     /** See {@link ChildUnderTerm#whyStuck}. */

@@ -3,6 +3,7 @@ package dev.highlander.internal.singleton;
 import static dev.highlander.internal.singleton.SingletonMachine.KILL_WAIT_NANOS;
 import static dev.highlander.time.Time.plus;
 
+import dev.highlander.lock.Lease;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -75,6 +76,14 @@ final class StopRules {
     /** When a release stops waiting, because a supervisor that kills the singleton at {@code killBy} calls it stuck soon afterwards. */
     static long releaseBy(long killBy, long now) {
         return plus(Math.max(killBy, now), KILL_WAIT_NANOS / 2);
+    }
+
+    /**
+     * When to halt a JVM whose service has answered a lost key with {@code System.exit}. The shutdown hooks get until 12 s after the last check,
+     * instead of 9 s. A successor starts at 12.5 s, so this is safe only if the two clocks run within 2 % of each other.
+     */
+    static long haltDuringExitAt(long deadBy, long now, Lease lease) {
+        return plus(Math.min(deadBy, now + lease.margin()), lease.nanos() / 5);
     }
 
     /** When a child counts as having survived its kill. It gets a third of the time until {@code stuckAt}, and an inner singleton the rest. */

@@ -1,26 +1,32 @@
 package dev.highlander.internal.supervisor;
 
+import dev.highlander.internal.log.LastingLog;
 import dev.highlander.supervisor.ManagedComponent;
 import dev.highlander.supervisor.Service;
 import dev.highlander.supervisor.StopReason;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
+import java.lang.System.Logger.Level;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Lets a {@link ServiceChild} run a component, and checks that the component is alive. */
 final class ComponentService implements Service<ManagedComponent> {
     private static final long CHECK_INTERVAL_NANOS = 1_000_000_000L;
+    private static final int MAX_UNANSWERED_SECONDS = 60;
+    private static final System.Logger LOG = LastingLog.named("dev.highlander.supervisor");
 
     private final String id;
     private final ManagedComponent component;
     private final Time time;
     private final CompletableFuture<Void> death = new CompletableFuture<>();
-    private volatile @Nullable Throwable startFailure;
-
-    /** Each component has its own thread for checks, so one that blocks delays neither a stop nor another component. */
+    private volatile boolean hasStarted;
     private volatile @Nullable Agenda checks;
+
+    /** Counts intervals instead of time, so that a freeze of the process kills no component. */
+    private final AtomicInteger unansweredSeconds = new AtomicInteger();
 
     ComponentService(String id, ManagedComponent component, Time time) {
         this.id = id;
@@ -35,28 +41,40 @@ final class ComponentService implements Service<ManagedComponent> {
     }
 
     void beginWork() throws Exception {
-        try {
-            component.start();
-        } catch (Throwable t) {
-            startFailure = t;
-            throw t;
-        }
-        Agenda agenda = time.agenda(id + "-check");
+        component.start();
+        hasStarted = true;
+        Agenda agenda = time.agenda(id + "-watch");
         checks = agenda;
         checkLater(agenda);
     }
 
     private void checkLater(Agenda agenda) {
         agenda.at(time.nanos() + CHECK_INTERVAL_NANOS, () -> {
-            try {
-                if (!component.isAlive()) {
-                    throw new IllegalStateException("The component " + id + " has died: its check returned false.");
-                }
-                checkLater(agenda);
-            } catch (Throwable t) {
-                death.completeExceptionally(t);
+            checkLater(agenda);
+            int seconds = unansweredSeconds.getAndIncrement();
+            if (seconds == 0) {
+                time.fork(id + "-check", this::check);
+            } else if (seconds == MAX_UNANSWERED_SECONDS) {
+                die("has not answered for " + seconds + " s");
             }
         });
+    }
+
+    private void check() {
+        try {
+            if (component.isAlive()) {
+                unansweredSeconds.set(0);
+            } else {
+                die("returned false");
+            }
+        } catch (Throwable t) {
+            death.completeExceptionally(t);
+        }
+    }
+
+    private void die(String why) {
+        death.completeExceptionally(
+                new IllegalStateException("The component " + id + " counts as dead, because its check " + why + "."));
     }
 
     @Override
@@ -73,13 +91,14 @@ final class ComponentService implements Service<ManagedComponent> {
         try {
             component.stop();
         } catch (Throwable t) {
-            Throwable failure = startFailure;
-            if (failure == null) {
+            if (hasStarted) {
                 throw t;
             }
-            if (!failure.equals(t)) { // many components refuse to stop what they have not started
-                failure.addSuppressed(t);
-            }
+            LOG.log(
+                    Level.WARNING,
+                    "The stop of " + id + " has thrown after its start had failed. It counts as stopped, because many"
+                            + " components refuse to stop what they have not started.",
+                    t);
         }
     }
 }

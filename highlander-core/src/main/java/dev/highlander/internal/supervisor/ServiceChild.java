@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * @param <S> the object that the start returned
  */
 public final class ServiceChild<S> implements Child {
+    /** The child whose stop the current thread runs. */
+    private static final ThreadLocal<@Nullable ServiceChild<?>> STOPS = new ThreadLocal<>();
+
     private final String id;
     private final Service<S> service;
     private final S started;
@@ -73,6 +76,18 @@ public final class ServiceChild<S> implements Child {
         var unused = stopFailure.thenAccept(watch);
     }
 
+    /** Whether the current thread runs the stop of a component. */
+    public static boolean isInStopOfComponent() {
+        ServiceChild<?> child = STOPS.get();
+        return child != null && child.isComponent();
+    }
+
+    /** Whether the current thread runs a stop whose grace is over. If that stop throws, its key is kept. */
+    public static boolean isInKilledStop() {
+        ServiceChild<?> child = STOPS.get();
+        return child != null && child.killed;
+    }
+
     public boolean isComponent() {
         return service instanceof ComponentService;
     }
@@ -92,6 +107,7 @@ public final class ServiceChild<S> implements Child {
             Thread made = ChildThreads.make(threads, () -> {
                 Thread.currentThread().setContextClassLoader(loader); // not the loader of the calling thread
                 stopper = Thread.currentThread(); // owns() takes no lock, and the stop may ask it at once
+                STOPS.set(this);
                 try {
                     service.stop(started, why);
                     ended.complete(exit);
@@ -101,7 +117,8 @@ public final class ServiceChild<S> implements Child {
             });
             made.start(); // if this throws for lack of a thread, the kill tries again
             stopper = made;
-            JvmExit.whenCalledBy(made, () -> stopExits(why, exit));
+            // Unlike a task, this child has threads that work on during the shutdown hooks, so an exit is no end.
+            JvmExit.whenCalledBy(made, () -> stopFailure.completeAsync(() -> StopFailedException.exits(id)));
         }
     }
 
@@ -113,18 +130,6 @@ public final class ServiceChild<S> implements Child {
             stopFailure.complete(StopFailedException.interrupted(id, failure));
         } else {
             ended.complete(exit.isFailure() ? exit : exit.because(failure));
-        }
-    }
-
-    /**
-     * The child's threads go on during the shutdown hooks, so a key that is still held must stay until the process is gone. A service that has
-     * lost its key counts as ended, because a halt after 3 s would cut the hooks short. A component has its outage grace for them.
-     */
-    private void stopExits(StopReason why, Exit exit) {
-        if (why == StopReason.LOST && !isComponent()) {
-            ended.completeAsync(() -> exit);
-        } else {
-            stopFailure.completeAsync(() -> StopFailedException.exits(id));
         }
     }
 

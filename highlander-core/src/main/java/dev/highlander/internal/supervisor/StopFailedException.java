@@ -33,4 +33,8 @@ public final class StopFailedException extends Exception {
         return new StopFailedException(
                 id, "called System.exit", "For a quick handover, let the stop end the work and return.", null);
     }
+
+    public boolean isExit() {
+        return getCause() == null;
+    }
 }

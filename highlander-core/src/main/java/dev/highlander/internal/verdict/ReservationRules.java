@@ -104,7 +104,7 @@ final class ReservationRules {
         for (ReservationReport report : reports) {
             if (report.kind() == Kind.UNKNOWN) {
                 all.add(WARNING.of(
-                        report.node() + " can't start it, because it can't tell whether a run has reserved the key.",
+                        report.node() + " can't start it, because it can't tell whether the key is reserved.",
                         report.detail()));
             } else if (report.kind() == Kind.FAILED) {
                 all.add(WARNING.of(
@@ -130,7 +130,7 @@ final class ReservationRules {
         if (record.isDamaged() || successor.filter(ReservationReport::isDamaged).isPresent()) {
             return Optional.of(WARNING.of(
                     "The record of its reservation is damaged.",
-                    wait + ", and then replaces it. If the job is not running anywhere, use " + unreserve + "."));
+                    wait + ", and then replaces it. If it is not running anywhere, use " + unreserve + "."));
         }
         if (successor.isEmpty() && (record.isFree() || hasTerm)) {
             return Optional.empty();

@@ -3,6 +3,7 @@ package dev.highlander.internal.singleton;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.internal.singleton.StopRules.CloseCall;
+import dev.highlander.lock.Lease;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -70,5 +71,13 @@ class StopRulesTest {
     void a_killed_child_gets_a_third_of_the_remaining_time_or_of_a_second(long stuckAt, long expected) {
         assertThat(StopRules.survivesKillAt(1000 * MILLI, stuckAt * MILLI) / MILLI)
                 .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10000, 9000, 12000", "10000, 60000, 12000", "99000, 9000, 12000"})
+    void an_exit_is_halted_before_a_successor_has_settled(long deadBy, long now, long expected) {
+        assertThat(StopRules.haltDuringExitAt(deadBy * MILLI, now * MILLI, Lease.DEFAULT))
+                .isEqualTo(expected * MILLI)
+                .isLessThan(Lease.DEFAULT.settle());
     }
 }

@@ -123,7 +123,7 @@ public final class Unreserve {
                 .findFirst()
                 .map(holder -> holder.node() + " has the lock of " + record.key()
                         + (holder.token().isPresent()
-                                ? ", so the job may be running there. If that node has just died, repeat this command."
+                                ? ", so the work may be running there. If that node has just died, repeat this command."
                                 : ", and is waiting to start or does not answer. Repeat this command in a moment."));
     }
 
@@ -132,7 +132,7 @@ public final class Unreserve {
         return present.isFree() || present.token() != record.token()
                 ? "that reservation of " + record.key() + " has ended meanwhile."
                 : record.node() + " still renews the reservation of " + record.key()
-                        + ", so the job is still running there.";
+                        + ", so the work is still running there.";
     }
 
     private static Receipt free(List<Reservation> group, Map<String, String> watched, KeyShelf shelf) {
@@ -146,7 +146,7 @@ public final class Unreserve {
                 String done = i == 0 ? "" : " Freed only " + keysOf(group.subList(0, i)) + ".";
                 return failure(
                         Outcome.NOT_DONE,
-                        "The reservation of " + key + " has just changed, so the job may be running." + done,
+                        "The reservation of " + key + " has just changed, so the work may be running." + done,
                         List.of());
             }
         }
