@@ -3,6 +3,7 @@ package dev.highlander.micrometer;
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.SingletonListener;
+import dev.highlander.State;
 import dev.highlander.Transition;
 import dev.highlander.lock.Check;
 import dev.highlander.lock.Condition;
@@ -71,11 +72,12 @@ import java.util.concurrent.TimeUnit;
  *       0.2 if all is well, and at 0.6 the child is stopped. Its maximum shows how close the node came to a stop.
  * </ul>
  *
- * <p>Methods may be called from any thread. Counters and timers of a key stay when its singleton is closed.
+ * <p>Methods may be called from any thread. Counters and timers of a key stay only if a failure has closed its singleton.
  */
 public final class HighlanderMetrics implements SingletonListener, AutoCloseable {
     private final Time time;
     private final Map<Key, KeyMeters> keys = new HashMap<>(); // guarded by itself
+    private final Map<Key, Transitions> transitions = new HashMap<>(); // guarded by keys
     private final Timer checks;
     private final DistributionSummary used;
     private final Meters ofNode;
@@ -89,7 +91,8 @@ public final class HighlanderMetrics implements SingletonListener, AutoCloseable
                 "highlander.ready",
                 "Whether this node can get keys from the lock service",
                 () -> locks.condition().phase() == Condition.Phase.READY);
-        this.checks = ofNode.timer("highlander.check", "The time that the lock service takes to confirm a heartbeat");
+        this.checks = new Meters(registry, tags)
+                .timer("highlander.check", "The time that the lock service takes to confirm a heartbeat");
         this.used = DistributionSummary.builder("highlander.lease.used")
                 .description(
                         "The fraction of the lease that had passed when a heartbeat renewed it; at 0.6 the singleton is stopped")
@@ -126,6 +129,7 @@ public final class HighlanderMetrics implements SingletonListener, AutoCloseable
         synchronized (keys) {
             keys.computeIfAbsent(singleton.key(), key -> new KeyMeters(ofNode.part("key", key.toString()), time))
                     .add(singleton);
+            transitionsOf(singleton.key()).opened();
         }
         singleton.closed().whenComplete((exit, broken) -> {
             synchronized (keys) {
@@ -140,14 +144,17 @@ public final class HighlanderMetrics implements SingletonListener, AutoCloseable
 
     @Override
     public void changed(Transition transition) {
-        KeyMeters meters;
         synchronized (keys) {
-            meters = keys.get(transition.key());
+            Transitions ofKey = transitionsOf(transition.key());
+            ofKey.count(transition);
+            if (transition.to() == State.CLOSED && ofKey.removeAfterClose(transition.reason())) {
+                transitions.remove(transition.key());
+            }
         }
-        new Transitions(ofNode.and("key", transition.key().toString())).count(transition);
-        if (meters != null) {
-            meters.time(transition);
-        }
+    }
+
+    private Transitions transitionsOf(Key key) {
+        return transitions.computeIfAbsent(key, any -> new Transitions(ofNode.part("key", key.toString())));
     }
 
     /** Stops listening to the lock service, and removes the gauges. */

@@ -3,13 +3,10 @@ package dev.highlander.micrometer;
 import dev.highlander.Singleton;
 import dev.highlander.Standstill.Kind;
 import dev.highlander.State;
-import dev.highlander.Transition;
 import dev.highlander.internal.health.NodeHealth;
 import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.time.Time;
-import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -20,10 +17,9 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The meters of a key while this node has an open singleton for it. If a program wraps a key twice, both singletons share the
+ * The gauges of a key while this node has an open singleton for it. If a program wraps a key twice, both singletons share the
  * meters.
  */
 final class KeyMeters {
@@ -31,9 +27,6 @@ final class KeyMeters {
     private final Set<Singleton> open = new CopyOnWriteArraySet<>();
     private final Map<Singleton, List<JobMeters>> jobs = new HashMap<>();
     private final Time time;
-    private final Timer settle;
-    private final Timer takeover;
-    private volatile @Nullable Instant grantedAt;
 
     KeyMeters(Meters meters, Time time) {
         this.time = time;
@@ -65,11 +58,6 @@ final class KeyMeters {
                 "highlander.label.problem",
                 "Whether the label of this pod can't be set or removed",
                 any(each -> each.labelProblem().isPresent()));
-        settle =
-                meters.timer("highlander.settle", "The time from getting the key until this node was allowed to start");
-        takeover = meters.timer(
-                "highlander.takeover", "The time from getting the key until the singleton ran on this node");
-        new Transitions(meters).show();
     }
 
     private static boolean holds(Singleton singleton) {
@@ -108,30 +96,6 @@ final class KeyMeters {
     boolean removeAndIsLast(Singleton singleton) {
         Optional.ofNullable(jobs.remove(singleton)).ifPresent(each -> each.forEach(JobMeters::close));
         return open.remove(singleton) && open.isEmpty();
-    }
-
-    /** Uses the times in the transitions, because a listener may receive them late. */
-    void time(Transition transition) {
-        if (transition.to() == State.SETTLING) {
-            grantedAt = transition.at();
-        }
-        Instant from = grantedAt;
-        if (from == null) {
-            return;
-        }
-        if (transition.from() == State.SETTLING && transition.to() == State.STARTING) {
-            settle.record(between(from, transition.at()));
-        } else if (transition.to() == State.RUNNING) {
-            takeover.record(between(from, transition.at()));
-        }
-        if (transition.to() != State.SETTLING && transition.to() != State.STARTING) {
-            grantedAt = null; // a later start under the same grant is a restart in place
-        }
-    }
-
-    /** Never negative, even if the wall clock was set back. */
-    private static Duration between(Instant from, Instant to) {
-        return to.isBefore(from) ? Duration.ZERO : Duration.between(from, to);
     }
 
     void close() {

@@ -7,16 +7,16 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.Timer;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Registers the meters of a node, a key or a job with its tags, and removes the {@code passing} ones when it ends. */
-record Meters(MeterRegistry registry, Tags tags, List<Meter> passing) {
+/** Registers the meters of a node, a key or a job with its tags, and removes them when it ends. */
+record Meters(MeterRegistry registry, Tags tags, Set<Meter> passing) {
     Meters(MeterRegistry registry, Tags tags) {
-        this(registry, tags, new CopyOnWriteArrayList<>());
+        this(registry, tags, ConcurrentHashMap.newKeySet());
     }
 
     /** Adds a tag. The meters of the result are removed together with these. */
@@ -39,14 +39,17 @@ record Meters(MeterRegistry registry, Tags tags, List<Meter> passing) {
         passing.add(gauge.description(description).tags(tags).register(registry));
     }
 
-    /** A timer stays after {@link #close}. */
     Timer timer(String name, String description) {
-        return Timer.builder(name).description(description).tags(tags).register(registry);
+        return added(Timer.builder(name).description(description).tags(tags).register(registry));
     }
 
-    /** A counter stays too. */
     Counter counter(String name, String description) {
-        return Counter.builder(name).description(description).tags(tags).register(registry);
+        return added(Counter.builder(name).description(description).tags(tags).register(registry));
+    }
+
+    private <M extends Meter> M added(M meter) {
+        passing.add(meter);
+        return meter;
     }
 
     void close() {

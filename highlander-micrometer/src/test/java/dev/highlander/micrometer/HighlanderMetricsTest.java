@@ -13,6 +13,7 @@ import dev.highlander.lock.Loss;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Exit;
+import dev.highlander.supervisor.Restart;
 import dev.highlander.supervisor.StopReason;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.testkit.ManualTime;
@@ -151,17 +152,14 @@ class HighlanderMetricsTest {
     }
 
     @Test
-    void what_shows_the_present_goes_when_the_singleton_is_closed_and_comes_back_with_another() {
+    void the_meters_of_a_key_go_when_its_singleton_is_closed_and_come_back_with_another() {
         Singleton first = start();
         locks.grant(KEY);
         time.runUntilIdle();
 
-        CompletableFuture<Void> closed = CompletableFuture.runAsync(first::close);
-        time.runUntil(closed::isDone);
-        time.runUntilIdle();
-        assertThat(registry.find("highlander.held").gauges()).isEmpty();
-        assertThat(registry.find("highlander.state").gauges()).isEmpty();
-        assertThat(transitions("running", "started")).isEqualTo(1);
+        close(first);
+
+        assertThat(metersOfKey()).isEmpty();
 
         start();
         assertThat(gauge("highlander.held")).isZero();
@@ -214,6 +212,36 @@ class HighlanderMetricsTest {
         assertThat(registry.get("highlander.lease").timeGauge().value(TimeUnit.SECONDS))
                 .isEqualTo(5);
         next.close();
+    }
+
+    @Test
+    void a_key_that_a_failure_has_closed_keeps_its_counters_until_a_deliberate_close() {
+        highlander.start(KEY, ChildSpec.of("relay", this::child).restart(Restart.NEVER));
+        time.runUntilIdle();
+        locks.grant(KEY);
+        time.runUntilIdle();
+        children.get(0).end.complete(Exit.failed(new IllegalStateException("on purpose")));
+        time.runUntilIdle();
+        assertThat(transitions("closed", "failed")).isEqualTo(1);
+
+        Singleton first = start();
+        Singleton second = start();
+        close(first);
+        assertThat(transitions("closed", "failed")).isEqualTo(1);
+        close(second);
+        assertThat(metersOfKey()).isEmpty();
+    }
+
+    private void close(Singleton singleton) {
+        time.runUntil(CompletableFuture.runAsync(singleton::close)::isDone);
+        time.runUntilIdle();
+    }
+
+    private List<Meter.Id> metersOfKey() {
+        return registry.getMeters().stream()
+                .map(Meter::getId)
+                .filter(id -> id.getTag("key") != null)
+                .toList();
     }
 
     private Singleton start() {
