@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 
 /** Warns of a new job that may be an old one under another name. Used within the work of {@link JobStorage}. */
 final class GoneJobs {
-    /** All new jobs of one start share a reading of the store. */
+    /** All new jobs of one start share a reading of the store. A start ends when no new job has come for this long. */
     private static final long FRESH_NANOS = 10_000_000_000L;
 
     private final Time time;
@@ -35,8 +35,8 @@ final class GoneJobs {
                 JobLog.warn(
                         job.label(), "is new, and Highlander can't check whether it was renamed. " + e.getMessage());
             }
-            freshUntil = Time.plus(time.nanos(), FRESH_NANOS);
         }
+        freshUntil = Time.plus(time.nanos(), FRESH_NANOS);
         for (JobRecord other : others) {
             if (RunRequestHandler.isSame(other.key(), job.key()) && !isOpen.test(other.id())) {
                 JobLog.warn(

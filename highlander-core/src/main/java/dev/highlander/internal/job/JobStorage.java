@@ -2,8 +2,8 @@ package dev.highlander.internal.job;
 
 import dev.highlander.Term;
 import dev.highlander.internal.job.record.JobRecord;
-import dev.highlander.internal.job.record.KeyRecords;
 import dev.highlander.internal.job.schedule.JobQueue;
+import dev.highlander.internal.shared.KeyShelf;
 import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.Stamp;
@@ -149,12 +149,14 @@ public final class JobStorage {
         return keyRecords;
     }
 
-    void readKeyRecords(Runnable then) {
+    void readKeyRecords(List<String> ids, Runnable then) {
         attempt(
                 false,
-                KeyRecords::read,
+                store -> store instanceof KeyShelf shelf && store.absence().isEmpty()
+                        ? shelf.readKeyRecords(ids)
+                        : keyRecords,
                 found -> {
-                    found.ifPresent(records -> keyRecords = records.texts());
+                    keyRecords = found;
                     then.run();
                 },
                 then);

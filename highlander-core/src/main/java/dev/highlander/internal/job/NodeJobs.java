@@ -1,5 +1,6 @@
 package dev.highlander.internal.job;
 
+import dev.highlander.internal.job.record.Acknowledgement;
 import dev.highlander.internal.job.record.Entries;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.Stall;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -141,7 +143,7 @@ public final class NodeJobs {
             if (storage.isAbsent()) {
                 storage.ask(jobs);
             } else {
-                readStale();
+                readStale(OpenJob::isUnread);
             }
         }
 
@@ -165,7 +167,7 @@ public final class NodeJobs {
         private void watchLater() {
             agenda.at(Time.plus(locks.time().nanos(), TimeUnit.MILLISECONDS.toNanos(WATCH_MILLIS)), () -> {
                 watchLater();
-                readStale();
+                readStale(any -> true);
                 pollAcknowledgements();
                 remindAt.values().removeIf(at -> at <= locks.time().nanos());
                 open().forEach(this::reportIfOverdue);
@@ -175,11 +177,12 @@ public final class NodeJobs {
             });
         }
 
-        private void readStale() {
+        private void readStale(Predicate<OpenJob> isMeant) {
             if (!reached || reading || storage.isAbsent()) {
                 return;
             }
-            List<OpenJob> stale = open().stream().filter(OpenJob::takeStale).toList();
+            List<OpenJob> stale =
+                    open().stream().filter(isMeant).filter(OpenJob::takeStale).toList();
             if (stale.isEmpty()) {
                 return;
             }
@@ -216,6 +219,10 @@ public final class NodeJobs {
                     .anyMatch(Stall.NOT_SUCCEEDED::equals)) {
                 nextPoll = Long.MAX_VALUE;
                 storage.readKeyRecords(
+                        open().stream()
+                                .filter(job -> job.status().unsuccessfulSince().isPresent())
+                                .map(job -> Acknowledgement.idOf(job.id()))
+                                .toList(),
                         () -> nextPoll = Time.plus(locks.time().nanos(), ACKNOWLEDGEMENT_POLL.toNanos()));
             }
         }

@@ -428,6 +428,11 @@ public final class OpenJob {
         isStale = true;
     }
 
+    /** Whether the job is new here, or was {@linkplain #refresh refreshed} since the last read. */
+    boolean isUnread() {
+        return isStale;
+    }
+
     /** Whether the stored record may have changed since a standby has read it. The answer true counts as that read. */
     boolean takeStale() {
         JobRecord record = shown;

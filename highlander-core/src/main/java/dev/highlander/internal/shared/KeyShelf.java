@@ -2,6 +2,7 @@ package dev.highlander.internal.shared;
 
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 
@@ -13,6 +14,11 @@ public interface KeyShelf {
 
     /** Like {@link JobRecords#readAll}. */
     Map<String, String> readKeyRecords();
+
+    /** Like {@link JobRecords#read}, but it may return other records too. */
+    default Map<String, String> readKeyRecords(Collection<String> ids) {
+        return readKeyRecords();
+    }
 
     /** Like {@link JobRecords#replace}. */
     boolean replaceKeyRecord(String id, String expected, String text);

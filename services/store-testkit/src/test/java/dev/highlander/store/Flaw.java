@@ -16,6 +16,7 @@ enum Flaw {
     BIRTH_IS_THE_VERSION("a_birth_is_new"),
     COMPARES_AND_SETS_IN_TWO_STEPS("exactly_one_of_concurrent"),
     CACHES_READS("a_read_includes"),
+    READS_UNNAMED_RECORDS("a_read_of_several"),
     LISTS_TWO_SHELVES("lists_and_views"),
     VIEW_OMITS_DELETIONS("a_view_shows_all"),
     TORN_VIEW("no_key_in_a_view"),

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Phaser;
@@ -126,6 +127,11 @@ final class FlawedStore implements Store {
     public Optional<Item> read(String shelf, String name) {
         Optional<Item> present = shared.read(shelf, name).map(this::shown);
         return flaw == Flaw.CACHES_READS ? cache.computeIfAbsent(name, any -> present) : present;
+    }
+
+    @Override
+    public Optional<List<Item>> readAll(String shelf, Set<String> names) {
+        return flaw == Flaw.READS_UNNAMED_RECORDS ? Optional.of(list(shelf)) : Optional.empty();
     }
 
     @Override

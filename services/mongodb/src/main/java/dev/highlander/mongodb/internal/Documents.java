@@ -28,6 +28,10 @@ final class Documents {
     static final Bson WITH_FINGERPRINT =
             new Document("_id", 0).append("record", "$$ROOT").append("hash", Fingerprint.OF_STORED);
 
+    /** The same, for only the name and the version. */
+    static final Bson WITHOUT_CONTENT =
+            new Document("_id", 0).append("record._id", "$_id").append("hash", Fingerprint.OF_STORED);
+
     private Documents() {}
 
     static String id(String shelf, String name) {

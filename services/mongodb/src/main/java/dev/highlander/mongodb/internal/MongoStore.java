@@ -3,6 +3,7 @@ package dev.highlander.mongodb.internal;
 import com.mongodb.ClientSessionOptions;
 import com.mongodb.ReadConcern;
 import com.mongodb.client.ClientSession;
+import com.mongodb.client.FindIterable;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.InsertOneModel;
@@ -110,8 +111,20 @@ final class MongoStore implements Store, ReservingStore, ComparingStore {
     }
 
     @Override
+    public Optional<List<Item>> readAll(String shelf, Set<String> names) {
+        return Optional.of(select(shelf, names, Documents.WITH_FINGERPRINT));
+    }
+
+    private List<Item> select(String shelf, Set<String> names, Bson projection) {
+        Bson named = Filters.in(
+                "_id", names.stream().map(name -> Documents.id(shelf, name)).toList());
+        return new OrderedReads((records, session, filter) -> fetchAll(records.find(session, filter), projection))
+                .find(named);
+    }
+
+    @Override
     public Set<String> unchanged(String shelf, Map<String, String> versions) {
-        return list(shelf).stream() // a list fetches only what has changed
+        return select(shelf, versions.keySet(), Documents.WITHOUT_CONTENT).stream()
                 .filter(item -> item.version().equals(versions.get(item.name())))
                 .map(Item::name)
                 .collect(Collectors.toSet());
@@ -119,12 +132,12 @@ final class MongoStore implements Store, ReservingStore, ComparingStore {
 
     @Override
     public List<Item> list(String shelf) {
-        return new OrderedReads().find(Documents.startingWith(shelf, ""));
+        return new OrderedReads(this::fetchChanges).find(Documents.startingWith(shelf, ""));
     }
 
     @Override
     public void follow(Viewer viewer) throws InterruptedException {
-        OrderedReads reads = new OrderedReads();
+        OrderedReads reads = new OrderedReads(this::fetchChanges);
         try {
             view.follow(viewer, () -> reads.find(LIVES), () -> reads.find(KEYS));
         } catch (StoreException e) {
@@ -135,6 +148,10 @@ final class MongoStore implements Store, ReservingStore, ComparingStore {
         }
     }
 
+    private interface Query {
+        List<Item> fetch(MongoCollection<BsonDocument> records, ClientSession session, Bson filter);
+    }
+
     /**
      * A series of reads that never goes back in time, even across a failover. Each has a causally consistent session that continues
      * the previous one, because a request that has timed out may still be using its own.
@@ -143,9 +160,14 @@ final class MongoStore implements Store, ReservingStore, ComparingStore {
      * the server is still the primary, and moves the session's time beyond every completed write.
      */
     private final class OrderedReads {
+        private final Query query;
         private final Map<Bson, List<Item>> previous = new HashMap<>();
         private @Nullable BsonDocument clusterTime;
         private @Nullable BsonTimestamp operationTime;
+
+        OrderedReads(Query query) {
+            this.query = query;
+        }
 
         List<Item> find(Bson filter) {
             return deployment.ask(COLLECTION, link -> {
@@ -168,7 +190,7 @@ final class MongoStore implements Store, ReservingStore, ComparingStore {
                 } else if (!link.isStandalone()) {
                     linearizable(link).find(session, NO_RECORD).first();
                 }
-                List<Item> items = fetch(link.collection(), session, filter);
+                List<Item> items = query.fetch(link.collection(), session, filter);
                 clusterTime = session.getClusterTime();
                 operationTime = session.getOperationTime();
                 return items;
@@ -177,17 +199,18 @@ final class MongoStore implements Store, ReservingStore, ComparingStore {
     }
 
     /** Fetches only what has changed since the last list. The first list, and the one after a deletion, fetch everything. */
-    private List<Item> fetch(MongoCollection<BsonDocument> records, ClientSession session, Bson filter) {
+    private List<Item> fetchChanges(MongoCollection<BsonDocument> records, ClientSession session, Bson filter) {
         List<Item> items = Optional.ofNullable(listed.get(filter))
                 .map(last -> new Difference(last.stream().map(this::orLastSent).toList()))
                 .flatMap(difference -> difference.apply(
                         records.aggregate(session, difference.query(filter)).into(new ArrayList<>())))
-                .orElseGet(() -> List.copyOf(records.find(session, filter)
-                        .projection(Documents.WITH_FINGERPRINT)
-                        .map(Documents::found)
-                        .into(new ArrayList<>())));
+                .orElseGet(() -> fetchAll(records.find(session, filter), Documents.WITH_FINGERPRINT));
         listed.put(filter, items);
         return items;
+    }
+
+    private static List<Item> fetchAll(FindIterable<BsonDocument> matches, Bson projection) {
+        return List.copyOf(matches.projection(projection).map(Documents::found).into(new ArrayList<>()));
     }
 
     /** Spares a node the download of its own heartbeat. */

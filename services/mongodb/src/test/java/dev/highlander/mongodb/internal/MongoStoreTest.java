@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -289,5 +290,15 @@ class MongoStoreTest {
         var versions = Map.of("same", same.version(), "replaced", old.version(), "gone", same.version());
 
         assertThat(((ComparingStore) store).unchanged("compared", versions)).containsExactly("same");
+    }
+
+    @Test
+    void one_request_reads_several_records() {
+        Store store = storeOf("node");
+        Item first = store.create("selected", "first", CONTENT).orElseThrow();
+        Item second = store.create("selected", "second", CONTENT).orElseThrow();
+
+        assertThat(store.readAll("selected", Set.of("first", "gone", "second")).orElseThrow())
+                .containsExactlyInAnyOrder(first, second);
     }
 }

@@ -85,6 +85,11 @@ final class RedisStore implements Store, ReservingStore, ComparingStore {
     }
 
     @Override
+    public Optional<List<Item>> readAll(String shelf, Set<String> names) {
+        return Optional.of(primary.ask(shelf, "read", List.copyOf(names)).items());
+    }
+
+    @Override
     public boolean isRestored(String shelf, String name) {
         return primary.ask(shelf, "restored", List.of(name)).is("restored");
     }

@@ -140,7 +140,11 @@ if request == 'inspect' then
   return {'inspected', field(memory, 'maxmemory_policy') or '', field(memory, 'maxmemory') or '0', tostring(redis.call('TIME')[1] - lost),
     field(info('persistence'), 'aof_enabled') or '0'}
 elseif request == 'read' then
-  return answer('read', {(read(ARGV[6]))})
+  local records = {}
+  for i = 6, #ARGV do
+    records[#records + 1] = read(ARGV[i])
+  end
+  return answer('read', records)
 elseif request == 'restored' then
   -- A record that another server has written comes from a dump, unless this server keeps a log, has started empty, or was a replica.
   local record, disk = read(ARGV[6]), info('persistence')

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Tag;
@@ -257,5 +258,15 @@ class RedisStoreTest {
         var versions = Map.of("same", same.version(), "replaced", old.version(), "gone", same.version());
 
         assertThat(((ComparingStore) store).unchanged("compared", versions)).containsExactly("same");
+    }
+
+    @Test
+    void one_request_reads_several_records() {
+        Store store = fixture.store(fixture.server().url());
+        Item first = store.create("selected", "first", content("x")).orElseThrow();
+        Item second = store.create("selected", "second", content("x")).orElseThrow();
+
+        assertThat(store.readAll("selected", Set.of("first", "gone", "second")).orElseThrow())
+                .containsExactlyInAnyOrder(first, second);
     }
 }

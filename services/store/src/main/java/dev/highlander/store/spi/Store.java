@@ -5,6 +5,7 @@ import dev.highlander.lock.Namespace;
 import dev.highlander.spi.OutputStore;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * One node's connection to a store that can compare and set a single record. Records lie on <em>shelves</em>, whose names have at most 63
@@ -52,6 +53,14 @@ public interface Store extends AutoCloseable {
     }
 
     Optional<Item> read(String shelf, String name);
+
+    /**
+     * Reads those of the named records that exist, in one request. Empty by default, which says that the store has no such request. Nodes
+     * then choose between single reads and a list.
+     */
+    default Optional<List<Item>> readAll(String shelf, Set<String> names) {
+        return Optional.empty();
+    }
 
     List<Item> list(String shelf);
 

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CyclicBarrier;
@@ -77,6 +78,20 @@ public abstract class StoreContract {
     /** Makes the server unreachable, runs {@code meanwhile}, and brings the server back in any case. By default, this skips the test. */
     protected void outage(Runnable meanwhile) throws Exception {
         assumeTrue(false, "outage is not overridden");
+    }
+
+    @Test
+    void a_read_of_several_records_returns_those_that_exist() throws Exception {
+        Store store = connect();
+        for (String shelf : shelves) {
+            String name = nameOn(shelf);
+            Content content = new Content("", 1, 2, 1, Map.of());
+            Item wanted = store.create(shelf, name, content).orElseThrow();
+            assertThat(store.create(shelf, name + "-other", content)).isPresent();
+
+            store.readAll(shelf, Set.of(name + "-missing", name))
+                    .ifPresent(found -> assertThat(found).containsExactly(wanted));
+        }
     }
 
     @Test

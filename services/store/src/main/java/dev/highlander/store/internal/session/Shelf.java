@@ -16,6 +16,7 @@ import dev.highlander.store.spi.Store;
 import dev.highlander.time.Time;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -27,8 +28,8 @@ import java.util.stream.Collectors;
 public sealed class Shelf implements JobRecords, RereadRecords, KeyShelf, OutputStore.Source {
     private static final String TEXT = "text";
     private static final String JOBS = "job";
-    /** Beyond this number, one list is cheaper than single reads. */
-    private static final int MOST_SINGLE_READS = 3;
+    /** A request costs about as much as this many records of a list. */
+    private static final int RECORDS_PER_REQUEST = 20;
 
     private static final int MOST_WRITTEN = 2000;
 
@@ -43,6 +44,9 @@ public sealed class Shelf implements JobRecords, RereadRecords, KeyShelf, Output
 
     /** The records that the last {@link #reread} has found unchanged, as during a long run. Only these are worth a comparison. */
     private volatile Map<String, Item> resting = Map.of();
+
+    /** The length of the latest list. If the shelf has grown since, the next list comes too early, and corrects this. */
+    private volatile int listedRecords;
 
     private Shelf(Supplier<Store> store, String kind, Namespace namespace, Time time) {
         this.store = store;
@@ -91,7 +95,7 @@ public sealed class Shelf implements JobRecords, RereadRecords, KeyShelf, Output
 
     @Override
     public Map<String, String> readAll() {
-        return textsOf(allItems());
+        return textsOf(byId(list()));
     }
 
     @Override
@@ -111,19 +115,28 @@ public sealed class Shelf implements JobRecords, RereadRecords, KeyShelf, Output
     }
 
     private Map<String, Item> items(Collection<String> ids) {
-        if (ids.size() > MOST_SINGLE_READS) {
-            Map<String, Item> all = allItems();
-            all.keySet().retainAll(Set.copyOf(ids));
-            return all;
-        }
-        Map<String, Item> items = new HashMap<>();
-        ids.forEach(id -> store.get().read(name, prefix + id).ifPresent(item -> items.put(id, item)));
-        return items;
+        Set<String> names = ids.stream().map(id -> prefix + id).collect(Collectors.toSet());
+        Optional<List<Item>> batch = names.size() > 1 ? store.get().readAll(name, names) : Optional.empty();
+        return byId(batch.orElseGet(() -> readSinglyOrList(names)));
     }
 
-    private Map<String, Item> allItems() {
+    private List<Item> readSinglyOrList(Set<String> names) {
+        return (names.size() - 1) * RECORDS_PER_REQUEST > listedRecords
+                ? list().stream().filter(item -> names.contains(item.name())).toList()
+                : names.stream()
+                        .flatMap(each -> store.get().read(name, each).stream())
+                        .toList();
+    }
+
+    private List<Item> list() {
+        List<Item> all = store.get().list(name);
+        listedRecords = all.size();
+        return all;
+    }
+
+    private Map<String, Item> byId(List<Item> found) {
         Map<String, Item> items = new HashMap<>();
-        for (Item item : store.get().list(name)) {
+        for (Item item : found) {
             if (item.name().startsWith(prefix)) {
                 items.put(item.name().substring(prefix.length()), item);
             }
@@ -161,6 +174,13 @@ public sealed class Shelf implements JobRecords, RereadRecords, KeyShelf, Output
     @Override
     public Map<String, String> readKeyRecords() {
         return keys(store, namespace, time).readAll();
+    }
+
+    @Override
+    public Map<String, String> readKeyRecords(Collection<String> ids) {
+        Shelf keys = keys(store, namespace, time);
+        keys.listedRecords = listedRecords; // most jobs have a reservation
+        return keys.read(ids);
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The requests that a write needs. The contract covers the records themselves. */
@@ -70,6 +71,21 @@ final class ShelfTest {
 
         assertThat(RereadRecords.read(own, Map.of(ID, "running"))).containsEntry(ID, "done");
         assertThat(requests).containsExactly("read", "unchanged", "unchanged", "unchanged", "read");
+    }
+
+    @Test
+    void a_list_is_fetched_only_if_it_is_cheaper_than_single_reads() {
+        List<String> ids =
+                Stream.generate(() -> UUID.randomUUID().toString()).limit(200).toList();
+        ids.forEach(id -> other.put(id, "text"));
+
+        assertThat(own.read(ids.subList(0, 5))).hasSize(5);
+        assertThat(requests).as("the size of the shelf is unknown").containsOnlyOnce("list");
+        assertThat(own.read(ids.subList(0, 5))).hasSize(5);
+        assertThat(requests).containsOnlyOnce("list");
+        requests.clear();
+        assertThat(own.read(ids.subList(0, 50))).hasSize(50);
+        assertThat(requests).doesNotContain("read");
     }
 
     private static Shelf shelf(Store store) {
