@@ -206,7 +206,8 @@ public final class Request {
      * Their history is lost, and a job that comes back counts as new. The asker needs the right to write the records of jobs.
      *
      * <p>If the key has no holder, it is also retired: the status no longer reports it as missing, until a later holder dies. Agents that
-     * died with the key are forgotten too. No lock changes, so the next holder waits as usual and gets a greater token.
+     * died with the key are forgotten too. Kubernetes, Redis and MongoDB delete the entry of a free key, so its next holder waits as at
+     * a first start. That holder still gets a greater token. Just after a close, the request is refused until the key is released.
      */
     public static Request forget(Key key) {
         return ofKey(Action.FORGET, key, null);

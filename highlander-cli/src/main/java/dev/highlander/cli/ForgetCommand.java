@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
         header = "Removes a dead key, a dead node, or a renamed or removed job from the status.",
         description = {
             "A key is missing if its last holder died and nobody took over. Without --job, status and the page stop reporting the key"
-                    + " and its dead agents. No lock changes, so a node may claim the key again at any time.",
+                    + " and its dead agents. Kubernetes, Redis and MongoDB also delete the entry of a free key. A node may claim the key again at any time.",
             "",
             "A job's history and output are lost, and it counts as new if it comes back. The command never removes a job that a running node still has, and a reserved key stays reserved.",
             "",

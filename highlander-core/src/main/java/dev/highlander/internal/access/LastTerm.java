@@ -16,6 +16,9 @@ import java.util.Optional;
 public record LastTerm(
         Key key, long token, End end, Optional<String> node, Optional<Instant> at, Optional<Duration> lease) {
 
+    /** How long the status shows a key that nobody claims, unless its holder has died or it has a job. */
+    public static final Duration SHOWN_FOR = Duration.ofDays(1);
+
     /** How a term has ended. The names are part of the stored format. */
     public enum End {
         /** The node is gone, and its version leaves the same trace after a crash as after an orderly stop. */

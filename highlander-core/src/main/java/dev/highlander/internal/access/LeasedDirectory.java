@@ -1,5 +1,6 @@
 package dev.highlander.internal.access;
 
+import dev.highlander.lock.Key;
 import dev.highlander.spi.Access;
 import java.time.Duration;
 import java.util.List;
@@ -12,6 +13,16 @@ public interface LeasedDirectory extends LastTerm.Source {
     /** Whether a roll call costs as much as many heartbeats, because each node writes its recent answers again with each of them. */
     default boolean isRollCallCostly() {
         return false;
+    }
+
+    /** Deletes the entry of a free key, if that is safe on this lock service. Returns true if the key has no entry now. Blocks. */
+    default boolean deleteIfFree(Key key) {
+        return false;
+    }
+
+    /** Says which holders have left keys out of the latest reading. Those keys are listed by number, without a token. */
+    default List<String> gaps() {
+        return List.of();
     }
 
     /** Whether runs can reserve their keys on this lock service. Asks nobody, because a visit to a peer cluster takes seconds. */

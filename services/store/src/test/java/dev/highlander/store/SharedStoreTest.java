@@ -3,8 +3,12 @@ package dev.highlander.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.Highlander;
+import dev.highlander.Request;
+import dev.highlander.Singleton;
 import dev.highlander.internal.access.LastTerm;
 import dev.highlander.internal.access.LastTerm.End;
+import dev.highlander.internal.reservation.Reservation;
+import dev.highlander.internal.shared.KeyShelf;
 import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Hold;
@@ -43,6 +47,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class SharedStoreTest {
     private static final Key JOBS = Key.of("jobs");
+    private static final Key SHARED = Key.of("shared");
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private final MemoryStore store = new MemoryStore();
@@ -137,8 +142,37 @@ class SharedStoreTest {
                 .containsOnly(End.STOPPED);
     }
 
+    @Test
+    void forgetting_deletes_only_a_free_key_that_nobody_shares_or_wants() throws Exception {
+        Highlander node = Highlander.with(open("orders", store)).withoutShutdownHook();
+        opened.push(node);
+        Key reserved = Key.of("reserved");
+        List<Key> keys = List.of(JOBS, reserved, SHARED, Key.number(7));
+        List<Singleton> all = keys.stream()
+                .map(key -> node.start(key, ChildSpec.service("idle", () -> () -> {})))
+                .toList();
+        await(node.locks(), () -> directory(store).roster().keys().contains(JOBS));
+        assertThat(node.request(Request.forget(JOBS)).succeeded())
+                .as("while it is wanted")
+                .isFalse();
+        await(node.locks(), () -> all.stream().allMatch(Singleton::isRunning));
+        assertThat(directory(store).deleteIfFree(JOBS)).as("while it is held").isFalse();
+        all.forEach(Singleton::close);
+        await(node.locks(), () -> directory(store).glance().isEmpty());
+        String run = new Reservation(reserved, 1, "a", Reservation.USUAL, "", true, 0, 0, "a-1").text();
+        assertThat(((KeyShelf) node.locks().jobRecords()).replaceKeyRecord(Reservation.idOf(reserved), "", run))
+                .isTrue();
+
+        for (Key key : keys) {
+            assertThat(node.request(Request.forget(key)).succeeded()).isTrue();
+        }
+
+        assertThat(directory(store).roster().keys()).containsExactlyInAnyOrder(reserved, SHARED, Key.number(7));
+    }
+
     private static StoreDirectory directory(Store of) {
-        return new StoreDirectory(() -> of.list(Store.LOCKS), Namespace.DEFAULT, Time.system());
+        return new StoreDirectory(
+                () -> of.list(Store.LOCKS), key -> of.delete(Store.LOCKS, key), Namespace.DEFAULT, Time.system());
     }
 
     private static Content beatAt(long micros) {
@@ -174,6 +208,11 @@ class SharedStoreTest {
             @Override
             protected Store store(Duration limit) {
                 return where;
+            }
+
+            @Override
+            protected Optional<String> sharedName(Key key) {
+                return Optional.of("leader").filter(any -> key.equals(SHARED));
             }
 
             @Override

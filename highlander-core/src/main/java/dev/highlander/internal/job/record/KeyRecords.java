@@ -29,6 +29,8 @@ import java.util.function.Predicate;
 public record KeyRecords(KeyShelf shelf, Map<String, String> texts) {
 
     private static final String ENTRY = "key-term";
+    /** Begins the ids of the records of {@link #retireStopped}. */
+    private static final String STOPPED = idOf("forgotten keys");
 
     /** Empty if the lock service has no place for these records. */
     public static Optional<KeyRecords> read(JobRecords store) {
@@ -88,7 +90,58 @@ public record KeyRecords(KeyShelf shelf, Map<String, String> texts) {
 
     /** Marks a term as retired. The mark does not cover later terms, so a key that comes back can be missed again. */
     public void retire(LastTerm term) {
-        write(SharedRecord.nameOf("forgotten " + term.key().normal()), format(term.with(End.REMOVED)));
+        write(idOfMark(term.key()), format(term.with(End.REMOVED)));
+    }
+
+    /**
+     * Marks a term that has ended in order. The status shows such a term only for {@link LastTerm#SHOWN_FOR}, so these marks share
+     * records, and each call removes the expired ones.
+     */
+    public void retireStopped(LastTerm term, Instant now) {
+        String mark = format(
+                new LastTerm(term.key(), term.token(), End.REMOVED, term.node(), Optional.of(now), term.lease()));
+        Map<String, String> stored = texts;
+        while (!append(mark, stored)) { // another request was faster
+            Map<String, String> outdated = stored;
+            stored = shelf.readKeyRecords();
+            if (stored.equals(outdated)) { // the record is damaged, so no comparison with it succeeds
+                retire(term);
+                return;
+            }
+        }
+        Instant expiry = now.minus(LastTerm.SHOWN_FOR);
+        stored.forEach((id, text) -> {
+            if (id.startsWith(STOPPED)
+                    && all(parse(text), old -> old.at().orElseThrow().isBefore(expiry))) {
+                shelf.replaceKeyRecord(id, text, "");
+            }
+        });
+    }
+
+    private boolean append(String mark, Map<String, String> stored) {
+        for (int i = 0; ; i++) {
+            String id = STOPPED + "%012x".formatted(i);
+            String old = stored.getOrDefault(id, "");
+            List<String> joined = MessageCodec.texts(List.of(old, mark));
+            if (joined.size() == 1) {
+                return shelf.replaceKeyRecord(id, old, joined.get(0));
+            }
+        }
+    }
+
+    /** Removes the mark that {@link #retire(LastTerm)} has stored. */
+    public void removeMark(Key key) {
+        removeIfUnchanged(idOfMark(key));
+    }
+
+    /** Returns whether this call has removed the record. */
+    public boolean removeIfUnchanged(String id) {
+        String text = texts.get(id);
+        return text != null && shelf.replaceKeyRecord(id, text, "");
+    }
+
+    private static String idOfMark(Key key) {
+        return SharedRecord.nameOf("forgotten " + key.normal());
     }
 
     /** Removes {@code key} from the records of these agents. */
@@ -106,7 +159,7 @@ public record KeyRecords(KeyShelf shelf, Map<String, String> texts) {
     }
 
     public void removeAcknowledgement(JobRecord job) {
-        write(Acknowledgement.idOf(job.id()), "");
+        removeIfUnchanged(Acknowledgement.idOf(job.id()));
     }
 
     /** The open entries that an agent with a new name finds. Empty after a restart, because that replaces no other agent. */

@@ -6,6 +6,7 @@ import dev.highlander.Receipt;
 import dev.highlander.Receipt.Outcome;
 import dev.highlander.Request;
 import dev.highlander.internal.access.LastTerm;
+import dev.highlander.internal.access.LeasedDirectory;
 import dev.highlander.internal.job.JobLog;
 import dev.highlander.internal.job.OpenJob;
 import dev.highlander.internal.job.RunRequestHandler;
@@ -17,6 +18,9 @@ import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.KeyRecords;
 import dev.highlander.internal.job.record.LastOutput;
 import dev.highlander.internal.request.DirectorySnapshot;
+import dev.highlander.internal.request.MoveMessage;
+import dev.highlander.internal.request.MoveMessage.Contenders;
+import dev.highlander.internal.request.MoveMessage.Contends;
 import dev.highlander.internal.request.Requester;
 import dev.highlander.internal.request.Sentences;
 import dev.highlander.internal.reservation.Reservation;
@@ -27,9 +31,11 @@ import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.KeyDirectory.Entry;
+import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.spi.Access;
 import dev.highlander.spi.OutputStore;
+import dev.highlander.time.Time;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -42,8 +48,8 @@ import java.util.UUID;
  * Removes the stored records of jobs that no running node has. The records are read before the nodes are asked, and are removed only if
  * they are unchanged. So a job that has started meanwhile keeps its record.
  *
- * <p>A request for a whole key also retires its last term and its dead agents. That changes only {@link KeyRecords}, which no lock service
- * reads, so the next holder waits as long as before and gets a greater token.
+ * <p>A request for a whole key also retires its last term and its dead agents. A store deletes the entry of a free key, which
+ * the next holder takes for a lost one. Otherwise only {@link KeyRecords} change, which no lock service reads.
  */
 public final class Forget {
     private final Key key;
@@ -52,6 +58,10 @@ public final class Forget {
     private final Map<String, String> users = new HashMap<>();
 
     private List<String> living = List.of();
+    /** The nodes that have answered that they have a singleton of the key. */
+    private List<String> contenders = List.of();
+
+    private Map<String, String> keyRecords = Map.of();
 
     private Forget(Key key, Access access) {
         this.key = key;
@@ -61,7 +71,9 @@ public final class Forget {
     /** Carries out the request of an asker that has the jobs {@code open}. */
     public static Receipt request(Request request, Access access, List<OpenJob> open) throws InterruptedException {
         Forget forget = new Forget(Key.parse(request.name()), access);
-        open.forEach(job -> forget.users.put(job.id(), Requester.self(access)));
+        open.stream()
+                .filter(job -> RunRequestHandler.isSame(job.key(), forget.key))
+                .forEach(job -> forget.users.put(job.id(), Requester.self(access)));
         return forget.carryOut(request.job());
     }
 
@@ -85,9 +97,19 @@ public final class Forget {
                     "Nothing was removed, because a node that did not answer may still have the job. Try again.",
                     silent);
         }
-        List<String> done = name.isEmpty() ? retire(snapshot) : new ArrayList<>();
+        boolean isUnused = name.isEmpty() && users.isEmpty();
+        boolean isListed = !livingEntries(snapshot).isEmpty();
+        if (isUnused && isListed && contenders.isEmpty()) { // a close returns before the release is stored
+            return failure(
+                    Outcome.NOT_DONE,
+                    "Nothing was removed, because " + key + " is not released yet. Try again.",
+                    List.of());
+        }
+        Optional<KeyRecords> records = access.withJobRecords(KeyRecords::read);
+        keyRecords = records.map(KeyRecords::texts).orElse(Map.of());
+        List<String> done = name.isEmpty() ? retire(snapshot, records) : new ArrayList<>();
         List<String> kept = new ArrayList<>();
-        if (name.isEmpty() && users.isEmpty() && livingEntries(snapshot).isEmpty()) {
+        if (isUnused && !isListed) {
             forgetReservation(done, kept);
         }
         if (named.isEmpty() && done.isEmpty()) {
@@ -122,10 +144,10 @@ public final class Forget {
                 : new Receipt(Outcome.DONE, String.join(" ", done), kept, List.of(), List.of(), List.of(), true);
     }
 
-    private static boolean remove(JobRecords store, JobRecord record, String text) {
+    private boolean remove(JobRecords store, JobRecord record, String text) {
         boolean isRemoved = store.replace(record.id(), text, "");
-        if (isRemoved) {
-            KeyRecords.read(store).ifPresent(records -> records.removeAcknowledgement(record));
+        if (isRemoved && store instanceof KeyShelf shelf) {
+            new KeyRecords(shelf, keyRecords).removeAcknowledgement(record);
         }
         return isRemoved;
     }
@@ -146,21 +168,23 @@ public final class Forget {
 
     /** Removes only a free record, because the node of any other may be cut off and still run. */
     private void forgetReservation(List<String> done, List<String> kept) throws InterruptedException {
-        String id = Reservation.idOf(key);
-        Map<String, String> texts =
-                access.withJobRecords(KeyRecords::read).map(KeyRecords::texts).orElse(Map.of());
-        String text = texts.getOrDefault(id, "");
-        if (!Reservation.stored(key, text).isFree()) {
+        if (isReserved()) {
             kept.add(key + " stays reserved, so its next holder waits. If you know that the run is dead, use "
                     + Sentences.unreserve(key) + ".");
-        } else if (!text.isEmpty()
-                && access.withJobRecords(store -> ((KeyShelf) store).replaceKeyRecord(id, text, ""))) {
+        } else if (removeKeyRecord(Reservation.idOf(key))) {
             done.add("Removed the record of its last reservation.");
-            String tally = texts.get(WaitTally.idOf(key)); // is left if nobody waited when the key was freed
-            if (tally != null) {
-                access.withJobRecords(store -> ((KeyShelf) store).replaceKeyRecord(WaitTally.idOf(key), tally, ""));
-            }
+            removeKeyRecord(WaitTally.idOf(key)); // is left if nobody waited when the key was freed
         }
+    }
+
+    private boolean isReserved() {
+        return !Reservation.stored(key, keyRecords.getOrDefault(Reservation.idOf(key), ""))
+                .isFree();
+    }
+
+    private boolean removeKeyRecord(String id) throws InterruptedException {
+        return access.withJobRecords(
+                store -> store instanceof KeyShelf shelf && new KeyRecords(shelf, keyRecords).removeIfUnchanged(id));
     }
 
     private Receipt unknown(String job, List<JobRecord> ofKey) {
@@ -170,15 +194,17 @@ public final class Forget {
     }
 
     /** Returns a sentence for each thing that it has retired. */
-    private List<String> retire(DirectorySnapshot snapshot) throws InterruptedException {
-        Departures gone = Departures.read(access, snapshot, living);
+    private List<String> retire(DirectorySnapshot snapshot, Optional<KeyRecords> read) throws InterruptedException {
+        Departures gone = Departures.read(access, snapshot, read, living);
+        boolean isVacant = users.isEmpty() && snapshot.entries(key).findAny().isEmpty();
+        boolean isDeleted = isVacant && deleteEntry(snapshot);
         Optional<LastTerm> last = Optional.ofNullable(gone.vacant().get(key.normal()))
-                .filter(term -> term.end() != LastTerm.End.REMOVED
-                        && users.isEmpty()
-                        && snapshot.entries(key).findAny().isEmpty());
+                .filter(term -> isDeleted || (isVacant && term.end() != LastTerm.End.REMOVED));
         List<String> dead = gone.deadAgents().getOrDefault(key.normal(), List.of());
         List<String> done = new ArrayList<>();
-        last.ifPresent(term -> done.add("Retired " + key + ", so it is no longer reported as missing."));
+        if (isDeleted || last.isPresent()) {
+            done.add("Retired " + key + ", so it is no longer reported as missing.");
+        }
         if (!dead.isEmpty()) {
             done.add(key + " is no longer expected on " + Sentences.list(dead) + ".");
         }
@@ -186,10 +212,34 @@ public final class Forget {
                 ? done
                 : access.withJobRecords(store -> {
                     KeyRecords records = KeyRecords.require(store, "A retired key");
-                    last.ifPresent(records::retire);
+                    last.ifPresent(term -> mark(term, isDeleted, records));
                     records.retire(key, dead);
                     return done;
                 });
+    }
+
+    /** A standby would have to wait for a new entry, and the entry of a reserved key may prove that its run has ended. */
+    private boolean deleteEntry(DirectorySnapshot snapshot) {
+        return contenders.isEmpty()
+                && !isReserved()
+                && snapshot.roster().keys().stream().anyMatch(each -> RunRequestHandler.isSame(each, key))
+                && access.keys() instanceof LeasedDirectory directory
+                && directory.deleteIfFree(key);
+    }
+
+    /** A mark hides a term for as long as the lock service or the record of an agent would show it. */
+    private void mark(LastTerm term, boolean isDeleted, KeyRecords records) {
+        if (!isDeleted && term.end() == LastTerm.End.OPEN) {
+            records.retire(term);
+            return;
+        }
+        records.removeMark(key);
+        if (!isDeleted
+                || records.terms().stream()
+                        .anyMatch(each -> each.key().equals(key.normal()) && each.end() == LastTerm.End.STOPPED)) {
+            records.retireStopped(
+                    term, access.node().map(Locks::time).orElse(Time.system()).instant());
+        }
     }
 
     private static Map<String, String> readAll(JobRecords store) {
@@ -200,7 +250,7 @@ public final class Forget {
         return absence.isEmpty() ? store.readAll() : Map.of();
     }
 
-    /** Fills {@link #users} and {@link #living}, and returns the nodes that claim the key and do not answer. */
+    /** Fills {@link #users}, {@link #contenders} and {@link #living}, and returns the nodes that claim the key and do not answer. */
     private List<String> findUsers(List<JobRecord> records, DirectorySnapshot snapshot) throws InterruptedException {
         if (snapshot.gap().isPresent()) {
             throw new LocksUnavailableException(snapshot.gap().get(), null);
@@ -213,10 +263,16 @@ public final class Forget {
                         .filter(record -> holder.token().equals(OptionalLong.of(record.term())))
                         .forEach(record -> users.put(record.id(), holder.node())));
         String call = UUID.randomUUID().toString();
-        List<String> question = List.of(RunRequestMessage.write(new Find(call, Optional.of(key))));
+        List<String> question = new ArrayList<>(MoveMessage.write(List.of(new Contenders(key.normal()))));
+        question.add(RunRequestMessage.write(new Find(call, Optional.of(key))));
         Requester.Poll poll = Requester.with(access, "", nodes -> nodes.poll(question, snapshot, Optional.of(key)));
         living = poll.nodes().living();
-        Offer.in(poll.texts(), call)
+        contenders = poll.answers().contenders().stream()
+                .filter(each -> each.key().equals(key.normal()))
+                .map(Contends::node)
+                .toList();
+        Offer.in(poll.texts(), call).stream()
+                .filter(offer -> RunRequestHandler.isSame(offer.key(), key)) // a job of another key may have this name
                 .forEach(offer -> users.put(JobRecord.idOf(offer.key(), offer.job()), offer.node()));
         return entries.stream()
                 .flatMap(DirectorySnapshot::claimants)

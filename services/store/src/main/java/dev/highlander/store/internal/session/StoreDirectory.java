@@ -7,6 +7,7 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
+import dev.highlander.store.internal.protocol.ForgetRule;
 import dev.highlander.store.internal.protocol.Reading;
 import dev.highlander.store.internal.protocol.RecordNames;
 import dev.highlander.store.internal.protocol.StoreRules;
@@ -23,7 +24,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,14 +38,16 @@ public final class StoreDirectory implements KeyDirectory, LeasedDirectory {
     private static final long POLL_MILLIS = 200;
 
     private final Supplier<List<Item>> lists;
+    private final Predicate<Item> delete;
     private final Namespace namespace;
     private final Time time;
 
     /** The previous list. It remembers since when each version is known, so that only the first reading waits for a dead holder. */
     private volatile Map<String, Reading> known = Map.of();
 
-    public StoreDirectory(Supplier<List<Item>> lists, Namespace namespace, Time time) {
+    public StoreDirectory(Supplier<List<Item>> lists, Predicate<Item> delete, Namespace namespace, Time time) {
         this.lists = lists;
+        this.delete = delete;
         this.namespace = namespace;
         this.time = time;
     }
@@ -124,6 +129,21 @@ public final class StoreDirectory implements KeyDirectory, LeasedDirectory {
     @Override
     public boolean isRollCallCostly() {
         return true;
+    }
+
+    /** Lists again after a conflict, because all instances of an application may forget a key at the same time. */
+    @Override
+    public boolean deleteIfFree(Key key) {
+        Map<String, Reading> all = list();
+        return recordsOf(key, all)
+                .allMatch(record -> ForgetRule.isUnshared(record, key, namespace)
+                        && ForgetRule.mayDelete(record, all, time.instant().toEpochMilli())
+                        && (delete.test(record.item()) || !list().containsKey(record.name())));
+    }
+
+    private Stream<Reading> recordsOf(Key key, Map<String, Reading> all) {
+        return all.values().stream()
+                .filter(record -> keyOf(record).map(Key::normal).equals(Optional.of(key.normal())));
     }
 
     @Override

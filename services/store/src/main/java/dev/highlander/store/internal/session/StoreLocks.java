@@ -159,7 +159,11 @@ public final class StoreLocks implements Locks {
 
     @Override
     public Optional<KeyDirectory> keyDirectory() {
-        return Optional.of(new StoreDirectory(() -> session.store().list(Store.LOCKS), identity.namespace(), time));
+        return Optional.of(new StoreDirectory(
+                () -> session.store().list(Store.LOCKS),
+                key -> session.store().delete(Store.LOCKS, key),
+                identity.namespace(),
+                time));
     }
 
     @Override

@@ -61,11 +61,14 @@ enum Fault {
     /** The store is a {@link SimPolling}, unless it is Redis. With {@link #OLD_VIEWS}, its cursors stall between two records. */
     POLLING,
     /** A view by polling ends, and the next one reads a deposed server, which is up to five leases behind. */
-    VIEW_GOES_BACK;
+    VIEW_GOES_BACK,
+    /** Somebody forgets the keys, and the deletions may be late. With {@link #WALL_JUMP}, some clocks are hours ahead. */
+    FORGET;
 
     /** Returns about half of the faults. Worlds with all of them get nowhere. Leaves out what the stated conditions exclude. */
     static Set<Fault> some(Random random) {
-        Set<Fault> faults = EnumSet.allOf(Fault.class);
+        Set<Fault> faults =
+                EnumSet.complementOf(EnumSet.of(FORGET)); // it has worlds of its own, because it limits the clocks
         faults.removeIf(any -> random.nextBoolean());
         switch (random.nextInt(6)) {
             case 0 -> {

@@ -2,6 +2,7 @@ package dev.highlander.store.internal.protocol;
 
 import static dev.highlander.store.internal.protocol.Fault.BATCHES;
 import static dev.highlander.store.internal.protocol.Fault.CERTIFICATES;
+import static dev.highlander.store.internal.protocol.Fault.CLOSE;
 import static dev.highlander.store.internal.protocol.Fault.CUT;
 import static dev.highlander.store.internal.protocol.Fault.DELETE_ALL;
 import static dev.highlander.store.internal.protocol.Fault.DELETE_AROUND_A_CUT;
@@ -12,6 +13,7 @@ import static dev.highlander.store.internal.protocol.Fault.DIFFERENT_LEASES;
 import static dev.highlander.store.internal.protocol.Fault.EDIT_KEY;
 import static dev.highlander.store.internal.protocol.Fault.FAILOVER;
 import static dev.highlander.store.internal.protocol.Fault.FOREIGN_ELECTOR;
+import static dev.highlander.store.internal.protocol.Fault.FORGET;
 import static dev.highlander.store.internal.protocol.Fault.KILL;
 import static dev.highlander.store.internal.protocol.Fault.KILL_GUARD;
 import static dev.highlander.store.internal.protocol.Fault.LATE_WRITES;
@@ -93,6 +95,11 @@ enum Mutant {
     // Mistakes with the proof that ends a reservation.
     EXPIRY_PROVES_END(1, OUTLAST, CUT),
     UNSEALED_KEY_PROVES_END(1, OUTLAST, EDIT_KEY),
+
+    // Mistakes in forgetting a key: see SimWorld.
+    FORGET_IGNORES_OWN_CLOCK(61, FORGET, WALL_JUMP, CLOSE),
+    FORGET_IGNORES_OTHER_CLOCKS(74, FORGET, WALL_JUMP, CLOSE),
+    FORGET_UNCONDITIONAL(1400, FORGET, WALL_JUMP, CLOSE),
 
     // Mistakes with replicas: see SimRedis.
     NO_FORGETTING(5, FAILOVER),

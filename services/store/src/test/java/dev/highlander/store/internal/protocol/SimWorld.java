@@ -4,12 +4,14 @@ import dev.highlander.explore.SimClock;
 import dev.highlander.explore.SimJudge;
 import dev.highlander.lock.Lease;
 import dev.highlander.store.spi.Content;
+import dev.highlander.store.spi.Item;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -35,6 +37,9 @@ final class SimWorld {
     final Set<String> deadProcesses = new HashSet<>();
     /** The terms, as key and token, whose children might still run if they had reserved their keys. */
     final Set<String> unended = new HashSet<>();
+
+    /** How many records {@link Fault#FORGET} has deleted. */
+    int forgotten;
 
     private final SimClock clock = new SimClock(START);
     private final Random random;
@@ -157,6 +162,7 @@ final class SimWorld {
                     deleteAll();
                 });
             }
+            case FORGET -> keys.forEach(this::forget);
             case OUTAGE -> outage();
             case EDIT_KEY, EDIT_RUN -> store.tamper(fault == Fault.EDIT_RUN, false);
             case RESTORE, FAILOVER -> loseWrites();
@@ -180,6 +186,32 @@ final class SimWorld {
     private void deleteAll() {
         if (!has(Fault.DIFFERENT_LEASES) || nodes.stream().allMatch(node -> node.hasSeenLivesOf(store.records()))) {
             store.set(store.serverOf(null), SimRecords.NONE);
+        }
+    }
+
+    /** The asker's clock is ahead only while a living node has a right one. That is a stated condition. */
+    private void forget(String name) {
+        StoreRules rules = new StoreRules(Lease.DEFAULT);
+        Map<String, Reading> all = new TreeMap<>();
+        store.records().items().forEach((each, item) -> all.put(each, rules.read(item, 0)));
+        boolean showsRightClock = all.values().stream()
+                .anyMatch(life -> RecordNames.isLife(life.name())
+                        && life.isSealed()
+                        && !life.isOver()
+                        && life.content().written() < (now() + L) / 1000);
+        boolean isAhead = mistakes.contains(Mutant.FORGET_IGNORES_OWN_CLOCK) || (showsRightClock && chance(0.5));
+        if (mistakes.contains(Mutant.FORGET_IGNORES_OTHER_CLOCKS)) {
+            all.values().removeIf(life -> RecordNames.isLife(life.name()) && !life.isOver());
+        }
+        Reading key = all.get(name);
+        if (key != null && ForgetRule.mayDelete(key, all, isAhead ? Long.MAX_VALUE : now() / 1_000_000)) {
+            at(trip(Fault.FORGET, 0.5), () -> {
+                Item present = store.records().get(name);
+                if (present != null && (present.equals(key.item()) || mistakes.contains(Mutant.FORGET_UNCONDITIONAL))) {
+                    forgotten++;
+                    store.execute(store.serverOf(null), new Action.Delete(present));
+                }
+            });
         }
     }
 
@@ -228,6 +260,9 @@ final class SimWorld {
     }
 
     long wallOffset() {
+        if (has(Fault.FORGET) && hasWildClocks()) {
+            return chance(0.3) ? 100 * L + upTo(10_000 * L) : upTo(L) - L / 2;
+        }
         return hasWildClocks() && chance(0.3) ? upTo(20_000 * L) - 10_000 * L : upTo(L) - L / 2;
     }
 

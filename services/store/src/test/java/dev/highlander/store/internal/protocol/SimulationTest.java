@@ -77,6 +77,19 @@ final class SimulationTest {
                         Fault.TEXTS));
     }
 
+    @Test
+    @Tag("thorough")
+    void a_forgotten_key_returns_with_one_copy_and_a_greater_token() {
+        int count = LONG ? 500 : 16;
+        for (Mutant mutant : Set.of(
+                Mutant.FORGET_IGNORES_OWN_CLOCK, Mutant.FORGET_IGNORES_OTHER_CLOCKS, Mutant.FORGET_UNCONDITIONAL)) {
+            run(mutant.seed, count, mutant.faults);
+        }
+        run(1, count, Set.of(Fault.FORGET, Fault.LATE_WRITES, Fault.OUTLAST, Fault.CUT, Fault.DIFFERENT_LEASES));
+        run(1, count, Set.of(Fault.FORGET, Fault.POLLING, Fault.OLD_VIEWS, Fault.KILL, Fault.CERTIFICATES));
+        run(1, count, Set.of(Fault.FORGET, Fault.FAILOVER, Fault.WITHDRAW, Fault.STOP_ON_OUTAGE));
+    }
+
     /** Nodes once believed the lease in an edited run, and ended a living holder after a millisecond. */
     @Test
     void an_edit_of_a_run_shortens_no_wait() {
@@ -86,6 +99,7 @@ final class SimulationTest {
     /** {@code -Dsim.seed=7 -Dsim.seeds=1 -Dsim.trace=true} shows one world. */
     private static void run(long first, int count, Set<Fault> faults) {
         int terms = 0;
+        int forgotten = 0;
         for (long seed = first; seed < first + count; seed++) {
             SimWorld world = new SimWorld(seed, faults, Set.of()).storm();
             new SimRecovery(world).check();
@@ -94,7 +108,9 @@ final class SimulationTest {
                 assertThat(world.judge.wrongPrevious()).as("seed %s", seed).isEmpty();
             }
             terms += world.judge.starts();
+            forgotten += world.forgotten;
         }
+        assertThat(forgotten > 0).as("a key was forgotten").isEqualTo(faults.contains(Fault.FORGET));
         assertThat(terms).as("terms in all worlds").isGreaterThan(3 * count);
     }
 }
