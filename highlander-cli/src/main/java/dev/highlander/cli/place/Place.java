@@ -174,7 +174,7 @@ public final class Place {
         }
         try {
             Verdict verdict = Verdict.of(ask(access -> reading(access, false)), Verdict.NONE);
-            return jobs.stream().map(verdict::shown).toList();
+            return verdict.shown(jobs);
         } catch (FailedException e) {
             gaps.accept("It is unknown whether the unfinished runs are still running. " + e.getMessage());
             return jobs;

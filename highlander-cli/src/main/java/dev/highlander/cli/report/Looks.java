@@ -62,9 +62,8 @@ public final class Looks implements StatusSource {
                                 reading.gaps().stream().map(Gap::why),
                                 Sentences.silence(reading.nodes().silent()).stream())
                         .toList(),
-                reading.jobs().stream()
+                verdict.shown(reading.jobs()).stream()
                         .filter(job -> isWanted.test(job.key()) && !History.isRemoved(job))
-                        .map(verdict::shown)
                         .toList(),
                 new JobFiles(reading.files().agents(), files),
                 verdict.overall(),

@@ -24,11 +24,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -63,12 +65,15 @@ public final class RunRequestHandler {
 
     /** Runs on the thread of the lock service. Offers are sent at once, so that they precede the answer to a roll call. */
     void hear(Messages nodes, String text) {
-        for (RunRequestMessage message : RunRequestMessage.parse(text)) {
-            if (message instanceof Find find) {
-                storage.send(MessageCodec.texts(
-                        answers(find).map(RunRequestMessage::write).toList()));
-            } else if (message instanceof Order order
-                    && order.ticket().handler().equals(id)) {
+        List<RunRequestMessage> messages = RunRequestMessage.parse(text);
+        messages.stream()
+                .flatMap(message -> message instanceof Find find ? Stream.of(find) : Stream.empty())
+                .collect(Collectors.groupingBy(
+                        Find::call, Collectors.mapping(find -> find.key().map(Key::normal), Collectors.toSet())))
+                .forEach((call, keys) -> storage.send(MessageCodec.texts(
+                        answers(call, keys).map(RunRequestMessage::write).toList())));
+        for (RunRequestMessage message : messages) {
+            if (message instanceof Order order && order.ticket().handler().equals(id)) {
                 Call call = new Call(order, nodes.sender());
                 storage.agenda().execute(() -> take(call));
             } else if (message instanceof Echo echo) {
@@ -86,20 +91,19 @@ public final class RunRequestHandler {
         return one.normal().equals(other.normal());
     }
 
-    private static boolean isCalled(OpenJob job, Key key) {
-        return isSame(job.key(), key) || isSame(Key.of(job.spec().name()), key);
-    }
-
-    private Stream<RunRequestMessage> answers(Find find) {
+    /** Passes over the jobs only once, because a status may ask about thousands of keys. An empty key stands for all. */
+    private Stream<RunRequestMessage> answers(String call, Set<Optional<Key>> keys) {
         List<Offer> offers = jobs.get().stream()
-                .filter(job -> find.key().map(key -> isCalled(job, key)).orElse(true))
-                .map(job -> offer(find.call(), job))
+                .filter(job -> keys.contains(Optional.<Key>empty())
+                        || keys.contains(Optional.of(job.key().normal()))
+                        || keys.contains(Optional.of(Key.of(job.spec().name()).normal())))
+                .map(job -> offer(call, job))
                 .toList();
         Optional<Trouble> trouble = offers.stream()
                 .filter(Offer::here)
                 .findFirst()
-                .flatMap(held ->
-                        storage.failure().map(why -> new Trouble(find.call(), held.node(), MessageCodec.fitted(why))));
+                .flatMap(
+                        held -> storage.failure().map(why -> new Trouble(call, held.node(), MessageCodec.fitted(why))));
         return Stream.concat(offers.stream(), trouble.stream());
     }
 

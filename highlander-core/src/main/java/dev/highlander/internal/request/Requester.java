@@ -87,6 +87,12 @@ public record Requester(
                 work.with(new Requester(nodes, notes, asker, self(access), patience, lease, Optional.of(access))));
     }
 
+    /** Returns a requester for a question about all keys, whose answers may take a millisecond longer for each key. */
+    public Requester aboutAll(DirectorySnapshot snapshot) {
+        return new Requester(
+                nodes, notes, asker, self, patience.plusMillis(snapshot.keys().size()), lease, access);
+    }
+
     /** Returns the name of the node that {@code access} belongs to, or else that of this process. */
     public static String self(Access access) {
         return access.node().map(Locks::node).orElseGet(Node::here).name();

@@ -140,10 +140,13 @@ public final class Reservations {
     /** Shows a run without its lock as the holder. Any other waiting successor stays the holder, but has no term yet. */
     public List<Entry> correct(List<Entry> listed, BiPredicate<Key, Key> isListedAs) {
         List<Entry> all = new ArrayList<>(listed);
+        Map<Key, Entry> byName = new HashMap<>();
+        listed.forEach(entry -> byName.putIfAbsent(entry.key().normal(), entry));
         for (Key key : keys) {
-            Optional<Entry> entry = all.stream()
-                    .filter(each -> isListedAs.test(key, each.key()))
-                    .findFirst();
+            Optional<Entry> entry = Optional.ofNullable(byName.get(key))
+                    .or(() -> all.stream()
+                            .filter(each -> isListedAs.test(key, each.key()))
+                            .findFirst());
             runWithoutLock(key)
                     .map(holder -> running(key, holder, entry))
                     .or(() -> entry.filter(each -> waits(key, each)).map(Reservations::settling))

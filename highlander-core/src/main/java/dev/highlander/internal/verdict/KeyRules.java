@@ -16,6 +16,7 @@ import dev.highlander.internal.verdict.Concern.Level;
 import dev.highlander.internal.verdict.Listing.Kind;
 import dev.highlander.internal.verdict.Reading.Gap;
 import dev.highlander.lock.Holder;
+import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.KeyDirectory.Entry;
 import dev.highlander.spi.TermHistory.Recorded;
@@ -33,9 +34,6 @@ import java.util.stream.Stream;
 
 /** Decides the state and the concerns of one key. */
 final class KeyRules {
-    /** A key that nobody claims is shown for this long, unless its holder has died or it has a job. */
-    private static final Duration GONE_KEPT = Duration.ofDays(1);
-
     /** One outage loses a key once or twice. */
     private static final int MOST_LOSSES = 3;
 
@@ -80,7 +78,8 @@ final class KeyRules {
         KeyState held = hasToken || (facts.isAtWork() && !reservation.holdsUpStart()) ? started : KeyState.HELD;
         return switch (entry.state()) {
             case RUNNING -> started;
-            case HELD -> isSilent(node) ? KeyState.SILENT : held; // lock files list a frozen holder like any other
+            // Lock files list a frozen holder like any other.
+            case HELD -> isSilent(node) && !isUnlisted() ? KeyState.SILENT : held;
             case SILENT ->
                 reading.claims().stream().map(ClaimsMessage::node).anyMatch(node::equals) ? held : KeyState.SILENT;
             case WANTED -> unheld();
@@ -115,8 +114,11 @@ final class KeyRules {
     /** Returns empty for a key that was removed, or whose last node has left long ago. */
     Optional<KeyVerdict> verdict() {
         Instant seen = state == KeyState.GONE ? lastSeen() : reading.at();
-        boolean isRemoved = facts.hasRemovedJob || facts.end() == LastTerm.End.REMOVED;
-        if (state == KeyState.GONE && facts.jobs.isEmpty() && (isRemoved || isOver(seen, GONE_KEPT))) {
+        boolean isDeleted = reading.departures().scope() == Departures.Scope.ALL_KEYS
+                && facts.last.isEmpty()
+                && facts.terms.isEmpty();
+        boolean isRemoved = isDeleted || facts.hasRemovedJob || facts.end() == LastTerm.End.REMOVED;
+        if (state == KeyState.GONE && facts.jobs.isEmpty() && (isRemoved || isOver(seen, LastTerm.SHOWN_FOR))) {
             return Optional.empty();
         }
         judgeState();
@@ -181,7 +183,7 @@ final class KeyRules {
                             ? "A stop may take a while. If this lasts, read the log of that node."
                             : Sentences.awaits(holder, Sentences.list(runs));
                     add(runs.isEmpty() && isLate() ? WARNING : NOTE, what, remedy);
-                } else if (state == KeyState.HELD && !facts.hasBrokenHolder()) {
+                } else if (state == KeyState.HELD && !facts.hasBrokenHolder() && !isUnlisted()) {
                     judgeStart(true, noCopy);
                 }
             }
@@ -222,6 +224,13 @@ final class KeyRules {
             case GONE -> judgeGone();
             case FAILING, ENDED, UNFIT, FAILED -> {} // the troubles say why
         }
+    }
+
+    /** A key that its holder's answer has left out looks like one that has yet to start. */
+    private boolean isUnlisted() {
+        return reading.lacks(Gap.Part.KEYS)
+                && !facts.isStarting()
+                && !(facts.entries.get(0).key() instanceof Key.Named);
     }
 
     /** A job may be paused by its shared key. */

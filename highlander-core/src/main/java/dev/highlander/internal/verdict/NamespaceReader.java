@@ -84,6 +84,9 @@ public final class NamespaceReader {
     private NamespaceReader(Access access, boolean quickly) throws InterruptedException {
         this.access = access;
         status = new StatusReader(access, quickly);
+        if (access.keys() instanceof LeasedDirectory directory) {
+            add(Gap.Part.KEYS, directory.gaps());
+        }
         jobs = new History.Reader(access);
         snapshot = snapshot(status.status().keys(), DirectorySnapshot.NONE.roster());
         nodes = new LivingNodes(snapshot.living(), List.of(), Map.of());
@@ -188,7 +191,7 @@ public final class NamespaceReader {
         List<String> questions = new ArrayList<>(jobs.questions(snapshot));
         questions.addAll(List.of(
                 Listing.question(call), ClaimsMessage.QUESTION, StatusReader.QUESTION, KeyCollisionWatch.WHO_IS_IDLE));
-        Requester.Poll poll = requester.poll(questions, snapshot, Optional.empty());
+        Requester.Poll poll = requester.aboutAll(snapshot).poll(questions, snapshot, Optional.empty());
         Listing.Answers answers = Listing.answersTo(call, poll.texts());
         if (!answers.isWhole() && tries > 1) {
             return poll(requester, tries - 1);

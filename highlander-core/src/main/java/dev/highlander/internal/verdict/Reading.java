@@ -9,6 +9,7 @@ import dev.highlander.internal.request.NodeNames;
 import dev.highlander.internal.status.Reservations;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Condition;
+import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory.Entry;
 import dev.highlander.lock.KeyDirectory.State;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -63,6 +65,7 @@ public record Reading(
     /** A part that could not be read, with the cause and its remedy. */
     public record Gap(Part part, String why) {
         public enum Part {
+            KEYS,
             REQUESTS,
             JOBS,
             TERMS,
@@ -80,9 +83,10 @@ public record Reading(
 
     /** Whether a later list has a living holder that this reading lacks. */
     boolean missesHolderOf(List<Entry> later) {
+        Set<Optional<Holder>> known = keys.stream().map(Entry::holder).collect(Collectors.toSet());
         return later.stream()
                 .filter(entry -> entry.state() != State.SILENT && entry.holder().isPresent())
-                .anyMatch(entry -> keys.stream().map(Entry::holder).noneMatch(entry.holder()::equals));
+                .anyMatch(entry -> !known.contains(entry.holder()));
     }
 
     /** Names those of {@code jobs} that have an open run on {@code node}. */

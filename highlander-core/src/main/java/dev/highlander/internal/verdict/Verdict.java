@@ -8,6 +8,7 @@ import dev.highlander.lock.Key;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -84,16 +85,17 @@ public record Verdict(
                 Optional.of(why));
     }
 
-    /** Returns {@code job} with the outcome "unknown" for an open run, if this verdict has found that run on no node. */
-    public JobStatus shown(JobStatus job) {
-        return keys.stream()
-                .flatMap(key -> key.jobs().stream())
-                .filter(judged -> job.running().isPresent()
-                        && judged.status().label().equals(job.label())
-                        && judged.status().running().equals(job.running()))
-                .findFirst()
-                .map(KeyVerdict.Job::shown)
-                .orElse(job);
+    /** Returns {@code jobs}, with the outcome "unknown" for each open run that this verdict has found on no node. */
+    public List<JobStatus> shown(List<JobStatus> jobs) {
+        Map<String, KeyVerdict.Job> byLabel = new HashMap<>();
+        keys.forEach(key -> key.jobs().forEach(job -> byLabel.put(job.status().label(), job)));
+        return jobs.stream()
+                .map(job -> Optional.ofNullable(byLabel.get(job.label()))
+                        .filter(judged -> job.running().isPresent()
+                                && judged.status().running().equals(job.running()))
+                        .map(KeyVerdict.Job::shown)
+                        .orElse(job))
+                .toList();
     }
 
     /** Leaves out all other keys. */

@@ -32,6 +32,7 @@ import dev.highlander.internal.request.ClaimsMessage;
 import dev.highlander.internal.request.MoveMessage.Share;
 import dev.highlander.internal.verdict.Reading.Gap;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.KeyDirectory.State;
 import java.util.ArrayList;
 import java.util.List;
@@ -475,6 +476,28 @@ class VerdictTest {
         assertThat(Verdict.of(nothing().reading(NOW, Departures.Scope.ALL_KEYS), unfit)
                         .keys())
                 .isEmpty();
+    }
+
+    @Test
+    void an_open_page_drops_a_key_whose_entry_was_deleted() {
+        assertThat(Verdict.of(
+                                nothing().reading(NOW, Departures.Scope.ALL_KEYS),
+                                ended(STOPPED, 0).verdict())
+                        .keys())
+                .isEmpty();
+    }
+
+    @Test
+    void a_key_that_an_answer_has_left_out_is_no_problem_and_delays_no_check() {
+        Verdict verdict = nothing()
+                .listed(Situation.NUMBER_OF_RELAY, "a", KeyDirectory.State.HELD, OptionalLong.empty())
+                .gap(Gap.Part.KEYS)
+                .silent("a")
+                .lasting(121)
+                .verdict();
+
+        assertThat(verdict.overall()).isEqualTo(Verdict.Overall.UNKNOWN);
+        assertThat(verdict.pendingSince()).isEmpty();
     }
 
     @Test

@@ -37,10 +37,13 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 
@@ -69,10 +72,16 @@ final class KeyReader {
 
     /** Returns a directory that makes a connection of its own for each reading, unless it is asked to keep one. */
     static KeyDirectory directory(Connector server, Namespace namespace) {
-        return new Directory(new Visits(server, "highlander-status"), namespace);
+        return new Directory(
+                new Visits(server, "highlander-status"),
+                namespace,
+                new AtomicReference<>(List.of()),
+                new ConcurrentHashMap<>());
     }
 
-    private record Directory(Visits server, Namespace namespace)
+    /** The {@code aliases} last until the next reading, because a status may compare thousands of keys with thousands of numbers. */
+    private record Directory(
+            Visits server, Namespace namespace, AtomicReference<List<String>> latestGaps, Map<Key, List<Key>> aliases)
             implements VisitorDirectory, TermHistory, LeasedDirectory {
         @Override
         public Subscription keepConnection() {
@@ -86,21 +95,33 @@ final class KeyReader {
 
         @Override
         public List<Entry> read() {
-            return KeyReader.read(server, namespace, PATIENCE);
+            return read(PATIENCE);
         }
 
         @Override
         public List<Entry> glance() {
-            return KeyReader.read(server, namespace, Intervals.ANSWER_TIME);
+            return read(Intervals.ANSWER_TIME);
+        }
+
+        private List<Entry> read(Duration timeout) {
+            aliases.clear();
+            return KeyReader.read(server, namespace, timeout, latestGaps::set);
+        }
+
+        @Override
+        public List<String> gaps() {
+            return Objects.requireNonNull(latestGaps.get());
         }
 
         /** A key is listed by its number if its holder does not answer. */
         @Override
         public boolean isListedAs(Key key, Key listed) {
-            return VisitorDirectory.super.isListedAs(key, listed)
-                    || Stream.of(key, key.normal())
-                            .anyMatch(each ->
-                                    each instanceof Key.Named text && listed.equals(Key.number(text.hash(namespace))));
+            return aliases.computeIfAbsent(key, any -> List.of(key.normal(), numberOf(key), numberOf(key.normal())))
+                    .contains(listed.normal());
+        }
+
+        private Key numberOf(Key key) {
+            return key instanceof Key.Named text ? Key.number(text.hash(namespace)) : key;
         }
 
         @Override
@@ -151,7 +172,7 @@ final class KeyReader {
      *
      * @throws UnavailableException if the server can't be asked
      */
-    static List<Entry> read(Visits server, Namespace namespace, Duration patience) {
+    static List<Entry> read(Visits server, Namespace namespace, Duration patience, Consumer<List<String>> gaps) {
         return server.askAndListen(link -> {
             link.waker().mayBeWoken(true); // Otherwise a missing answer would end the connection.
             KeyReader reader = new KeyReader(namespace);
@@ -160,6 +181,7 @@ final class KeyReader {
                     .reachLedger(
                             link.connection(),
                             () -> PostgresLedger.lastTerms(link.connection(), namespace, reader.unexplained()));
+            gaps.accept(reader.gaps());
             return reader.entries();
         });
     }
@@ -235,6 +257,34 @@ final class KeyReader {
         return List.copyOf(left.keySet());
     }
 
+    private List<String> gaps() {
+        return unexplained().stream()
+                .filter(lock -> holderOf(lock, null)
+                        .filter(holder -> holder.token().isEmpty())
+                        .isPresent())
+                .map(held::get)
+                .distinct()
+                .flatMap(pid -> whyIncomplete(pid)
+                        .map(why -> Objects.requireNonNull(nodes.get(pid)).node
+                                + " has not listed all its keys, because " + why)
+                        .stream())
+                .toList();
+    }
+
+    /** An answer that has ended below its limit lacks only the keys that the node has just taken or given back. */
+    private Optional<String> whyIncomplete(int pid) {
+        int count = answers.getOrDefault(pid, List.of()).size();
+        if (!answered.contains(pid)) {
+            return Optional.of("its answer took too long. Try again.").filter(any -> count > 0);
+        }
+        return switch (count) {
+            case Presence.MAX_KEYS -> Optional.of("a node lists at most " + count + ". Use a ledger, or more nodes.");
+            case Presence.MAX_KEYS_OF_OLD_NODES ->
+                Optional.of("nodes before 0.8.0 list at most " + count + ". Upgrade it.");
+            default -> Optional.empty();
+        };
+    }
+
     private List<Entry> entries() {
         Map<LockId, Key> keys = new HashMap<>();
         Map<LockId, List<String>> waiting = new HashMap<>();
@@ -276,7 +326,7 @@ final class KeyReader {
             return State.WANTED;
         }
         // An answer names a limited number of keys, and lacks one that the node has just given back.
-        return answered.contains(held.get(lock)) ? State.HELD : State.SILENT;
+        return answered.contains(held.get(lock)) || answers.containsKey(held.get(lock)) ? State.HELD : State.SILENT;
     }
 
     private Optional<Holder> holderOf(LockId lock, @Nullable Presence presence) {

@@ -19,7 +19,7 @@ public final class PostgresDirectory {
      * @throws UnavailableException if the server can't be asked
      */
     public static List<KeyStatus> read(DatabaseUrl url, Namespace namespace, Duration patience) {
-        return KeyReader.read(Visits.to(url, "highlander-status"), namespace, patience).stream()
+        return KeyReader.read(Visits.to(url, "highlander-status"), namespace, patience, gaps -> {}).stream()
                 .map(entry -> new KeyStatus(
                         entry.key(),
                         entry.holder(),

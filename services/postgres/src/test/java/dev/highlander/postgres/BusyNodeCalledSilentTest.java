@@ -3,15 +3,19 @@ package dev.highlander.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.Highlander;
+import dev.highlander.WhenStuck;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory.Entry;
 import dev.highlander.lock.KeyDirectory.State;
 import dev.highlander.postgres.internal.protocol.LockId;
+import dev.highlander.postgres.internal.protocol.PostgresProtocol;
 import dev.highlander.postgres.internal.protocol.Presence;
 import dev.highlander.postgres.internal.protocol.Presence.Standing;
 import dev.highlander.postgres.internal.session.Channels;
 import dev.highlander.postgres.internal.session.Query;
 import dev.highlander.postgres.internal.session.SessionConnection;
+import dev.highlander.supervisor.ChildSpec;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -19,11 +23,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 
 /** The status called a healthy node silent: it had answered late, had missed the question, or had left meanwhile. */
@@ -33,6 +41,7 @@ final class BusyNodeCalledSilentTest {
 
     private final Nodes nodes = new Nodes();
     private final String channel = Channels.channel(nodes.namespace);
+    private final List<String> gaps = new ArrayList<>();
     private final List<String> heard = new ArrayList<>();
     /** The test speaks for this session, so that it decides when the answer comes. */
     private Connection session;
@@ -74,7 +83,8 @@ final class BusyNodeCalledSilentTest {
                 () -> KeyReader.read(
                         Visits.to(DatabaseUrl.parse(nodes.server.url()), "status"),
                         nodes.namespace,
-                        Nodes.PATIENCE.multipliedBy(2)),
+                        Nodes.PATIENCE.multipliedBy(2),
+                        gaps::addAll),
                 work -> new Thread(work).start());
     }
 
@@ -105,6 +115,52 @@ final class BusyNodeCalledSilentTest {
         say("something else", "that-is-all " + awaitQuestions(1));
 
         assertThat(status.join()).extracting(Entry::state).containsExactly(State.HELD);
+        assertThat(gaps).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Presence.MAX_KEYS_OF_OLD_NODES, Presence.MAX_KEYS})
+    void an_answer_that_ends_at_its_limit_leaves_a_gap(int limit) throws Exception {
+        CompletableFuture<List<Entry>> status = holdAndRead();
+        long nonce = awaitQuestions(1);
+        Object[] answer = IntStream.range(0, limit)
+                .mapToObj(n -> Key.of("other-" + n))
+                .map(key -> new Presence(
+                                LockId.of(key, nodes.namespace),
+                                key,
+                                Standing.WAITING,
+                                OptionalLong.empty(),
+                                Optional.empty())
+                        .wire(nonce))
+                .toArray();
+
+        Query.one(
+                session,
+                "select count(pg_notify(?, m)) from unnest(?::text[]) m",
+                channel,
+                session.createArrayOf("text", answer));
+        say("something else", "that-is-all " + nonce);
+
+        assertThat(status.join()).hasSize(limit + 1);
+        assertThat(gaps).singleElement().asString().contains(Integer.toString(limit));
+    }
+
+    @Test
+    @Tag("thorough")
+    void a_node_names_more_keys_than_one_statement_takes() throws Exception {
+        int count = PostgresProtocol.BATCH + 1;
+        try (Highlander node =
+                Highlander.with(nodes.open("a")).withoutShutdownHook().whenStuck(WhenStuck.REPORT)) {
+            for (int i = 0; i < count; i++) {
+                var unused = node.start(ChildSpec.service("tenant-" + i, () -> () -> {}));
+            }
+
+            await().atMost(Nodes.PATIENCE)
+                    .until(() -> node.locks().keyDirectory().orElseThrow().read().stream()
+                                    .filter(entry -> entry.key() instanceof Key.Named)
+                                    .count()
+                            == count);
+        }
     }
 
     @Test

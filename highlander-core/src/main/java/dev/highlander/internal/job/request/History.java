@@ -53,8 +53,8 @@ public record History(
     public static final Duration SLACK = Duration.ofMinutes(1);
 
     private static final System.Logger LOG = System.getLogger("dev.highlander");
-    /** The records to ask for at once. Each is a text, and a node drops texts if a hundred wait to be sent. */
-    private static final int BATCH = 40;
+    /** The answers to ask for at once. Each node answers with a text for each record, and the inbox of a visitor holds 1 000. */
+    private static final int MAX_ANSWERS = 800;
 
     /**
      * Reads the jobs.
@@ -156,7 +156,8 @@ public record History(
             try {
                 DirectorySnapshot snapshot = DirectorySnapshot.of(access);
                 List<String> silent = Requester.with(access, "", requester -> {
-                    Requester.Poll poll = requester.poll(questions(snapshot), snapshot, Optional.empty());
+                    Requester.Poll poll =
+                            requester.aboutAll(snapshot).poll(questions(snapshot), snapshot, Optional.empty());
                     hear(poll, requester, snapshot);
                     return poll.nodes().silent();
                 });
@@ -179,19 +180,27 @@ public record History(
         /** Asks only about the held keys whose records are absent or show trouble, if each answer costs a write. */
         public List<String> questions(DirectorySnapshot snapshot) {
             if (whyUnread().isPresent() || !access.storesAllRequests()) {
-                wasAsked = key -> true;
-                return List.of(RunRequestMessage.write(new Find(call, Optional.empty())));
+                return questionAboutAll();
             }
-            Map<Key, Boolean> isWell = history(List.of()).jobs.stream()
+            List<JobStatus> jobs = history(List.of()).jobs;
+            Map<Key, Boolean> isWell = jobs.stream()
                     .collect(Collectors.toMap(job -> job.key().normal(), Reader::isWell, Boolean::logicalAnd));
             Set<Key> keys = snapshot.keys().stream()
                     .map(entry -> entry.key().normal())
                     .filter(key -> !isWell.getOrDefault(key, false))
                     .collect(Collectors.toSet());
+            if (keys.size() > 2 * jobs.stream().filter(Reader::isWell).count()) { // an offer costs two questions
+                return questionAboutAll();
+            }
             wasAsked = keys::contains;
             return MessageCodec.texts(keys.stream()
                     .map(key -> RunRequestMessage.write(new Find(call, Optional.of(key))))
                     .toList());
+        }
+
+        private List<String> questionAboutAll() {
+            wasAsked = key -> true;
+            return List.of(RunRequestMessage.write(new Find(call, Optional.empty())));
         }
 
         private static boolean isWell(JobStatus job) {
@@ -225,10 +234,11 @@ public record History(
         /** Asks for the records in {@code missing}, and gives up when a whole batch stays unanswered twice. */
         private void fetch(Set<String> missing, Requester requester, DirectorySnapshot snapshot)
                 throws InterruptedException {
+            int batch = Math.max(1, MAX_ANSWERS / (snapshot.living().size() + 1));
             int inVain = 0;
             while (!missing.isEmpty() && inVain < 2) {
                 List<String> questions = MessageCodec.texts(missing.stream()
-                        .limit(BATCH)
+                        .limit(batch)
                         .map(id -> JobStorage.question(id, Stamp.NONE))
                         .toList());
                 int before = missing.size();

@@ -617,9 +617,12 @@ public final class PostgresSession implements Runnable {
                 continue; // a check may be due
             }
             showCondition();
+            if (present.continueAnswer()) {
+                continue;
+            }
             OptionalLong question = runner.takeQuestion();
             if (question.isPresent()) {
-                present.answer(question.getAsLong(), runner.presences());
+                present.queueAnswer(question.getAsLong(), runner.presences());
             } else if (runner.isFinished()) {
                 sendTexts(present); // a last text may announce that this node has no singletons left
                 connection = null;

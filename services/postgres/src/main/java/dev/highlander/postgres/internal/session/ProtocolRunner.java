@@ -317,7 +317,7 @@ public final class ProtocolRunner {
         return questions.isEmpty() ? OptionalLong.empty() : OptionalLong.of(questions.remove());
     }
 
-    /** Returns the answer to that question, for at most {@link PostgresProtocol#BATCH} keys. */
+    /** Returns the answer to that question, for at most {@link Presence#MAX_KEYS} keys. */
     List<Presence> presences() {
         Map<LockId, Presence> all = new LinkedHashMap<>();
         for (Granted granted : grantsByHold.values()) {
@@ -339,7 +339,7 @@ public final class ProtocolRunner {
                     claimed.lock,
                     new Presence(claimed.lock, claimed.key, Standing.WAITING, OptionalLong.empty(), Optional.empty()));
         }
-        return all.values().stream().limit(PostgresProtocol.BATCH).toList();
+        return all.values().stream().limit(Presence.MAX_KEYS).toList();
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.highlander.postgres.internal.session;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Holder;
 import dev.highlander.postgres.internal.protocol.LockId;
+import dev.highlander.postgres.internal.protocol.PostgresProtocol;
 import dev.highlander.postgres.internal.protocol.Presence;
 import dev.highlander.postgres.internal.protocol.Reply;
 import dev.highlander.postgres.internal.session.LedgerAdmission.LedgerAccess;
@@ -53,6 +54,7 @@ public final class SessionConnection {
     private final String channel;
     private final LockRequests requests;
     private final @Nullable LedgerNotes notes;
+    private final List<String> unsentAnswer = new ArrayList<>();
     private final Set<String> toldOf = new HashSet<>();
     private final Map<String, PreparedStatement> statements = new HashMap<>();
 
@@ -146,13 +148,21 @@ public final class SessionConnection {
         }
     }
 
-    /** Answers a {@code who} message with this node's keys, if the server's notification queue has room. */
-    void answer(long nonce, List<Presence> presences) throws SQLException {
-        List<String> messages = new ArrayList<>(presences.stream()
-                .map(presence -> text.write(presence.wire(nonce)))
-                .toList());
-        messages.add("that-is-all " + nonce);
-        say(messages);
+    /** Queues this node's keys as the answer to a {@code who} message. */
+    void queueAnswer(long nonce, List<Presence> presences) {
+        presences.forEach(presence -> unsentAnswer.add(text.write(presence.wire(nonce))));
+        unsentAnswer.add("that-is-all " + nonce);
+    }
+
+    /** Sends one batch of that answer, so that a long one can't delay a check. Returns false if nothing was left. */
+    boolean continueAnswer() throws SQLException {
+        if (unsentAnswer.isEmpty()) {
+            return false;
+        }
+        List<String> batch = unsentAnswer.subList(0, Math.min(unsentAnswer.size(), PostgresProtocol.BATCH));
+        say(batch);
+        batch.clear();
+        return true;
     }
 
     /** Sends notifications, if there is room for them. */
