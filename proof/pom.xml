@@ -59,6 +59,8 @@
         <module>bench</module>
         <module>sample-tests/spring-boot-4</module>
         <module>sample-tests/spring-boot-3</module>
+        <module>listeners/boot-4</module>
+        <module>listeners/boot-3</module>
         <module>sample-tests/web-stacks</module>
         <module>sample-tests/cdi</module>
         <module>sample-tests/lock-service</module>
@@ -75,6 +77,8 @@
         <module>sample-tests/spring-boot-4</module>
         <module>sample-tests/spring-boot-3</module>
         <module>components</module>
+        <module>listeners/boot-4</module>
+        <module>listeners/boot-3</module>
       </modules>
     </profile>
 

@@ -40,7 +40,7 @@ public final class ComponentNode {
     public final List<String> arguments;
 
     private final Path folder;
-    private final Journal journal;
+    public final Journal journal;
     private final HikariDataSource pool = new HikariDataSource();
 
     public ComponentNode(String[] args) {

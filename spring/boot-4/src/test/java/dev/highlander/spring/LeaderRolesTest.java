@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.highlander.Highlander;
-import dev.highlander.State;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
@@ -75,7 +74,10 @@ class LeaderRolesTest {
 
             assertThat(ran.next()).startsWith("revoked");
             await().atMost(Duration.ofMinutes(2))
-                    .until(() -> Highlander.find(REPORTS).orElseThrow().state() == State.STANDBY);
+                    .until(() -> locks.holds().get(0).isReleased());
+            assertThat(context.getBean(Reports.class).ledAtRevocation).isFalse();
+            assertThat(Highlander.find(REPORTS).orElseThrow().standingAside().orElse(Duration.ZERO))
+                    .isLessThanOrEqualTo(Duration.ofSeconds(5));
         });
     }
 
@@ -106,6 +108,7 @@ class LeaderRolesTest {
         private final Ran ran;
         private volatile Context leadership;
         private volatile FakeLocks.FakeHold hold;
+        private volatile boolean ledAtRevocation;
 
         Reports(Ran ran) {
             this.ran = ran;
@@ -124,6 +127,7 @@ class LeaderRolesTest {
 
         @EventListener
         void on(OnRevokedEvent event) {
+            ledAtRevocation = event.getContext().isLeader();
             ran.tell("revoked " + event.getRole() + ", key released: " + (hold != null && hold.isReleased()));
         }
     }

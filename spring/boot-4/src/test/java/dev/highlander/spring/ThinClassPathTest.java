@@ -88,6 +88,15 @@ class ThinClassPathTest {
                         "dev.highlander.lock.Locks",
                         "dev.highlander.spring.HighlanderSchedulingAutoConfiguration",
                         "dev.highlander.spring.internal.scheduled.ScheduledProcessorInstaller",
+                        "dev.highlander.spring.internal.messaging.Receivers", // keeps listeners off, with the next 8
+                        "dev.highlander.spring.internal.messaging.Receiver",
+                        "dev.highlander.spring.internal.messaging.ListenerContainer",
+                        "dev.highlander.spring.internal.messaging.ListenerLibrary",
+                        "dev.highlander.spring.internal.messaging.JmsContainer",
+                        "dev.highlander.spring.internal.messaging.RabbitContainer",
+                        "dev.highlander.spring.internal.messaging.Obstacle",
+                        "dev.highlander.spring.internal.Beans",
+                        "dev.highlander.supervisor.ManagedComponent",
                         "dev.highlander.spring.ClusterSingleton",
                         "dev.highlander.supervisor.Restart", // which that one has
                         "dev.highlander.supervisor.Exit",

@@ -37,6 +37,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  *       is a <em>tick</em>. On the class of a bean with such methods, or on its {@code @Bean} method: all of them, with one key. With
  *       Boot's single scheduler thread, one long run then holds up all these jobs, on all instances. A method with its own annotation has
  *       its own key.
+ *   <li>On a method with {@code @KafkaListener}, {@code @JmsListener} or {@code @RabbitListener}, on an {@code IntegrationFlow} or on an
+ *       inbound adapter: that listener or flow. It is not interrupted, and its key leaves when its handlers have returned. It has a
+ *       {@link #grace} of 25 s and an {@link #outageGrace} of 40 s, so <b>a takeover after a crash takes about a minute.</b>
  *   <li>On any other method: a loop, which Highlander calls by itself, and <b>calls again whenever it returns</b>. So annotate the
  *       {@code @Scheduled} method itself, and not a method that it calls.
  *   <li>On any other bean: a {@link Runnable}, a {@link dev.highlander.supervisor.Task} or a {@link dev.highlander.TermTask} is such a
@@ -46,10 +49,10 @@ import org.springframework.aot.hint.annotation.Reflective;
  *
  * <p><b>A direct call of the method is not guarded.</b> A call from a test or a controller runs at once, on the calling instance.
  *
- * <p>A method has no parameters, or a {@link dev.highlander.Term}, which stands for this instance's time as the holder of the key. A
+ * <p>A job or loop has no parameters, or a {@link dev.highlander.Term}, which stands for this instance's time as the holder of the key. A
  * {@code @Scheduled} method may take a {@link dev.highlander.job.Run} instead.
  *
- * <h2>What your method must do</h2>
+ * <h2>What a job or loop must do</h2>
  *
  * <ul>
  *   <li><b>End within 3 s of an interrupt.</b> An instance that loses its key interrupts the method, and halts the JVM if the method still
@@ -99,6 +102,7 @@ public @interface ClusterSingleton {
     /**
      * How long the singleton may take to stop after its key is lost, such as {@code 40s}, before Highlander halts the JVM. <b>After a crash,
      * the takeover takes 1.25 times this time longer:</b> see {@link dev.highlander.supervisor.ChildSpec#outageGrace(java.time.Duration)}.
+     * The default is 40 s for listener methods and flows, and on Java 21 to 23 for loops on virtual threads. For all others it is zero.
      * With {@code 0}, it has 3 s. Not for {@code @Scheduled} methods, which have {@link #outlast}. May have {@code ${placeholders}} and
      * {@code #{expressions}}.
      */

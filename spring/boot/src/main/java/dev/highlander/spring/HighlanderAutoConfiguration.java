@@ -15,6 +15,7 @@ import dev.highlander.spring.internal.locks.InitializedDatabase;
 import dev.highlander.spring.internal.locks.LockProblems;
 import dev.highlander.spring.internal.locks.LocksFactory;
 import dev.highlander.spring.internal.locks.WaitAdvice;
+import dev.highlander.spring.internal.messaging.Receivers;
 import dev.highlander.spring.internal.singleton.OtherContextCheck;
 import dev.highlander.spring.internal.singleton.RetryGuard;
 import dev.highlander.spring.internal.singleton.RunsLifecycle;
@@ -39,6 +40,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -52,6 +54,7 @@ import org.springframework.core.env.Environment;
         })
 @ConditionalOnSwitch("highlander.enabled")
 @EnableConfigurationProperties(HighlanderProperties.class)
+@Import(Receivers.class)
 public class HighlanderAutoConfiguration {
     /** Called by Spring. */
     public HighlanderAutoConfiguration() {}
@@ -227,7 +230,7 @@ public class HighlanderAutoConfiguration {
                 beans,
                 PoolWaitCheck.of(locks.guarantee(), properties.whenStuck()),
                 WaitAdvice.of(beans, locks),
-                watch::refreshed,
+                watch,
                 properties.phase(),
                 hasPhase ? Optional.empty() : Optional.of(runs),
                 patienceOfSpring,

@@ -222,7 +222,8 @@ public final class HighlanderEndpoint {
                             ready,
                             locks.node().name(),
                             Optional.ofNullable(holders.get(singleton.key())),
-                            last.of(singleton.key())),
+                            last.of(singleton.key()),
+                            watch.hasStoppedBean(singleton)),
                     singleton.jobs().stream().map(JobReport::of).toList()));
         }
         return reports;

@@ -1,9 +1,14 @@
 package dev.highlander.spring;
 
 import dev.highlander.Highlander;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Locks;
+import dev.highlander.spring.internal.messaging.PollingRoles;
+import java.time.Duration;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.integration.leader.event.OnGrantedEvent;
@@ -16,9 +21,24 @@ public class HighlanderIntegrationAutoConfiguration {
     /** Called by Spring. */
     public HighlanderIntegrationAutoConfiguration() {}
 
+    @Bean(PollingRoles.BEAN)
+    PollingRoles highlanderPollingRoles(AbstractApplicationContext context) {
+        return new PollingRoles(context);
+    }
+
+    /** The default of {@code highlander.stand-aside} is meant for a crash loop. After a yield, it would leave a lone instance idle. */
     @Bean
     LeaderRoles highlanderLeaderRoles(
-            Highlander highlander, AbstractApplicationContext context, HighlanderProperties properties) {
-        return new LeaderRoles(highlander, context, properties.standAside());
+            Highlander highlander,
+            AbstractApplicationContext context,
+            HighlanderProperties properties,
+            Locks locks,
+            PollingRoles pollers) {
+        Duration afterYield = Binder.get(context.getEnvironment())
+                        .bind("highlander.stand-aside", String.class)
+                        .isBound()
+                ? properties.standAside()
+                : locks.guarantee().lease().orElse(Lease.DEFAULT).length().dividedBy(2);
+        return new LeaderRoles(highlander, context, afterYield, pollers);
     }
 }

@@ -2,6 +2,7 @@ package dev.highlander.spring;
 
 import dev.highlander.Highlander;
 import dev.highlander.Term;
+import dev.highlander.spring.internal.messaging.PollingRoles;
 import dev.highlander.spring.internal.singleton.OneCallStart;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Service;
@@ -37,8 +38,11 @@ import org.springframework.util.ErrorHandler;
  * after all listeners of the revocation have returned, so these listeners must stop the work that they started. If a listener
  * of either event fails, all listeners still get the {@link OnRevokedEvent}.
  *
- * <p>Spring Integration does not wait for the last poll when it stops a polling endpoint. That poll can still run when another
- * instance is granted the role.
+ * <p>If the role is a bean and has polling endpoints, it is revoked only after their polls have ended. It then has the graces of a
+ * {@linkplain ChildSpec#component(String, java.util.concurrent.Callable) component}, so <b>a takeover after a crash takes about a minute.</b>
+ *
+ * <p>After {@link Context#yield()}, the instance leaves the role to others for half a lease, or for {@code highlander.stand-aside} if
+ * that is set.
  */
 public final class LeaderRoles {
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
@@ -46,25 +50,30 @@ public final class LeaderRoles {
     private final Highlander highlander;
     private final AbstractApplicationContext context;
     private final Duration standAside;
+    private final PollingRoles pollers;
 
-    LeaderRoles(Highlander highlander, AbstractApplicationContext context, Duration standAside) {
+    LeaderRoles(Highlander highlander, AbstractApplicationContext context, Duration standAside, PollingRoles pollers) {
         this.highlander = highlander;
         this.context = context;
         this.standAside = standAside;
+        this.pollers = pollers;
     }
 
     /** Returns a singleton that publishes the events of {@code role}. The role is also its key. */
     public ChildSpec role(String role) {
-        return highlander.child(role, term -> {
+        ChildSpec child = highlander.child(role, term -> {
             Leadership leadership = new Leadership(role, term);
             return new OneCallStart<>(role, leadership, leadership::grant).start();
         });
+        pollers.register(child);
+        return child;
     }
 
     /** One term of a role. It publishes the term's events, and is their context. */
     private final class Leadership implements Service<Context>, Context {
         private final String role;
         private final Term term;
+        private volatile boolean isRevoked;
 
         Leadership(String role, Term term) {
             this.role = role;
@@ -77,11 +86,14 @@ public final class LeaderRoles {
         }
 
         void grant() {
+            pollers.beforeGrant(role);
             tell(new OnGrantedEvent(LeaderRoles.this, this, role), null);
         }
 
         @Override
         public void stop(Context started, StopReason why) {
+            pollers.beforeRevocation(role);
+            isRevoked = true;
             List<Throwable> failures = new ArrayList<>();
             tell(new OnRevokedEvent(LeaderRoles.this, this, role), failure -> {
                 LOG.log(Level.ERROR, "A listener failed when the role " + role + " was revoked.", failure);
@@ -95,7 +107,7 @@ public final class LeaderRoles {
 
         @Override
         public boolean isLeader() {
-            return term.isHeld();
+            return !isRevoked && term.isHeld();
         }
 
         @Override

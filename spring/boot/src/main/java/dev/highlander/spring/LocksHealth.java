@@ -54,6 +54,12 @@ public final class LocksHealth {
         details.put("problems", watch.problems(singletons));
         details.put("reservations", NodeHealth.reservations(singletons));
         details.put("stuck", SingletonReports.keys(highlander, state -> state == State.STUCK));
+        details.put(
+                "stopped",
+                singletons.stream()
+                        .filter(watch::hasStoppedBean)
+                        .map(each -> each.key().toString())
+                        .toList());
         Stream<Standstill> obeyed = singletons.stream().flatMap(singleton -> singleton.standstill().stream());
         details.put(
                 "standstills", obeyed.map(Object::toString).distinct().sorted().toList());

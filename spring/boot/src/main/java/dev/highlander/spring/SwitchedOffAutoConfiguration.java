@@ -2,6 +2,8 @@ package dev.highlander.spring;
 
 import dev.highlander.Highlander;
 import dev.highlander.spring.internal.locks.SwitchedOffLocks;
+import dev.highlander.spring.internal.messaging.PollingRoles;
+import dev.highlander.spring.internal.messaging.Receivers;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -16,6 +18,7 @@ import org.springframework.boot.autoconfigure.condition.NoneNestedConditions;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationContextAware;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
@@ -29,6 +32,7 @@ import org.springframework.util.function.SingletonSupplier;
  */
 @AutoConfiguration
 @Conditional(SwitchedOffAutoConfiguration.Off.class)
+@Import(Receivers.class)
 final class SwitchedOffAutoConfiguration implements BeanFactoryPostProcessor, ApplicationContextAware, DisposableBean {
     private final Deque<Object> newestFirst = new ConcurrentLinkedDeque<>();
 
@@ -58,7 +62,10 @@ final class SwitchedOffAutoConfiguration implements BeanFactoryPostProcessor, Ap
                     () -> new ReactiveSingletonRequests((Highlander) off.get(), Duration.ZERO));
         }
         if (isPresent("org.springframework.integration.leader.event.OnGrantedEvent")) {
-            offer(beans, LeaderRoles.class, () -> new LeaderRoles((Highlander) off.get(), context, Duration.ZERO));
+            offer(
+                    beans,
+                    LeaderRoles.class,
+                    () -> new LeaderRoles((Highlander) off.get(), context, Duration.ZERO, new PollingRoles(beans)));
         }
     }
 

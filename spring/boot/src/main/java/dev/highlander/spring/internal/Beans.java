@@ -4,6 +4,7 @@ import dev.highlander.spring.ClusterSingleton;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -34,9 +35,23 @@ public final class Beans {
 
     /** Whether there is a bean of the type with this name, whose library may be absent. */
     public static boolean hasOne(ConfigurableListableBeanFactory beans, String type) {
+        return !namesOf(beans, type).isEmpty();
+    }
+
+    /** Returns the beans of the type with this name, whose library may be absent. */
+    public static List<String> namesOf(ConfigurableListableBeanFactory beans, String type) {
         ClassLoader loader = beans.getBeanClassLoader();
         return ClassUtils.isPresent(type, loader)
-                && beans.getBeanNamesForType(ClassUtils.resolveClassName(type, loader), true, false).length > 0;
+                ? List.of(beans.getBeanNamesForType(ClassUtils.resolveClassName(type, loader), true, false))
+                : List.of();
+    }
+
+    /** Whether {@code type} is, extends or implements the type with this name, whose library may be absent. */
+    public static boolean isA(@Nullable Class<?> type, String name) {
+        return type != null
+                && (type.getName().equals(name)
+                        || isA(type.getSuperclass(), name)
+                        || Stream.of(type.getInterfaces()).anyMatch(each -> isA(each, name)));
     }
 
     public static void call(Method method, Object bean, Object... arguments) throws Exception {

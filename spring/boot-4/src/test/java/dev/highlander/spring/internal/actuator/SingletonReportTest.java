@@ -22,6 +22,7 @@ class SingletonReportTest {
     private static final Instant AT = Instant.parse("2026-11-20T12:00:00Z");
 
     private boolean ready = true;
+    private boolean hasStoppedBean;
     private Optional<Holder> holder = Optional.empty();
     private Optional<Transition> last = Optional.empty();
 
@@ -29,6 +30,13 @@ class SingletonReportTest {
     void it_runs_here_since_then() {
         assertThat(SingletonReports.why(State.RUNNING, Optional.empty(), Optional.empty(), Optional.of(AT), facts()))
                 .isEqualTo("It runs here since 2026-11-20T12:00:00Z.");
+    }
+
+    @Test
+    void its_bean_has_stopped() {
+        hasStoppedBean = true;
+
+        assertThat(why(State.RUNNING)).contains("has stopped");
     }
 
     @Test
@@ -100,7 +108,7 @@ class SingletonReportTest {
         Optional<Problem> problem =
                 ready ? Optional.empty() : Optional.of(new Problem("UNREACHABLE", "It is down.", "Wait."));
         return new SingletonReports.Facts(
-                new Reachability.Verdict(true, "Out of reach.", problem), ready, "here", holder, last);
+                new Reachability.Verdict(true, "Out of reach.", problem), ready, "here", holder, last, hasStoppedBean);
     }
 
     private static Location at(String node) {

@@ -10,18 +10,21 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.Fakes;
+import dev.highlander.spring.LocksHealth;
 import dev.highlander.spring.Log;
 import dev.highlander.spring.internal.SetupException;
-import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.data.mongodb.core.messaging.MessageListenerContainer;
 
 /** Singletons that are lifecycle beans. Spring would start such a bean on every instance, together with a lifecycle that uses it. */
 class LifecycleBeansTest {
@@ -62,25 +65,43 @@ class LifecycleBeansTest {
         });
     }
 
-    /** A lifecycle bean that had stopped by itself, such as a listener container after an error, kept its key without a word. */
     @Test
-    void a_lifecycle_that_has_stopped_by_itself_is_told_in_the_log_and_can_be_closed() throws Exception {
+    @Tag("thorough")
+    void a_lifecycle_that_has_stopped_by_itself_is_reported_and_keeps_its_key() {
         locks.automatic();
         Container container = new Container();
-        LifecycleService service = new LifecycleService(container, Duration.ofMillis(10));
-        try (Log log = Log.of("dev.highlander.spring");
-                Singleton singleton = Highlander.with(locks)
-                        .withoutShutdownHook()
-                        .start(ChildSpec.of("orders", new OneCallStart<>("orders", service, container::start)))) {
-            assertThat(singleton.awaitRunning(Duration.ofMinutes(2))).isTrue();
-            await().atMost(Duration.ofMinutes(2)).until(() -> container.seen);
+        try (Log log = Log.of("dev.highlander.spring")) {
+            Fakes.on(locks).withBean(Container.class, () -> container).run(context -> {
+                await().atMost(Duration.ofMinutes(2)).until(() -> container.seen);
 
-            container.running = false;
+                container.running = false;
 
-            assertThat(log.awaits("has stopped by itself")).contains("keeps its key");
-            assertThat(singleton.state()).isEqualTo(State.RUNNING);
+                assertThat(log.awaits("has stopped by itself")).contains("keeps its key");
+                LocksHealth.Report health = context.getBean(LocksHealth.class).report();
+                assertThat(health.up()).isTrue();
+                assertThat(health.details())
+                        .containsEntry("stopped", List.of("orders"))
+                        .doesNotContainKey("problems");
+                assertThat(locks.holds().get(0).isReleased()).isFalse();
+            });
         }
         assertThat(locks.holds().get(0).isReleased()).isTrue();
+    }
+
+    @Test
+    void a_lifecycle_that_runs_without_its_key_is_a_problem_but_is_left_alone() {
+        Fakes.on(locks).withBean(Poller.class).run(context -> {
+            LocksHealth health = context.getBean(LocksHealth.class);
+
+            context.start();
+
+            await().atMost(Duration.ofMinutes(2))
+                    .until(() -> health.report().details().containsKey("problems"));
+            assertThat(context.getBean(Poller.class).isRunning()).isTrue();
+            context.getBean(Poller.class).stop();
+            await().atMost(Duration.ofMinutes(2))
+                    .until(() -> !health.report().details().containsKey("problems"));
+        });
     }
 
     @Test
@@ -135,6 +156,20 @@ class LifecycleBeansTest {
             }
         }
     }
+
+    @Test
+    void a_container_for_change_streams_gets_a_warning() {
+        try (Log log = Log.of("dev.highlander.spring")) {
+            Fakes.on(locks)
+                    .withBean(Changes.class)
+                    .run(context -> assertThat(context).hasNotFailed());
+
+            assertThat(log.all()).anyMatch(line -> line.contains("watch()"));
+        }
+    }
+
+    @ClusterSingleton("changes")
+    static class Changes extends Engine implements MessageListenerContainer {}
 
     static class Engine implements Lifecycle {
         private volatile boolean running;
@@ -195,9 +230,15 @@ class LifecycleBeansTest {
         }
     }
 
+    @ClusterSingleton("orders")
     private static final class Container implements SmartLifecycle {
         volatile boolean running;
         volatile boolean seen;
+
+        @Override
+        public boolean isAutoStartup() {
+            return false;
+        }
 
         @Override
         public void start() {
@@ -221,7 +262,7 @@ class LifecycleBeansTest {
         @Override
         public boolean isRunning() {
             boolean runs = running;
-            if (runs) {
+            if (runs && Thread.currentThread().getName().startsWith("highlander-watch")) {
                 seen = true;
             }
             return runs;

@@ -8,6 +8,7 @@ import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.Fakes;
 import dev.highlander.spring.internal.SetupException;
 import dev.highlander.supervisor.ChildSpec;
+import io.debezium.engine.DebeziumEngine;
 import java.util.List;
 import kotlin.coroutines.Continuation;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,17 @@ class RefusedSingletonsTest {
     @Test
     void with_a_lifecycle_that_would_start_on_every_instance() {
         assertRefused(Fakes.granted().withBean("eager", Eager.class), "The bean \"eager\"", "isAutoStartup()");
+    }
+
+    @Test
+    void with_an_engine_that_runs_only_once() {
+        assertRefused(Fakes.granted().withBean(Engine.class), "Debezium", "ChildSpec.component");
+    }
+
+    @ClusterSingleton("changes")
+    static class Engine implements DebeziumEngine {
+        @Override
+        public void run() {}
     }
 
     @Test

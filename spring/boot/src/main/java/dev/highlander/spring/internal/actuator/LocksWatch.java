@@ -4,11 +4,18 @@ import dev.highlander.Singleton;
 import dev.highlander.internal.health.NodeHealth;
 import dev.highlander.lock.Locks;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The bean that follows the health of this instance. */
 public final class LocksWatch extends NodeHealth {
+    private final Set<Singleton> stopped = ConcurrentHashMap.newKeySet();
+    private final Map<Singleton, String> ofBeans = new ConcurrentHashMap<>();
     private volatile List<String> ofRefresh = List.of();
 
     public LocksWatch(Locks locks, Duration patience) {
@@ -20,9 +27,24 @@ public final class LocksWatch extends NodeHealth {
         ofRefresh = problems;
     }
 
+    /** Sets whether the bean of {@code singleton} has stopped although it has the key, and the bean's problem. */
+    public void beanChecked(Singleton singleton, boolean hasStopped, @Nullable String problem) {
+        if (hasStopped) {
+            stopped.add(singleton);
+        } else {
+            stopped.remove(singleton);
+        }
+        ofBeans.compute(singleton, (same, earlier) -> problem);
+    }
+
+    public boolean hasStoppedBean(Singleton singleton) {
+        return stopped.stream().anyMatch(each -> each.key().equals(singleton.key()));
+    }
+
     @Override
     public List<String> problems(List<Singleton> singletons) {
-        return Stream.concat(super.problems(singletons).stream(), ofRefresh.stream())
+        return Stream.of(super.problems(singletons), ofRefresh, ofBeans.values())
+                .flatMap(Collection::stream)
                 .toList();
     }
 }

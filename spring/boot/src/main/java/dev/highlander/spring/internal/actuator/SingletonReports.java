@@ -31,13 +31,15 @@ public final class SingletonReports {
      * @param node the name of this instance
      * @param holder the holder of the key, if it was looked up and there is one
      * @param last the singleton's latest transition
+     * @param hasStoppedBean whether its bean or listener has stopped although this instance holds the key
      */
     public record Facts(
             Reachability.Verdict locks,
             boolean ready,
             String node,
             Optional<Holder> holder,
-            Optional<Transition> last) {}
+            Optional<Transition> last,
+            boolean hasStoppedBean) {}
 
     public static SingletonReport of(Singleton singleton, Facts facts, List<JobReport> jobs) {
         State state = singleton.state();
@@ -102,7 +104,10 @@ public final class SingletonReports {
             Facts facts) {
         String because = facts.last.map(last -> ": " + last.reason().name()).orElse("");
         return switch (state) {
-            case RUNNING -> "It runs here" + since.map(at -> " since " + at).orElse("") + ".";
+            case RUNNING ->
+                facts.hasStoppedBean
+                        ? "It has stopped by itself or was stopped by the application, and this instance keeps its key."
+                        : "It runs here" + since.map(at -> " since " + at).orElse("") + ".";
             case STARTING -> "It is being started here.";
             case SETTLING ->
                 "The key was granted to this instance, and it starts"

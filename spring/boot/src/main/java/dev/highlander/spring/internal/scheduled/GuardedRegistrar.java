@@ -1,5 +1,6 @@
 package dev.highlander.spring.internal.scheduled;
 
+import dev.highlander.spring.internal.Fields;
 import dev.highlander.spring.internal.SetupException;
 import java.lang.StackWalker.Option;
 import java.util.Collections;

@@ -1,5 +1,6 @@
 package dev.highlander.spring.internal.scheduled;
 
+import dev.highlander.spring.internal.Fields;
 import java.lang.System.Logger.Level;
 import java.time.Clock;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package dev.highlander.spring.internal.scheduled;
 
+import dev.highlander.spring.internal.Fields;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;

@@ -11,6 +11,11 @@ import dev.highlander.lock.Key;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.HighlanderCustomizer;
 import dev.highlander.spring.internal.Beans;
+import dev.highlander.spring.internal.messaging.ListenerContainer;
+import dev.highlander.spring.internal.messaging.ListenerLibrary;
+import dev.highlander.spring.internal.messaging.PollingRoles;
+import dev.highlander.spring.internal.messaging.Receiver;
+import dev.highlander.spring.internal.messaging.Receivers;
 import dev.highlander.spring.internal.scheduled.JobSettings;
 import dev.highlander.spring.internal.scheduled.ScheduledJobs;
 import dev.highlander.spring.internal.scheduled.ScheduledMethod;
@@ -29,6 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.support.AopUtils;
@@ -45,8 +51,8 @@ import org.springframework.util.ReflectionUtils;
 final class ChildFactory {
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
 
-    /** How often to check whether a lifecycle bean still runs. */
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+    /** Supplies the graces for other children that wait as a component does. */
+    private static final ChildSpec COMPONENT = ChildSpec.component("any", () -> {}, () -> {});
 
     private final ConfigurableListableBeanFactory beans;
     private final Highlander highlander;
@@ -71,7 +77,7 @@ final class ChildFactory {
         try {
             if (annotation == null) {
                 ChildSpec spec = (ChildSpec) bean;
-                return new SingletonBean(Key.of(spec.id()), spec, origin, name, highlander, null);
+                return new SingletonBean(Key.of(spec.id()), withGracesOfRole(spec), origin, name, highlander, null);
             }
             Key key = values.key(annotation.value(), origin);
             if (annotation.catchUp()) {
@@ -85,7 +91,16 @@ final class ChildFactory {
                 if (saysMoreThanTheKey(annotation)) {
                     throw SingletonProblems.overruled(origin);
                 }
-                return singleton(annotation, key, spec, origin, name);
+                return singleton(annotation, key, withGracesOfRole(spec), origin, name);
+            }
+            Receiver receiver = beans.getBean(Receivers.class).ofBean(name).orElse(null);
+            // Refused even if the bean is also a task, because its start() most likely begins the same work.
+            if (bean instanceof SmartLifecycle lifecycle && lifecycle.isAutoStartup()) {
+                throw SingletonProblems.startsByItself(origin);
+            }
+            if (receiver != null) {
+                return ofReceiver(
+                        name, origin, annotation, componentOf(key, receiver, origin, annotation), () -> receiver);
             }
             Method run = SingletonAnnotations.runOf(AopUtils.getTargetClass(bean));
             if (run != null) {
@@ -93,9 +108,90 @@ final class ChildFactory {
             }
             ChildSpec child = with(annotation, childOf(name, bean, key.toString(), origin))
                     .restart(annotation.restart());
-            return singleton(annotation, key, run == null ? child : onThreadOfLoop(child), origin, name);
+            return run == null && bean instanceof Lifecycle lifecycle
+                    ? singleton(annotation, key, child, origin, name).watchedBy(new LifecycleWatch(origin, lifecycle))
+                    : singleton(annotation, key, run == null ? child : onThreadOfLoop(child), origin, name);
         } catch (IllegalArgumentException e) {
             throw SingletonProblems.badSingleton(origin, e);
+        }
+    }
+
+    /** A container bean keeps the fast takeover of other lifecycle beans, unless its annotation asks for more. */
+    private static ChildSpec componentOf(Key key, Receiver receiver, String origin, ClusterSingleton annotation) {
+        ChildSpec component = ChildSpec.component(key.toString(), () -> receiver);
+        if (!(receiver instanceof ListenerContainer)) {
+            return component;
+        }
+        if (annotation.outageGrace().isBlank()) {
+            LOG.log(
+                    Level.WARNING,
+                    "{0} is a listener container, so a message that takes over 3 s can halt the JVM in an outage of the lock service."
+                            + " Set outageGrace = \"40s\", with which a takeover after a crash takes about a minute, or \"0\" to accept that risk.",
+                    origin);
+        }
+        return component.outageGrace(Duration.ZERO);
+    }
+
+    /** Returns the singleton of a listener method. Empty if this instance runs no listeners, so that it leaves the key to others. */
+    Optional<SingletonBean> ofListener(String name, String origin, Method method, ClusterSingleton annotation) {
+        if (List.of(method.getParameterTypes()).contains(Term.class)) {
+            throw SingletonProblems.termInListener(origin);
+        }
+        ListenerLibrary library = ListenerLibrary.of(method).orElseThrow();
+        if (!library.isEnabledIn(beans)) {
+            LOG.log(
+                    Level.WARNING,
+                    "{0} does not run on this instance, because the application does not process {1}. Add the starter of that"
+                            + " library, unless this instance is not to listen.",
+                    origin,
+                    library.annotation());
+            return Optional.empty();
+        }
+        beans.getBean(name); // a lazy bean gets its container only now
+        Supplier<Receiver> container = beans.getBean(Receivers.class).ofMethod(method);
+        try {
+            refuseCatchUp(annotation);
+            refuseSettingsOfJobs(annotation);
+            ChildSpec component =
+                    ChildSpec.component(values.key(annotation.value(), origin).toString(), container::get);
+            return Optional.of(ofReceiver(name, origin, annotation, component, container));
+        } catch (IllegalArgumentException e) {
+            throw SingletonProblems.badSingleton(origin, e);
+        }
+    }
+
+    private SingletonBean ofReceiver(
+            String name, String origin, ClusterSingleton annotation, ChildSpec component, Supplier<Receiver> receiver) {
+        ChildSpec child = with(annotation, component).restart(annotation.restart());
+        return singleton(annotation, values.key(annotation.value(), origin), child, origin, name)
+                .watchedBy(new LifecycleWatch(origin, receiver));
+    }
+
+    private ChildSpec withGracesOfRole(ChildSpec spec) {
+        if (!beans.containsBean(PollingRoles.BEAN)
+                || !beans.getBean(PollingRoles.class).adopt(spec)) {
+            return spec;
+        }
+        return withOutageGrace(spec.shutdown().equals(Shutdown.DEFAULT) ? spec.shutdown(COMPONENT.shutdown()) : spec);
+    }
+
+    private static ChildSpec withOutageGrace(ChildSpec child) {
+        return child.outageGrace(child.outageGrace().or(COMPONENT::outageGrace).orElseThrow());
+    }
+
+    private static void warnOfChangeStream(Object bean, String origin) {
+        if (Beans.isA(bean.getClass(), "org.springframework.data.mongodb.core.messaging.MessageListenerContainer")) {
+            LOG.log(
+                    Level.WARNING,
+                    "{0} is a MessageListenerContainer of Spring Data, which says that it runs after its stream has died, and whose stop"
+                            + " does not wait for its listener. Use a @ClusterSingleton method that calls collection.watch().forEach(...) instead.",
+                    origin);
+        }
+    }
+
+    private static void refuseCatchUp(ClusterSingleton annotation) {
+        if (annotation.catchUp()) {
+            throw new IllegalArgumentException("catchUp is for @Scheduled methods, and it has no @Scheduled.");
         }
     }
 
@@ -128,10 +224,6 @@ final class ChildFactory {
     }
 
     private ChildSpec childOf(String name, Object bean, String id, String origin) {
-        // Refused even if the bean is also a task, because its start() most likely begins the same work.
-        if (bean instanceof SmartLifecycle lifecycle && lifecycle.isAutoStartup()) {
-            throw SingletonProblems.startsByItself(origin);
-        }
         if (bean instanceof TermTask task) {
             return highlander.task(id, task);
         }
@@ -140,8 +232,8 @@ final class ChildFactory {
         }
         if (bean instanceof Lifecycle lifecycle) {
             refuseStartBySpring(name, lifecycle, origin);
-            return ChildSpec.of(
-                    id, new OneCallStart<>(id, new LifecycleService(lifecycle, LOOK_EVERY), lifecycle::start));
+            warnOfChangeStream(bean, origin);
+            return ChildSpec.of(id, new OneCallStart<>(id, new LifecycleService(lifecycle), lifecycle::start));
         }
         if (bean instanceof Runnable runnable) {
             return ChildSpec.task(id, runnable::run);
@@ -163,16 +255,12 @@ final class ChildFactory {
         if (!hasParametersToGive(method)) {
             throw SingletonProblems.badParameters(origin);
         }
-        if (annotation.catchUp()) {
-            throw SingletonProblems.badSingleton(
-                    origin,
-                    new IllegalArgumentException("catchUp is for @Scheduled methods, and it has no @Scheduled."));
-        }
         Object bean = beans.getBean(name);
         warnOfTransactions(origin, bean, method);
         Method invocable = invocable(method, bean, origin);
         try {
             Key key = values.key(annotation.value(), origin);
+            refuseCatchUp(annotation);
             refuseSettingsOfJobs(annotation);
             ChildSpec child = isHandedTerm(method)
                     ? highlander.task(key.toString(), term -> Beans.call(invocable, bean, term))
@@ -215,7 +303,8 @@ final class ChildFactory {
         }
         ThreadFactory virtual = new VirtualThreadTaskExecutor(loop.id() + "-").getVirtualThreadFactory();
         ClassLoader loader = Thread.currentThread().getContextClassLoader();
-        return loop.threads(work -> {
+        CarrierThreads.addFor(loop.id(), virtual);
+        return (CarrierThreads.canBePinned() ? withOutageGrace(loop) : loop).threads(work -> {
             Thread thread = virtual.newThread(work);
             thread.setContextClassLoader(loader);
             return thread;

@@ -4,43 +4,30 @@ import dev.highlander.Term;
 import dev.highlander.supervisor.Service;
 import dev.highlander.supervisor.StopReason;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
 
-/** Watches and stops a lifecycle bean. {@link OneCallStart} starts the bean. */
+/** Stops a lifecycle bean. {@link OneCallStart} starts the bean. */
 final class LifecycleService implements Service<Lifecycle> {
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
     private static final long POLL_INTERVAL_NANOS = 100_000_000L;
 
     private final Lifecycle bean;
-    private final Duration lookEvery;
-    private volatile @Nullable LifecycleWatch watch;
 
-    /** {@code lookEvery} is how often to check whether the bean still runs. */
-    LifecycleService(Lifecycle bean, Duration lookEvery) {
+    LifecycleService(Lifecycle bean) {
         this.bean = bean;
-        this.lookEvery = lookEvery;
     }
 
     @Override
     public Lifecycle start() {
-        LifecycleWatch next = new LifecycleWatch(bean, lookEvery);
-        watch = next;
-        next.begin();
         return bean;
     }
 
     /** Returns when the bean has stopped. The kill interrupts only the bean's own code, because a wait that ended here would miss a late end. */
     @Override
     public void stop(Lifecycle started, StopReason why) {
-        LifecycleWatch present = watch;
-        if (present != null) {
-            present.end();
-        }
         CompletableFuture<Void> callback = null;
         try {
             // Spring calls stop(Runnable) only on a running bean, so a stopped bean need not call back.

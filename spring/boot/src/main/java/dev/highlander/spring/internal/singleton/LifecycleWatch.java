@@ -1,65 +1,112 @@
 package dev.highlander.spring.internal.singleton;
 
+import dev.highlander.Singleton;
+import dev.highlander.State;
+import dev.highlander.spring.internal.actuator.LocksWatch;
+import dev.highlander.spring.internal.messaging.Receiver;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.springframework.context.Lifecycle;
 
 /**
- * Warns of a lifecycle bean that has stopped by itself, as a listener container does after some errors. The bean is not
- * restarted, because it may have done its only job.
+ * Reports a bean or listener that has stopped although it has the key, or that runs without it. A stopped one is not restarted, because
+ * it may have finished. Only a known container is stopped, because some beans always say that they run.
  */
 final class LifecycleWatch {
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
+    private static final long CHECK_MILLIS = 1000;
+
     /** A bean that restarts itself runs again within this many checks. */
-    private static final int MOST_LOOKS_IN_VAIN = 10;
+    private static final int CHECKS_UNTIL_STOPPED = 10;
 
-    private final Lifecycle bean;
-    private final Duration every;
-    private volatile boolean over;
+    private final String origin;
+    private final BooleanSupplier isRunning;
+    private final @Nullable Supplier<Receiver> receiver;
 
-    // Only one check runs at a time, so these fields need no lock.
-    private boolean hasRun;
-    private int inVain;
-
-    LifecycleWatch(Lifecycle bean, Duration every) {
-        this.bean = bean;
-        this.every = every;
+    LifecycleWatch(String origin, Lifecycle bean) {
+        this.origin = origin;
+        this.isRunning = bean::isRunning;
+        this.receiver = null;
     }
 
-    /** Begins to watch, and returns at once. A bean whose {@code isRunning()} is never true causes no warning. */
-    void begin() {
-        CompletableFuture.delayedExecutor(every.toNanos(), TimeUnit.NANOSECONDS).execute(this::look);
+    LifecycleWatch(String origin, Supplier<Receiver> receiver) {
+        this.origin = origin;
+        this.isRunning = () -> receiver.get().isRunning();
+        this.receiver = receiver;
     }
 
-    void end() {
-        over = true;
+    /** Checks until {@code singleton} is closed, on a thread of its own, because the bean's methods may block. */
+    void follow(Singleton singleton, LocksWatch health) {
+        Thread thread = new Thread(new Checks(singleton, health), "highlander-watch " + singleton.key());
+        thread.setDaemon(true);
+        thread.start();
     }
 
-    private void look() {
-        if (over) {
-            return;
+    private final class Checks implements Runnable {
+        private final Singleton singleton;
+        private final LocksWatch health;
+        private boolean hasRun = receiver != null; // another bean's isRunning() may never be true
+        private int checksStopped;
+        private int checksWithoutKey;
+
+        Checks(Singleton singleton, LocksWatch health) {
+            this.singleton = singleton;
+            this.health = health;
         }
-        if (saysThatItRuns()) {
-            hasRun = true;
-            inVain = 0;
-        } else if (hasRun && ++inVain == MOST_LOOKS_IN_VAIN) {
-            LOG.log(
-                    Level.WARNING,
-                    "The singleton " + bean.getClass().getName()
-                            + " has stopped by itself: its isRunning() is false. This"
-                            + " instance keeps its key, so no other instance runs it. Start it again, or let it step down.");
-            return;
-        }
-        begin();
-    }
 
-    private boolean saysThatItRuns() {
-        try {
-            return bean.isRunning();
-        } catch (RuntimeException e) {
-            return true; // unknown, so no warning
+        @Override
+        public void run() {
+            CountDownLatch closed = new CountDownLatch(1);
+            singleton.closed().thenRun(closed::countDown);
+            try {
+                while (!closed.await(CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
+                    try {
+                        check();
+                    } catch (RuntimeException e) {
+                        LOG.log(Level.DEBUG, origin + " could not be checked.", e);
+                    }
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt(); // the interrupter wants all threads to end
+            } finally {
+                health.beanChecked(singleton, false, null);
+            }
+        }
+
+        private void check() {
+            State state = singleton.state();
+            boolean runs = isRunning.getAsBoolean();
+            if (state != singleton.state()) {
+                return;
+            }
+            hasRun |= runs;
+            checksStopped = state == State.RUNNING && hasRun && !runs ? checksStopped + 1 : 0;
+            checksWithoutKey = runs && (state == State.STANDBY || state == State.SETTLING) ? checksWithoutKey + 1 : 0;
+            health.beanChecked(
+                    singleton, checksStopped >= CHECKS_UNTIL_STOPPED, checksWithoutKey > 0 ? withoutKey() : null);
+            if (checksStopped == CHECKS_UNTIL_STOPPED) {
+                LOG.log(
+                        Level.WARNING,
+                        "{0} has stopped by itself, or the application has stopped it. This instance keeps its key, so no other"
+                                + " instance runs it. Start it again, or let it step down.",
+                        origin);
+            }
+            if (checksWithoutKey == 1) {
+                LOG.log(Level.WARNING, withoutKey());
+            }
+            if (checksWithoutKey > 0 && receiver != null) {
+                receiver.get().stopIfStartedByOthers();
+            }
+        }
+
+        private String withoutKey() {
+            return origin + " says that it runs, although this instance does not hold the key " + singleton.key()
+                    + (receiver == null ? ", so two copies may run." : ", so Highlander stops it.")
+                    + " Let only Highlander start it, and don't call start() on the application context.";
         }
     }
 }

@@ -5,6 +5,7 @@ import dev.highlander.TermTask;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.internal.Beans;
 import dev.highlander.spring.internal.SetupException;
+import dev.highlander.spring.internal.messaging.ListenerLibrary;
 import dev.highlander.spring.internal.scheduled.ScheduledMethod;
 import dev.highlander.spring.internal.singleton.LoopCalls.Loop;
 import dev.highlander.supervisor.ChildSpec;
@@ -144,15 +145,16 @@ record SingletonAnnotations(
     /** Whether a singleton's work begins with {@code method}, which an interface may declare. */
     boolean isEntry(Method method) {
         Method own = AopUtils.getMostSpecificMethod(method, type);
-        return onMethods.containsKey(own)
+        return (onMethods.containsKey(own) && ListenerLibrary.of(own).isEmpty())
                 || scheduled.contains(own)
                 || (onBean != null && scheduled.isEmpty() && UnguardedCalls.ENTRIES.contains(own.getName()));
     }
 
-    /** Returns the annotated methods without a schedule, and the {@code run} method if the whole bean is a task. */
+    /** Returns the annotated methods that are neither scheduled nor listeners, and the {@code run} method if the whole bean is a task. */
     Stream<Loop> loops() {
         Stream<Loop> methods = onMethods.entrySet().stream()
                 .filter(each -> ScheduledMethod.annotations(each.getKey()).isEmpty())
+                .filter(each -> ListenerLibrary.of(each.getKey()).isEmpty())
                 .map(each -> new Loop(this, each.getKey(), each.getValue().restart()));
         Method run = onBean != null && scheduled.isEmpty() ? runOf(type) : null;
         return onBean == null || run == null

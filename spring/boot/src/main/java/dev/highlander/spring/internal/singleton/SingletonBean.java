@@ -3,6 +3,7 @@ package dev.highlander.spring.internal.singleton;
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.lock.Key;
+import dev.highlander.spring.internal.actuator.LocksWatch;
 import dev.highlander.spring.internal.scheduled.ScheduledJobs;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Shutdown;
@@ -21,6 +22,7 @@ import org.springframework.beans.BeansException;
  * @param bean the name of the bean that runs. It must exist until the child has ended
  * @param highlander the application's Highlander, with the settings of the annotation
  * @param scheduled the rest of its definition, if it has {@code @Scheduled} methods. Then {@code child} is only a draft
+ * @param watch compares what its lifecycle bean or listener does with the state of the key
  */
 record SingletonBean(
         Key key,
@@ -28,7 +30,22 @@ record SingletonBean(
         String origin,
         String bean,
         Highlander highlander,
-        @Nullable Scheduled scheduled) {
+        @Nullable Scheduled scheduled,
+        @Nullable LifecycleWatch watch) {
+    SingletonBean(
+            Key key,
+            ChildSpec child,
+            String origin,
+            String bean,
+            Highlander highlander,
+            @Nullable Scheduled scheduled) {
+        this(key, child, origin, bean, highlander, scheduled, null);
+    }
+
+    SingletonBean watchedBy(LifecycleWatch next) {
+        return new SingletonBean(key, child, origin, bean, highlander, scheduled, next);
+    }
+
     /**
      * The {@code @Scheduled} methods of a singleton.
      *
@@ -63,7 +80,11 @@ record SingletonBean(
                 : scheduled.jobs().termination();
     }
 
-    Singleton start() {
-        return highlander.start(key, child);
+    Singleton start(LocksWatch health) {
+        Singleton singleton = highlander.start(key, child);
+        if (watch != null) {
+            watch.follow(singleton, health);
+        }
+        return singleton;
     }
 }

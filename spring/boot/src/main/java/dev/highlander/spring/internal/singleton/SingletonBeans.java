@@ -4,6 +4,7 @@ import dev.highlander.Highlander;
 import dev.highlander.lock.Key;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.internal.SetupException;
+import dev.highlander.spring.internal.messaging.ListenerLibrary;
 import dev.highlander.spring.internal.scheduled.ScheduledMethod;
 import dev.highlander.supervisor.ChildSpec;
 import java.lang.System.Logger.Level;
@@ -94,7 +95,9 @@ final class SingletonBeans {
         annotations.onMethods().forEach((method, annotation) -> {
             String origin = annotations.origin(method);
             requireOne(name, origin);
-            if (ScheduledMethod.annotations(method).isEmpty()) {
+            if (ListenerLibrary.of(method).isPresent()) {
+                children.ofListener(name, origin, method, annotation).ifPresent(found::add);
+            } else if (ScheduledMethod.annotations(method).isEmpty()) {
                 warnOfRefresh(name, origin);
                 found.add(children.ofMethod(name, origin, method, annotation));
             } else {

@@ -61,6 +61,25 @@ final class SingletonProblems {
                 "Let it implement SmartLifecycle and return false from isAutoStartup(). Highlander then starts it on one instance.");
     }
 
+    static SetupException sharesListener(String origin) {
+        return problem(
+                origin + " is a @ClusterSingleton, but it shares the listener of its class with other handlers.",
+                "Move the listener annotation from the class to one method, and put @ClusterSingleton on that.");
+    }
+
+    static SetupException termInListener(String origin) {
+        return problem(
+                origin + " is a listener, so its library supplies the parameters, and it can't take a Term.",
+                "Remove that parameter, and call Highlander.find(key).flatMap(Singleton::term).");
+    }
+
+    static SetupException runsOnlyOnce(String origin) {
+        return problem(
+                origin
+                        + " is a @ClusterSingleton, but a Debezium engine goes on after an interrupt, and can't be started again.",
+                "Build an engine for each term in a ChildSpec.component, as \"Debezium\" in docs/reference/listeners.md shows.");
+    }
+
     static SetupException badParameters(String origin) {
         return problem(
                 origin + " is a @ClusterSingleton with parameters that Highlander can't supply.",

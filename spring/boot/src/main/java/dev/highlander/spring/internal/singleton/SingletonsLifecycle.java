@@ -7,6 +7,7 @@ import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.StuckChildException;
 import dev.highlander.spring.ClusterSingleton;
+import dev.highlander.spring.internal.actuator.LocksWatch;
 import dev.highlander.spring.internal.connections.PoolWaitCheck;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -21,7 +22,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BinaryOperator;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +62,7 @@ public final class SingletonsLifecycle
     private final ConfigurableListableBeanFactory beans;
     private final Optional<PoolWaitCheck> waits;
     private final Optional<String> advice;
-    private final Consumer<List<String>> refreshProblems;
+    private final LocksWatch health;
     private final int phase;
     private final StopOrder order;
     private final Optional<RunsLifecycle> runs;
@@ -104,7 +104,7 @@ public final class SingletonsLifecycle
             ConfigurableListableBeanFactory beans,
             Optional<PoolWaitCheck> waits,
             Optional<String> advice,
-            Consumer<List<String>> refreshProblems,
+            LocksWatch health,
             int phase,
             Optional<RunsLifecycle> runs,
             Duration patienceOfSpring,
@@ -114,7 +114,7 @@ public final class SingletonsLifecycle
         this.beans = beans;
         this.waits = waits;
         this.advice = advice;
-        this.refreshProblems = refreshProblems;
+        this.health = health;
         this.phase = phase;
         this.order = new StopOrder(beans, phase);
         this.runs = runs;
@@ -159,7 +159,7 @@ public final class SingletonsLifecycle
     @Override
     public void onApplicationEvent(ApplicationEvent event) {
         if (!(event instanceof ContextClosedEvent closed)) {
-            refreshProblems.accept(refreshed.stream()
+            health.refreshed(refreshed.stream()
                     .flatMap(each -> each.follow(this).stream())
                     .toList());
         } else if (closed.getApplicationContext().equals(context)) {
@@ -249,7 +249,9 @@ public final class SingletonsLifecycle
             keepsAlive = true;
             keepAlive(stopped);
         }
-        missing().stream().filter(each -> each.scheduled() == null).forEach(singleton -> open.add(singleton.start()));
+        missing().stream()
+                .filter(each -> each.scheduled() == null)
+                .forEach(singleton -> open.add(singleton.start(health)));
         CountDownLatch thisStart = stopped;
         missing().stream().findFirst().ifPresent(any -> any.whenConfigured(() -> startScheduled(thisStart)));
     }
@@ -268,7 +270,7 @@ public final class SingletonsLifecycle
         patience = scheduled.stream()
                 .map(each -> Duration.ofNanos(each.child().shutdown().nanos()))
                 .reduce(patience, BinaryOperator.maxBy(Duration::compareTo));
-        scheduled.forEach(singleton -> open.add(singleton.start()));
+        scheduled.forEach(singleton -> open.add(singleton.start(health)));
     }
 
     /** Keeps the JVM of a standby alive. A singleton's other threads are daemons, and the application may have no web server. */

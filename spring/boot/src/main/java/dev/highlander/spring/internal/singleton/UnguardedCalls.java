@@ -1,6 +1,9 @@
 package dev.highlander.spring.internal.singleton;
 
+import dev.highlander.spring.ClusterSingleton;
+import dev.highlander.spring.internal.Beans;
 import dev.highlander.spring.internal.SetupException;
+import dev.highlander.spring.internal.messaging.ListenerLibrary;
 import dev.highlander.spring.internal.scheduled.ScheduledMethod;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
@@ -25,6 +28,7 @@ import org.springframework.context.Lifecycle;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.ReactiveAdapterRegistry;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
@@ -90,6 +94,8 @@ final class UnguardedCalls {
     /** Kotlin's compiler adds a parameter of this type to each suspend function. */
     private static final String CONTINUATION = "kotlin.coroutines.Continuation";
 
+    private static final Set<String> HANDLERS = Set.of("KafkaHandler", "RabbitHandler");
+
     private static final Set<String> ASYNC = Set.of("Async", "Asynchronous");
 
     /** The methods that run a bean as a whole. Spring may call {@code stop} at any time, because that makes no second copy. */
@@ -116,6 +122,9 @@ final class UnguardedCalls {
                 .anyMatch(each -> each.getName().equals(CONTINUATION))) {
             throw SingletonProblems.suspends(origin);
         }
+        if (annotations(method).stream().anyMatch(each -> HANDLERS.contains(simpleName(each)))) {
+            throw SingletonProblems.sharesListener(origin);
+        }
         refuseLostSchedule(origin, method);
         refuseAsync(origin, method, type);
         if (returnsBeforeItsEnd(method.getReturnType())) {
@@ -132,6 +141,9 @@ final class UnguardedCalls {
      * @throws SetupException if the bean can run without Highlander
      */
     static void refuse(String origin, Class<?> type, @Nullable BeanDefinition definition) {
+        if (Beans.isA(type, "io.debezium.engine.DebeziumEngine")) {
+            throw SingletonProblems.runsOnlyOnce(origin);
+        }
         MethodFilter entries = method -> ENTRIES.contains(method.getName());
         for (Method entry : MethodIntrospector.selectMethods(type, entries)) {
             refuseLostSchedule(origin, entry);
@@ -204,6 +216,7 @@ final class UnguardedCalls {
 
     private static Optional<Call> byAnnotation(Method method) {
         return annotations(method).stream()
+                .filter(each -> !isGuardedListener(each, method) && !isOperationOfSpring(each))
                 .filter(each -> {
                     String name = simpleName(each);
                     return ANNOTATIONS.contains(name) || name.endsWith("Listener");
@@ -211,6 +224,24 @@ final class UnguardedCalls {
                 .findFirst()
                 .map(each -> "@" + simpleName(each.getRoot()))
                 .map(name -> new Call("it has " + name, "Remove " + name + "."));
+    }
+
+    /** Whether this is the annotation of a listener that Highlander starts, one that is composed of it, or one of its own annotations. */
+    private static boolean isGuardedListener(MergedAnnotation<?> annotation, Method method) {
+        return AnnotatedElementUtils.hasAnnotation(method, ClusterSingleton.class)
+                && ScheduledMethod.annotations(method).isEmpty()
+                && ListenerLibrary.of(method)
+                        .filter(library -> annotations(annotation.getType()).isPresent(library.annotation())
+                                || annotation.getMetaTypes().stream()
+                                        .anyMatch(type -> type.getName().equals(library.annotation())))
+                        .isPresent();
+    }
+
+    /** Spring Integration offers the start of each endpoint over JMX, which the application can't change. */
+    private static boolean isOperationOfSpring(MergedAnnotation<?> annotation) {
+        return simpleName(annotation).equals("ManagedOperation")
+                && annotation.getSource() instanceof Method declared
+                && !SingletonAnnotations.isOfApplication(declared.getDeclaringClass());
     }
 
     private static Optional<Call> byDefinition(Method method, @Nullable BeanDefinition definition) {

@@ -1,0 +1,202 @@
+package dev.highlander.listeners;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+
+import dev.highlander.Highlander;
+import dev.highlander.Singleton;
+import dev.highlander.SingletonListener;
+import dev.highlander.State;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
+import dev.highlander.spring.LocksHealth;
+import dev.highlander.spring.internal.SetupException;
+import dev.highlander.testkit.FakeLocks;
+import dev.highlander.time.Time;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Resources;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.Lifecycle;
+
+/** What an annotated listener does on each real broker. Each instance has fake locks of its own, so the test decides who holds the key. */
+@ExtendWith(OutputCaptureExtension.class)
+@ResourceLock(Resources.SYSTEM_OUT)
+abstract class ListenerContract {
+    static final Key ORDERS = Key.of("orders");
+    static final int BACKLOG = 30;
+
+    private final List<Instance> instances = new ArrayList<>();
+    String queue;
+
+    abstract Broker broker();
+
+    /** Has a singleton with the id "orders" that listens to {@code ${queue}}. */
+    abstract Class<?> singleton();
+
+    /** Has a listener of {@code ${other}} that is not a singleton. */
+    abstract Class<?> ordinary();
+
+    abstract Lifecycle container(Instance instance);
+
+    @BeforeEach
+    void fillQueue() throws Exception {
+        queue = broker().backlog(BACKLOG);
+    }
+
+    @AfterEach
+    void closeInstances() {
+        for (Instance instance : instances) {
+            instance.handler.mayGoOn.countDown();
+            instance.context.close();
+        }
+    }
+
+    @Test
+    void only_other_listeners_run_on_a_standby_or_if_highlander_is_off() throws Exception {
+        for (String enabled : List.of("true", "false")) {
+            Instance standby = start(
+                    List.of(singleton(), ordinary()), "other=" + broker().backlog(1), "highlander.enabled=" + enabled);
+            assertThat(container(standby).isRunning()).isFalse();
+            soon().until(() -> !standby.handler.handled.isEmpty());
+
+            standby.context.stop();
+            standby.context.start();
+
+            assertThat(container(standby).isRunning()).isFalse();
+            assertThat(standby.handler.handled).containsOnly(0);
+        }
+    }
+
+    @Test
+    void the_key_leaves_after_the_message_in_hand_and_the_successor_gets_the_rest() {
+        assertHandover(singleton(), 4);
+    }
+
+    final void assertHandover(Class<?> listener, int firstOfSuccessor, String... properties) {
+        Instance first = start(List.of(listener), properties);
+        first.handler.holds = 3;
+        FakeLocks.FakeHold hold = first.grant();
+        Handler.pass(first.handler.isHolding);
+
+        first.singleton().stepDown(Duration.ofHours(1));
+
+        soon().until(() -> first.singleton().state() != State.RUNNING);
+        assertKept(hold);
+        first.handler.mayGoOn.countDown();
+        soon().until(hold::isReleased);
+        Instance second = start(List.of(listener), properties);
+        second.grant();
+        soon().until(() -> second.handler.handled.contains(BACKLOG - 1));
+        assertThat(first.handler.handled).isEqualTo(numbers(0, firstOfSuccessor));
+        assertThat(second.handler.handled).isEqualTo(numbers(firstOfSuccessor, BACKLOG));
+    }
+
+    @Test
+    void a_container_that_others_start_on_a_standby_is_stopped_and_works_in_its_term() {
+        Instance instance = start(List.of(singleton()), "spring.main.lazy-initialization=true");
+
+        container(instance).start();
+
+        soon().until(() -> !container(instance).isRunning());
+        assertHandledWithoutKey(instance.handler.handled);
+        instance.grant();
+        soon().until(() -> instance.handler.handled.equals(numbers(0, BACKLOG)));
+    }
+
+    void assertHandledWithoutKey(List<Integer> handled) {
+        assertThat(handled).isEmpty();
+    }
+
+    @Test
+    void a_container_that_is_stopped_on_purpose_is_reported_and_not_restarted() {
+        Instance instance = start(List.of(singleton()));
+        FakeLocks.FakeHold hold = instance.grant();
+        soon().until(() -> instance.handler.handled.size() == BACKLOG);
+
+        stopOnPurpose(container(instance));
+
+        LocksHealth health = instance.context.getBean(LocksHealth.class);
+        soon().until(() -> List.of("orders").equals(health.report().details().get("stopped")));
+        assertThat(health.report().up()).isTrue();
+        assertThat(hold.isReleased()).isFalse();
+        assertThat(instance.failures).isEmpty();
+    }
+
+    void stopOnPurpose(Lifecycle container) {
+        container.stop();
+    }
+
+    /** For longer than the 5 s after which a stop could give up. */
+    static void assertKept(FakeLocks.FakeHold hold) {
+        soon().during(Duration.ofSeconds(6)).failFast(hold::isReleased).until(() -> true);
+    }
+
+    final void assertRefused(String reason, Class<?> listener, String... properties) {
+        assertThat(catchThrowable(() -> start(List.of(listener), properties)))
+                .hasStackTraceContaining(SetupException.class.getName())
+                .hasStackTraceContaining(reason);
+    }
+
+    static List<Integer> numbers(int from, int to) {
+        return IntStream.range(from, to).boxed().toList();
+    }
+
+    static ConditionFactory soon() {
+        return await().atMost(Duration.ofMinutes(2));
+    }
+
+    final Instance start(List<Class<?>> beans, String... properties) {
+        Instance instance = new Instance();
+        instance.context = new SpringApplicationBuilder(Application.class)
+                .sources(beans.toArray(Class<?>[]::new))
+                .properties(broker().properties().toArray(String[]::new))
+                .properties("queue=" + queue, "highlander.when-stuck=report", "spring.main.banner-mode=off")
+                .properties(properties)
+                .initializers(context -> {
+                    context.getBeanFactory().registerSingleton("locks", instance.locks);
+                    context.getBeanFactory().registerSingleton("handler", instance.handler);
+                    context.getBeanFactory().registerSingleton("failures", (SingletonListener)
+                            step -> step.cause().ifPresent(instance.failures::add));
+                })
+                .run();
+        instances.add(instance);
+        return instance;
+    }
+
+    @EnableAutoConfiguration(
+            excludeName = {
+                "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration",
+                "org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration"
+            })
+    static class Application {}
+
+    static final class Instance {
+        final FakeLocks locks = FakeLocks.withLease(Time.system(), new Lease(Duration.ofMinutes(10)));
+        final Handler handler = new Handler();
+        final List<Throwable> failures = new CopyOnWriteArrayList<>();
+        ConfigurableApplicationContext context;
+
+        FakeLocks.FakeHold grant() {
+            soon().until(() -> locks.waiting(ORDERS) == 1);
+            return locks.grant(ORDERS);
+        }
+
+        Singleton singleton() {
+            return context.getBean(Highlander.class).singletons().get(0);
+        }
+    }
+}

@@ -1,0 +1,262 @@
+package dev.highlander.spring.internal.messaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.highlander.Highlander;
+import dev.highlander.Singleton;
+import dev.highlander.State;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
+import dev.highlander.spring.ClusterSingleton;
+import dev.highlander.spring.Fakes;
+import dev.highlander.spring.LeaderRoles;
+import dev.highlander.spring.Log;
+import dev.highlander.spring.Refusals;
+import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.testkit.FakeLocks;
+import dev.highlander.time.Time;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
+import org.springframework.integration.annotation.InboundChannelAdapter;
+import org.springframework.integration.annotation.Poller;
+import org.springframework.integration.config.EnableIntegration;
+import org.springframework.integration.core.MessageSource;
+import org.springframework.integration.dsl.IntegrationFlow;
+import org.springframework.integration.dsl.IntegrationFlowBuilder;
+import org.springframework.integration.dsl.SourcePollingChannelAdapterSpec;
+import org.springframework.integration.endpoint.MessageProducerSupport;
+import org.springframework.integration.endpoint.SourcePollingChannelAdapter;
+import org.springframework.messaging.support.GenericMessage;
+
+/** Flows, inbound adapters and roles of Spring Integration. */
+@Tag("thorough")
+class InboundFlowTest {
+    private static final Key ORDERS = Key.of("orders");
+
+    private final FakeLocks locks = FakeLocks.withLease(Time.system(), new Lease(Duration.ofMinutes(10)));
+    private final Rows rows = new Rows();
+
+    @Test
+    void a_flow_polls_only_with_its_key_and_finishes_its_poll() {
+        assertFinishesItsRows(Polling.class);
+    }
+
+    @Test
+    void so_does_a_source_with_the_annotation_for_adapters() {
+        assertFinishesItsRows(AnnotatedSource.class);
+    }
+
+    @Test
+    void so_does_an_adapter_with_a_thread_of_its_own() {
+        assertFinishesItsRows(Pushing.class);
+    }
+
+    @Test
+    void so_does_a_role() {
+        assertFinishesItsRows(InRole.class);
+    }
+
+    private void assertFinishesItsRows(Class<?> flow) {
+        application(flow).run(context -> {
+            soon().during(Duration.ofMillis(200)).until(() -> locks.waiting(ORDERS) == 1);
+            assertThat(rows.polls).hasValue(0);
+            FakeLocks.FakeHold hold = locks.grant(ORDERS);
+            soon().until(() -> rows.isBusy);
+
+            singleton(context).stepDown(Duration.ZERO);
+
+            soon().until(() -> singleton(context).state() != State.RUNNING);
+            soon().during(Duration.ofMillis(2500)).failFast(hold::isReleased).until(() -> true);
+            rows.mayGoOn.countDown();
+            soon().until(() -> hold.isReleased() && locks.waiting(ORDERS) == 1);
+            assertThat(rows.handled).containsExactly(1, 2, 3);
+
+            locks.grant(ORDERS);
+            soon().until(() -> rows.handled.size() >= 6);
+        });
+    }
+
+    @Test
+    void a_flow_does_not_poll_after_a_start_of_the_context_or_if_highlander_is_off() {
+        for (boolean enabled : List.of(true, false)) {
+            application(Polling.class)
+                    .withPropertyValues("highlander.enabled=" + enabled)
+                    .run(context -> {
+                        context.start();
+
+                        SourcePollingChannelAdapter adapter = context.getBean(SourcePollingChannelAdapter.class);
+                        soon().during(Duration.ofMillis(200)).until(() -> !enabled || !adapter.isRunning());
+                        assertThat(rows.polls).hasValue(0);
+                    });
+        }
+    }
+
+    @Test
+    void a_source_that_waits_for_a_message_does_not_keep_the_key() {
+        locks.automatic();
+        application(Blocking.class).run(context -> {
+            soon().until(() -> rows.isBusy);
+
+            singleton(context).stepDown(Duration.ofHours(1));
+
+            soon().until(locks.holds().get(0)::isReleased);
+        });
+    }
+
+    @Test
+    void a_flow_that_cannot_be_protected_is_refused_if_it_would_run_everywhere() {
+        Refusals.assertRefused(application(WithoutSource.class), "does not begin with", "Move");
+        Refusals.assertRefused(application(WithExecutor.class), "ExecutorChannel", "autoStartup(false)");
+    }
+
+    @Test
+    void it_gets_a_warning_if_it_does_not_start_by_itself() {
+        locks.automatic();
+        rows.mayGoOn.countDown();
+        try (Log log = Log.of("dev.highlander.spring")) {
+            application(WithExecutor.class)
+                    .withPropertyValues("manual=true")
+                    .run(context -> soon().until(() -> rows.isBusy));
+
+            assertThat(log.all()).anyMatch(line -> line.contains("ExecutorChannel"));
+        }
+    }
+
+    private ApplicationContextRunner application(Class<?> flow) {
+        return Fakes.complete()
+                .withPropertyValues("highlander.when-stuck=report")
+                .withBean(FakeLocks.class, () -> locks)
+                .withBean(Rows.class, () -> rows)
+                .withUserConfiguration(Integration.class, flow);
+    }
+
+    private static Singleton singleton(ApplicationContext context) {
+        return context.getBean(Highlander.class).singletons().get(0);
+    }
+
+    private static ConditionFactory soon() {
+        return await().atMost(Duration.ofMinutes(2));
+    }
+
+    static final class Rows {
+        final AtomicInteger polls = new AtomicInteger();
+        final List<Object> handled = new CopyOnWriteArrayList<>();
+        final CountDownLatch mayGoOn = new CountDownLatch(1);
+        volatile boolean isBusy;
+
+        List<Integer> poll() {
+            polls.incrementAndGet();
+            return List.of(1, 2, 3);
+        }
+
+        boolean handle(Object row) {
+            isBusy = true;
+            try {
+                mayGoOn.await();
+            } catch (InterruptedException e) {
+                throw new IllegalStateException(e);
+            }
+            return handled.add(row);
+        }
+
+        IntegrationFlowBuilder polled(Consumer<SourcePollingChannelAdapterSpec> settings) {
+            return IntegrationFlow.fromSupplier(
+                    this::poll, settings.andThen(adapter -> adapter.poller(poller -> poller.fixedDelay(10))));
+        }
+
+        IntegrationFlow handling(IntegrationFlowBuilder source) {
+            return source.split().handle(row -> handle(row.getPayload())).get();
+        }
+    }
+
+    @EnableIntegration
+    static class Integration {
+        @Bean
+        IntegrationFlow downstream(Rows rows) {
+            return rows.handling(IntegrationFlow.from("batches"));
+        }
+    }
+
+    static class Polling {
+        @Bean
+        @ClusterSingleton("orders")
+        IntegrationFlow orders(Rows rows) {
+            return rows.handling(rows.polled(adapter -> {}));
+        }
+    }
+
+    static class Blocking {
+        @Bean
+        @ClusterSingleton("orders")
+        IntegrationFlow orders(Rows rows) {
+            return IntegrationFlow.fromSupplier(
+                            () -> rows.handle(0), adapter -> adapter.poller(poller -> poller.fixedDelay(10)))
+                    .nullChannel();
+        }
+    }
+
+    static class WithoutSource {
+        @Bean
+        @ClusterSingleton("orders")
+        IntegrationFlow orders(Rows rows) {
+            return rows.handling(IntegrationFlow.from("requests"));
+        }
+    }
+
+    static class WithExecutor {
+        @Bean
+        @ClusterSingleton("orders")
+        IntegrationFlow orders(Rows rows, Environment settings) {
+            return rows.handling(rows.polled(adapter -> adapter.autoStartup(!settings.containsProperty("manual")))
+                    .channel(channels -> channels.executor(task -> new Thread(task).start())));
+        }
+    }
+
+    static class AnnotatedSource {
+        @Bean
+        @ClusterSingleton("orders")
+        @InboundChannelAdapter(channel = "batches", poller = @Poller(fixedDelay = "10"))
+        MessageSource<?> orders(Rows rows) {
+            return () -> new GenericMessage<>(rows.poll());
+        }
+    }
+
+    static class Pushing {
+        @Bean
+        @ClusterSingleton("orders")
+        MessageProducerSupport orders(Rows rows) {
+            MessageProducerSupport adapter = new MessageProducerSupport() {
+                @Override
+                protected void doStart() {
+                    new Thread(() -> sendMessage(new GenericMessage<>(rows.poll()))).start();
+                }
+            };
+            adapter.setOutputChannelName("batches");
+            return adapter;
+        }
+    }
+
+    static class InRole {
+        @Bean
+        ChildSpec leader(LeaderRoles roles) {
+            return roles.role("orders");
+        }
+
+        @Bean
+        IntegrationFlow orders(Rows rows) {
+            return rows.handling(rows.polled(adapter -> adapter.role("orders").autoStartup(false)));
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package dev.highlander.spring.internal;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.InaccessibleObjectException;
+import java.util.Optional;
+import org.springframework.util.ReflectionUtils;
+
+/** Reads settings for which Spring has a setter and no getter. */
+public final class Fields {
+    private Fields() {}
+
+    /** Like {@link #read}, for a setting without which a singleton would be unsafe. */
+    @SuppressWarnings("unchecked")
+    public static <T> Optional<T> get(Object object, String name) {
+        try {
+            return (Optional<T>) read(object, name, Object.class);
+        } catch (NoSuchFieldException e) {
+            throw new SetupException(
+                    "Highlander can't read the " + name + " of this version of "
+                            + object.getClass().getName() + ".",
+                    "Upgrade Highlander, or use an earlier version of that library.",
+                    e);
+        }
+    }
+
+    /** Like {@link #get}, for a field that is never null. */
+    @SuppressWarnings("TypeParameterUnusedInFormals")
+    public static <T> T require(Object object, String name) {
+        return Fields.<T>get(object, name).orElseThrow();
+    }
+
+    /**
+     * Empty if the field is null.
+     *
+     * @throws NoSuchFieldException if this version of Spring has no such field, or hides it
+     */
+    public static <T> Optional<T> read(Object object, String name, Class<T> type) throws NoSuchFieldException {
+        Field field = ReflectionUtils.findField(object.getClass(), name);
+        if (field == null) {
+            throw new NoSuchFieldException(name);
+        }
+        try {
+            ReflectionUtils.makeAccessible(field);
+            return Optional.ofNullable(type.cast(ReflectionUtils.getField(field, object)));
+        } catch (InaccessibleObjectException | ClassCastException e) {
+            throw new NoSuchFieldException(name + ": " + e);
+        }
+    }
+}

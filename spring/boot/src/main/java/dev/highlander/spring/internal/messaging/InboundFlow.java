@@ -1,0 +1,160 @@
+package dev.highlander.spring.internal.messaging;
+
+import dev.highlander.spring.internal.Fields;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.FactoryBean;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.context.Lifecycle;
+import org.springframework.integration.annotation.InboundChannelAdapter;
+import org.springframework.integration.channel.AbstractExecutorChannel;
+import org.springframework.integration.channel.FluxMessageChannel;
+import org.springframework.integration.channel.PublishSubscribeChannel;
+import org.springframework.integration.channel.QueueChannel;
+import org.springframework.integration.dsl.IntegrationFlow;
+import org.springframework.integration.endpoint.AbstractEndpoint;
+import org.springframework.integration.endpoint.AbstractPollingEndpoint;
+import org.springframework.integration.endpoint.IntegrationConsumer;
+import org.springframework.integration.endpoint.MessageProducerSupport;
+import org.springframework.integration.endpoint.SourcePollingChannelAdapter;
+import org.springframework.integration.handler.AbstractMessageProducingHandler;
+import org.springframework.integration.handler.DelayHandler;
+import org.springframework.messaging.MessageChannel;
+
+/** A flow or inbound adapter of Spring Integration. A flow says that it does not start by itself, but each of its endpoints does. */
+final class InboundFlow extends Receiver {
+    /** A stopped adapter with threads of its own may still send what it has fetched, so its stop waits for a pause of this length. */
+    private static final Duration QUIET_PERIOD = Duration.ofSeconds(1);
+
+    private final Lifecycle whole;
+    private final AbstractEndpoint source;
+    private final Pollers pollers;
+    private final Gate sends = new Gate();
+
+    /** Empty if the flow has no source that Highlander can control. It then runs as any other lifecycle bean. */
+    static Optional<Receiver> of(String name, String origin, ListableBeanFactory beans) {
+        Object bean = beans.getBean(name);
+        Object whole =
+                beans.findAnnotationOnBean(name, InboundChannelAdapter.class) != null ? adapterOf(bean, beans) : bean;
+        List<AbstractEndpoint> endpoints = partsOf(whole, AbstractEndpoint.class);
+        if (endpoints.isEmpty()) {
+            return Optional.empty();
+        }
+        AbstractEndpoint first = endpoints.get(0);
+        boolean hasSource = first instanceof AbstractPollingEndpoint || first instanceof MessageProducerSupport;
+        Optional<Obstacle> obstacle = hasSource
+                ? endpoints.stream()
+                        .flatMap(each -> asyncStepOf(each).stream())
+                        .findFirst()
+                        .map(
+                                step -> new Obstacle(
+                                        "its " + step.getClass().getSimpleName()
+                                                + " passes messages to other threads, for which a stop can't wait",
+                                        "Use direct channels and synchronous handlers. To accept an overlap, set autoStartup(false) on the inbound adapter."))
+                : Optional.of(new Obstacle(
+                        "it does not begin with a poller or an inbound adapter, so it runs wherever a message is sent to it",
+                        "Move @ClusterSingleton to the flow or method that sends the messages."));
+        if (obstacle.isPresent() && first.isAutoStartup()) {
+            throw obstacle.get().refusal(origin);
+        }
+        obstacle.ifPresent(present -> present.warn(origin));
+        return hasSource ? Optional.of(new InboundFlow((Lifecycle) whole, first)) : Optional.empty();
+    }
+
+    /** Returns the endpoint that {@code @InboundChannelAdapter} has created for a source, or else the source. */
+    private static Object adapterOf(Object source, ListableBeanFactory beans) {
+        return beans.getBeanProvider(SourcePollingChannelAdapter.class).stream()
+                .filter(adapter -> source.equals(adapter.getMessageSource()))
+                .<Object>map(adapter -> adapter)
+                .findFirst()
+                .orElse(source);
+    }
+
+    private static Optional<Object> asyncStepOf(AbstractEndpoint endpoint) {
+        Stream<@Nullable Object> steps = Stream.empty();
+        if (endpoint instanceof IntegrationConsumer consumer) {
+            steps = Stream.of(consumer.getHandler(), consumer.getOutputChannel());
+        } else if (endpoint instanceof SourcePollingChannelAdapter adapter) {
+            steps = Stream.of(adapter.getOutputChannel());
+        } else if (endpoint instanceof MessageProducerSupport adapter) {
+            steps = Stream.of(adapter.getOutputChannel());
+        }
+        return steps.filter(InboundFlow::isAsync).findFirst();
+    }
+
+    private static boolean isAsync(@Nullable Object step) {
+        return step instanceof QueueChannel
+                || step instanceof FluxMessageChannel
+                || step instanceof DelayHandler
+                || (step instanceof AbstractMessageProducingHandler
+                        && Fields.<Boolean>get(step, "async").orElse(false))
+                || (step instanceof AbstractExecutorChannel
+                        && (!(step instanceof PublishSubscribeChannel)
+                                || Fields.get(step, "executor").isPresent()));
+    }
+
+    /** Returns the endpoints of a flow and its subflows in their order, or {@code whole} if that is an endpoint. */
+    static <T> List<T> partsOf(@Nullable Object whole, Class<T> type) {
+        if (whole instanceof IntegrationFlow flow) {
+            return flow.getIntegrationComponents().keySet().stream()
+                    .flatMap(part -> partsOf(part, type).stream())
+                    .toList();
+        }
+        if (whole instanceof FactoryBean<?> factory && !(whole instanceof AbstractEndpoint)) {
+            try {
+                return partsOf(factory.getObject(), type);
+            } catch (Exception e) {
+                throw new IllegalStateException("Spring Integration could not create an endpoint of a singleton.", e);
+            }
+        }
+        return type.isInstance(whole) ? List.of(type.cast(whole)) : List.of();
+    }
+
+    private InboundFlow(Lifecycle whole, AbstractEndpoint source) {
+        super(source);
+        this.whole = whole;
+        this.source = source;
+        source.setAutoStartup(false);
+        pollers = new Pollers(partsOf(whole, AbstractPollingEndpoint.class));
+        pollers.pauseAndWait();
+        if (source instanceof MessageProducerSupport adapter) {
+            MessageChannel channel = adapter.getOutputChannel();
+            if (channel != null && !isAsync(channel)) {
+                adapter.setOutputChannel(counting(channel));
+            }
+        }
+    }
+
+    private MessageChannel counting(MessageChannel channel) {
+        return (message, timeoutMillis) -> {
+            sends.enter();
+            try {
+                return channel.send(message, timeoutMillis);
+            } finally {
+                sends.leave();
+            }
+        };
+    }
+
+    @Override
+    void startReceiving() {
+        pollers.resume();
+        whole.start();
+    }
+
+    /** Stops the handlers last, because the rest of a poll would fail without them. */
+    @Override
+    void stopAndWait() {
+        if (source instanceof MessageProducerSupport) {
+            source.stop();
+            long stopped = System.nanoTime();
+            await(() -> sends.isIdleFor(QUIET_PERIOD, stopped));
+        }
+        pollers.pauseAndWait();
+        source.stop();
+        whole.stop();
+    }
+}

@@ -1,0 +1,91 @@
+package dev.highlander.spring.internal.messaging;
+
+import dev.highlander.spring.internal.Fields;
+import java.util.Collection;
+import java.util.Objects;
+import java.util.Optional;
+import org.springframework.context.Lifecycle;
+import org.springframework.jms.config.JmsListenerContainerFactory;
+import org.springframework.jms.config.JmsListenerEndpoint;
+import org.springframework.jms.config.JmsListenerEndpointRegistry;
+import org.springframework.jms.config.MethodJmsListenerEndpoint;
+import org.springframework.jms.connection.CachingConnectionFactory;
+import org.springframework.jms.listener.DefaultMessageListenerContainer;
+import org.springframework.jms.listener.MessageListenerContainer;
+
+/**
+ * A container of Spring JMS. It is shut down between its terms, because a stopped one may keep its consumers and their prefetched
+ * messages. So a start by other code receives nothing.
+ */
+public final class JmsContainer extends ListenerContainer {
+    private final DefaultMessageListenerContainer container;
+
+    JmsContainer(Object bean) {
+        super((Lifecycle) bean);
+        container = (DefaultMessageListenerContainer) bean;
+        container.setTaskExecutor(counting(Fields.require(container, "taskExecutor")));
+        container.setBackOff(failingAtEnd(Fields.require(container, "backOff")));
+        // Otherwise a stop interrupts the handler, and drops a message that was acknowledged on receipt.
+        container.setAcceptMessagesWhileStopping(true);
+        container.shutdown();
+    }
+
+    @Override
+    Optional<Obstacle> obstacle() {
+        if (container.getConnectionFactory() instanceof CachingConnectionFactory cache && cache.isCacheConsumers()) {
+            return Optional.of(new Obstacle(
+                    "its CachingConnectionFactory caches consumers, which would keep prefetched messages from the next holder",
+                    "Call setCacheConsumers(false) on it, or remove spring.jms.cache.consumers."));
+        }
+        if (Fields.<Long>require(container, "receiveTimeout") == 0) {
+            return Optional.of(new Obstacle(
+                    "its receiveTimeout is 0, so a stop would wait until a message arrives", "Remove that setting."));
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    boolean hasTemporarySubscription() {
+        return container.isPubSubDomain() && !container.isSubscriptionDurable();
+    }
+
+    @Override
+    void startContainer() {
+        container.initialize();
+        container.start();
+    }
+
+    @Override
+    void stopAndWait() {
+        container.stop();
+        container.shutdown();
+        await(this::haveConsumersEnded);
+    }
+
+    /** Leaves the containers of singletons out of its list, because Spring and many applications start all that it lists. */
+    public static class Registry extends JmsListenerEndpointRegistry {
+        private final Receivers receivers;
+
+        public Registry(Receivers receivers) {
+            this.receivers = receivers;
+        }
+
+        @Override
+        public void registerListenerContainer(
+                JmsListenerEndpoint endpoint, JmsListenerContainerFactory<?> factory, boolean start) {
+            if (endpoint instanceof MethodJmsListenerEndpoint own
+                    && Receivers.isSingleton(own.getBean(), own.getMethod())) {
+                super.registerListenerContainer(endpoint, factory, false);
+                receivers.adopt(
+                        own.getBean(), own.getMethod(), getListenerContainer(Objects.requireNonNull(own.getId())));
+            } else {
+                super.registerListenerContainer(endpoint, factory, start);
+            }
+        }
+
+        @Override
+        public Collection<MessageListenerContainer> getListenerContainers() {
+            return receivers.withoutSingletons(super.getListenerContainers());
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package dev.highlander.spring.internal.messaging;
+
+import dev.highlander.spring.internal.Beans;
+import java.lang.reflect.Method;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.RuntimeBeanReference;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+
+/** The libraries whose listeners can be singletons. It knows their classes by name, because they may be absent. */
+public enum ListenerLibrary {
+    KAFKA("org.springframework.kafka", "Kafka", "Abstract"),
+    JMS("org.springframework.jms", "Jms", "Default"),
+    RABBIT("org.springframework.amqp.rabbit", "Rabbit", "Simple");
+
+    private final String annotation;
+    private final String registryBean;
+    private final String containerType;
+
+    ListenerLibrary(String root, String name, String containerPrefix) {
+        annotation = root + ".annotation." + name + "Listener";
+        registryBean = root + ".config.internal" + name + "ListenerEndpointRegistry";
+        containerType = root + ".listener." + containerPrefix + "MessageListenerContainer";
+    }
+
+    /** Returns the library whose annotation makes {@code method} a listener. */
+    public static Optional<ListenerLibrary> of(Method method) {
+        MergedAnnotations annotations = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY);
+        return Stream.of(values())
+                .filter(each -> annotations.isPresent(each.annotation))
+                .findFirst();
+    }
+
+    /** The full name of the annotation for listeners. */
+    public String annotation() {
+        return annotation;
+    }
+
+    /** Whether the application processes that annotation. */
+    public boolean isEnabledIn(ConfigurableListableBeanFactory beans) {
+        return Beans.hasOne(beans, annotation + "AnnotationBeanPostProcessor");
+    }
+
+    /** Takes control of {@code container}. Empty if it is not of a supported type. */
+    static Optional<ListenerContainer> adapt(Object container, ConfigurableListableBeanFactory beans) {
+        Object target = Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(container), container);
+        return Stream.of(values())
+                .filter(each -> Beans.isA(target.getClass(), each.containerType))
+                .findFirst()
+                .map(library -> switch (library) {
+                    case KAFKA -> KafkaContainer.of(target);
+                    case JMS -> new JmsContainer(target);
+                    case RABBIT -> new RabbitContainer(target, beans);
+                });
+    }
+
+    /** Replaces the library's registry of containers with a subclass, but leaves one that the application or a test has defined. */
+    void replaceRegistry(ConfigurableListableBeanFactory beans) {
+        if (!(beans instanceof BeanDefinitionRegistry definitions)
+                || !beans.containsBeanDefinition(registryBean)
+                || beans.containsSingleton(registryBean)) {
+            return;
+        }
+        Class<?> subclass = switch (this) {
+            case KAFKA -> KafkaContainer.Registry.class;
+            case JMS -> JmsContainer.Registry.class;
+            case RABBIT -> RabbitContainer.Registry.class;
+        };
+        BeanDefinition springs = beans.getBeanDefinition(registryBean);
+        if (subclass.getSuperclass().getName().equals(springs.getBeanClassName())
+                || "org.springframework.jms.annotation.JmsBootstrapConfiguration"
+                        .equals(springs.getFactoryBeanName())) {
+            RootBeanDefinition ours = new RootBeanDefinition(subclass);
+            ours.getConstructorArgumentValues()
+                    .addIndexedArgumentValue(0, new RuntimeBeanReference(Receivers.class.getName()));
+            ours.setPropertyValues(springs.getPropertyValues());
+            ours.setRole(springs.getRole());
+            definitions.removeBeanDefinition(registryBean);
+            definitions.registerBeanDefinition(registryBean, ours);
+        }
+    }
+}

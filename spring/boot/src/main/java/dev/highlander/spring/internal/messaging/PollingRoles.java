@@ -1,0 +1,75 @@
+package dev.highlander.spring.internal.messaging;
+
+import dev.highlander.spring.internal.Fields;
+import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.supervisor.Start;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.integration.endpoint.AbstractPollingEndpoint;
+import org.springframework.integration.support.SmartLifecycleRoleController;
+
+/**
+ * Finds the leader roles that have polling endpoints. A role's child spec is made before its endpoints exist, so it can get the time to
+ * wait for them only later, and only if it is a bean.
+ */
+public final class PollingRoles {
+    public static final String BEAN = "highlanderPollingRoles";
+
+    private final ListableBeanFactory beans;
+    private final Map<String, Start> recipes = new ConcurrentHashMap<>();
+    private final Map<String, Pollers> pollers = new ConcurrentHashMap<>();
+
+    public PollingRoles(ListableBeanFactory beans) {
+        this.beans = beans;
+    }
+
+    public void register(ChildSpec role) {
+        recipes.put(role.id(), role.start());
+    }
+
+    /** Takes control of the pollers, if {@code bean} is a role that has some. The caller must then give it a component's graces. */
+    public boolean adopt(ChildSpec bean) {
+        List<AbstractPollingEndpoint> endpoints =
+                bean.start().equals(recipes.get(bean.id())) ? endpointsOf(bean.id()) : List.of();
+        if (!endpoints.isEmpty()) {
+            pollers.put(bean.id(), new Pollers(endpoints));
+        }
+        return !endpoints.isEmpty();
+    }
+
+    /** Waits for the polls of {@code role}, and lets no further one begin. */
+    public void beforeRevocation(String role) {
+        Pollers adopted = pollers.get(role);
+        if (adopted != null) {
+            adopted.pauseAndWait();
+            Thread.interrupted(); // a poll that has outlasted the grace must not make the listeners fail
+        }
+    }
+
+    /** Lets the endpoints of {@code role} poll again. */
+    public void beforeGrant(String role) {
+        Pollers adopted = pollers.get(role);
+        if (adopted != null) {
+            adopted.resume();
+        } else if (!endpointsOf(role).isEmpty()) {
+            Receiver.LOG.log(
+                    Level.WARNING,
+                    "The last poll of the role {0} can overlap the next leader. To make the role wait for it, define the role and its"
+                            + " endpoints as beans that are not lazy.",
+                    role);
+        }
+    }
+
+    private List<AbstractPollingEndpoint> endpointsOf(String role) {
+        return beans.getBeanProvider(SmartLifecycleRoleController.class).stream()
+                .filter(controller ->
+                        controller.getRoles().contains(role)) // also resolves the members that it knows by name
+                .map(controller -> Fields.<Map<String, List<Object>>>require(controller, "lifecycles"))
+                .flatMap(members -> members.getOrDefault(role, List.of()).stream())
+                .flatMap(member -> InboundFlow.partsOf(member, AbstractPollingEndpoint.class).stream())
+                .toList();
+    }
+}

@@ -1,0 +1,59 @@
+package dev.highlander.spring.internal.messaging;
+
+import dev.highlander.supervisor.ManagedComponent;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.springframework.context.Lifecycle;
+
+/** A listener container or a flow. Its stop returns only when no handler is in progress. */
+public abstract class Receiver implements ManagedComponent {
+    static final System.Logger LOG = System.getLogger("dev.highlander.spring");
+
+    private final Lifecycle source;
+    private boolean isStarted; // guarded by this
+
+    Receiver(Lifecycle source) {
+        this.source = source;
+    }
+
+    abstract void startReceiving();
+
+    abstract void stopAndWait();
+
+    @Override
+    public final synchronized void start() {
+        isStarted = true;
+        startReceiving();
+    }
+
+    @Override
+    public final synchronized void stop() {
+        stopAndWait();
+        isStarted = false;
+    }
+
+    /** Undoes a start by other code, such as {@code context.start()} on a standby. */
+    public final synchronized void stopIfStartedByOthers() {
+        if (!isStarted) {
+            stopAndWait();
+        }
+    }
+
+    /** What the library says. A handler may still be in progress when this is false. */
+    public final boolean isRunning() {
+        return source.isRunning();
+    }
+
+    /** Ignores interrupts, because an early return would release the key while a handler works. */
+    static void await(BooleanSupplier condition) {
+        boolean interrupted = false;
+        while (!condition.getAsBoolean()) {
+            interrupted |= Thread.interrupted();
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

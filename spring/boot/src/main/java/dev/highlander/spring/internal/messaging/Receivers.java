@@ -1,0 +1,159 @@
+package dev.highlander.spring.internal.messaging;
+
+import dev.highlander.spring.ClusterSingleton;
+import dev.highlander.spring.internal.Beans;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+
+/** Takes annotated listeners and flows from Spring before it starts them, even if Highlander is switched off. */
+public final class Receivers implements BeanFactoryPostProcessor, SmartInitializingSingleton, SmartLifecycle {
+    private static final List<String> FLOW_TYPES = List.of(
+            "org.springframework.integration.dsl.IntegrationFlow",
+            "org.springframework.integration.endpoint.AbstractEndpoint",
+            "org.springframework.integration.core.MessageSource");
+
+    private final Map<Method, ListenerContainer> ofMethods = new ConcurrentHashMap<>();
+    private final Map<String, Optional<Receiver>> ofBeans = new HashMap<>();
+    private final Set<Object> containers = ConcurrentHashMap.newKeySet();
+    private final List<Method> expected = new ArrayList<>();
+
+    @SuppressWarnings("NullAway.Init") // Spring sets it before it calls any other method
+    private ConfigurableListableBeanFactory beans;
+
+    @Override
+    public void postProcessBeanFactory(ConfigurableListableBeanFactory factory) {
+        beans = factory;
+        for (ListenerLibrary library : ListenerLibrary.values()) {
+            library.replaceRegistry(beans);
+        }
+    }
+
+    @Override
+    public void afterSingletonsInstantiated() {
+        FLOW_TYPES.stream()
+                .flatMap(type -> Beans.namesOf(beans, type).stream())
+                .filter(name -> beans.findAnnotationOnBean(name, ClusterSingleton.class, false) != null)
+                .forEach(this::ofBean);
+    }
+
+    /** Takes control of a bean that is a singleton. Empty if it is neither a known container nor a flow with a source. */
+    public Optional<Receiver> ofBean(String name) {
+        return ofBeans.computeIfAbsent(name, absent -> {
+            Object bean = beans.getBean(name);
+            String origin = "The bean \"" + name + "\"";
+            if (FLOW_TYPES.stream().anyMatch(type -> Beans.isA(bean.getClass(), type))) {
+                return InboundFlow.of(name, origin, beans);
+            }
+            return ListenerLibrary.adapt(bean, beans).map(container -> {
+                container.obstacle().ifPresent(obstacle -> obstacle.warn(origin));
+                warnOfSubscription(container, origin);
+                return container;
+            });
+        });
+    }
+
+    /** Supplies the container of a listener method once the context starts. The library may not have created it before. */
+    public Supplier<Receiver> ofMethod(Method method) {
+        expected.add(method);
+        return () -> containerOf(method);
+    }
+
+    private Receiver containerOf(Method method) {
+        ListenerContainer container = ofMethods.get(method);
+        if (container == null) {
+            throw new Obstacle(
+                            "its container is not in Spring's default endpoint registry, so Highlander can't keep it from starting",
+                            "Use the default registry, or define the container as a bean with @ClusterSingleton.")
+                    .refusal(origin(method));
+        }
+        return container;
+    }
+
+    static boolean isSingleton(@Nullable Object bean, @Nullable Method method) {
+        return bean != null
+                && method != null
+                && AnnotatedElementUtils.hasAnnotation(declared(bean, method), ClusterSingleton.class);
+    }
+
+    /** Takes control of the container that a library has created for a method that {@link #isSingleton}. */
+    void adopt(@Nullable Object bean, @Nullable Method invoked, @Nullable Object created) {
+        Method method = declared(Objects.requireNonNull(bean), Objects.requireNonNull(invoked));
+        String origin = origin(method);
+        Object raw = Objects.requireNonNull(created);
+        ListenerContainer container = ListenerLibrary.adapt(raw, beans)
+                .orElseThrow(() -> new Obstacle(
+                                "Highlander can't see when the handlers of its "
+                                        + raw.getClass().getSimpleName() + " have ended",
+                                "Give it a containerFactory of the type that Spring Boot uses by default.")
+                        .refusal(origin));
+        if (ofMethods.putIfAbsent(method, container) != null) {
+            throw new Obstacle(
+                            "it has retry topics or several listener annotations, and a key covers only one container",
+                            "Use one annotation on each method, and retry in place, as Kafka's DefaultErrorHandler does.")
+                    .refusal(origin);
+        }
+        container.obstacle().ifPresent(obstacle -> {
+            throw obstacle.refusal(origin);
+        });
+        warnOfSubscription(container, origin);
+        containers.add(raw);
+    }
+
+    private static void warnOfSubscription(ListenerContainer container, String origin) {
+        if (container.hasTemporarySubscription()) {
+            new Obstacle(
+                            "its subscription ends with its consumer, so messages are lost during each takeover",
+                            "Use a durable queue or subscription, unless that loss does no harm.")
+                    .warn(origin);
+        }
+    }
+
+    <C> List<C> withoutSingletons(Collection<C> all) {
+        return all.stream().filter(each -> !containers.contains(each)).toList();
+    }
+
+    private static Method declared(Object bean, Method method) {
+        return AopUtils.getMostSpecificMethod(method, AopProxyUtils.ultimateTargetClass(bean));
+    }
+
+    private static String origin(Method method) {
+        return "The method " + method.getName() + " of "
+                + method.getDeclaringClass().getName();
+    }
+
+    /** Refuses a listener whose container is unknown, in the first phase, so before any registry starts it. */
+    @Override
+    public void start() {
+        expected.forEach(this::containerOf);
+    }
+
+    @Override
+    public int getPhase() {
+        return Integer.MIN_VALUE;
+    }
+
+    @Override
+    public void stop() {}
+
+    @Override
+    public boolean isRunning() {
+        return false;
+    }
+}
