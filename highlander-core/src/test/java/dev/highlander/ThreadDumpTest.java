@@ -31,6 +31,7 @@ class ThreadDumpTest {
         private static final Semaphore BEGAN = new Semaphore(0);
 
         public static void main(String[] args) throws Exception {
+            System.setProperty("jdk.virtualThreadScheduler.parallelism", "1");
             LogManager.getLogManager().reset();
             ScriptedLocks locks = new ScriptedLocks(Time.system());
             Highlander highlander = Highlander.with(locks).halt(new Application());
@@ -38,11 +39,18 @@ class ThreadDumpTest {
                     ? highlander.jobs("relay", JobSpec.of("send", Schedule.oncePerTerm(), run -> waitForPartner()))
                     : ChildSpec.tree(
                             "relay", Supervisor.oneForOne(ChildSpec.task("send", Application::waitForPartner)));
+            if (args[0].equals("starved")) {
+                child = ChildSpec.task("relay", Application::waitForPartner);
+            }
             highlander.start(args[1].equals("virtual") ? child.threads(virtualThreads()) : child);
             Claimant claimant = locks.nextClaim();
             ScriptedHold hold = locks.grantTo(claimant);
             BEGAN.acquire();
-            hold.deadBy = Time.system().nanos();
+            if (args[0].equals("starved")) {
+                virtualThreads().newThread(Application::occupyCarrier).start();
+                BEGAN.acquire();
+            }
+            hold.deadBy = Time.system().nanos() + (args[0].equals("starved") ? 3_000_000_000L : 0);
             claimant.lost(hold, Loss.DISCONNECTED);
             Thread.currentThread().join();
         }
@@ -52,6 +60,13 @@ class ThreadDumpTest {
             return (ThreadFactory) Class.forName("java.lang.Thread$Builder")
                     .getMethod("factory")
                     .invoke(builder);
+        }
+
+        private static void occupyCarrier() {
+            BEGAN.release();
+            while (true) {
+                Thread.onSpinWait();
+            }
         }
 
         private static void waitForPartner() {
@@ -69,7 +84,7 @@ class ThreadDumpTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"tree, platform", "job, platform", "tree, virtual", "job, virtual"})
+    @CsvSource({"tree, platform", "job, platform", "tree, virtual", "job, virtual", "starved, virtual"})
     void the_stuck_thread_comes_first_and_the_others_follow(String child, String threads) throws Exception {
         assumeTrue(
                 threads.equals("platform") || Runtime.version().feature() >= 21,
@@ -87,6 +102,9 @@ class ThreadDumpTest {
                             .skip(1)
                             .takeWhile(line -> !line.startsWith("\"")))
                     .anyMatch(frame -> frame.contains("waitForPartner"));
+            if (child.equals("starved")) {
+                assertThat(beforeMain).anyMatch(line -> line.contains("gets no carrier"));
+            }
         } finally {
             jvm.destroyForcibly();
         }

@@ -6,6 +6,7 @@ import dev.highlander.internal.supervisor.ComponentStart;
 import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.internal.supervisor.StopFailedException;
 import dev.highlander.internal.supervisor.StopHooks;
+import dev.highlander.internal.thread.ThreadDump;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildRun;
 import dev.highlander.supervisor.ChildSpec;
@@ -170,7 +171,16 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
                 + " has not ended within its grace. If it hangs, take a thread dump and restart this process.";
         return stopFailure()
                 .map(Throwable::getMessage)
+                .or(this::lackOfCarrier)
                 .or(() -> Optional.of(slow).filter(any -> service != null || isComponent()));
+    }
+
+    Optional<String> lackOfCarrier() {
+        if (!ThreadDump.lacksCarrier(this::owns)) {
+            return Optional.empty();
+        }
+        return Optional.of("The virtual thread of " + spec.id() + " gets no carrier, because others occupy them all."
+                + " Raise jdk.virtualThreadScheduler.parallelism, or run it on a platform thread.");
     }
 
     Optional<StopFailedException> stopFailure() {

@@ -615,7 +615,10 @@ public final class SingletonRunner implements Child {
 
     private void stuck(boolean lost, boolean halting) {
         String breakpoint = Debugger.OF_THIS_JVM.advice(lost);
-        Optional<String> failure = stopFailure().map(why -> " " + why.getMessage());
+        Optional<String> failure = stopFailure()
+                .map(Throwable::getMessage)
+                .or(() -> Optional.ofNullable(child).flatMap(ChildUnderTerm::lackOfCarrier))
+                .map(" "::concat);
         String cause =
                 lost && failure.isEmpty() ? LogLines.disturbed(disturbances) + breakpoint + " " + advice() : breakpoint;
         reporter.stuck(

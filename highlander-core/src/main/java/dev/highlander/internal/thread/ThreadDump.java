@@ -28,6 +28,16 @@ public final class ThreadDump {
         INCLUDED.remove(thread);
     }
 
+    /** Whether a stuck thread is virtual and ready to run, but has no carrier. Java shows that only in the thread's text. */
+    public static boolean lacksCarrier(Predicate<Thread> isStuck) {
+        for (Thread thread : INCLUDED) {
+            if (isStuck.test(thread) && thread.toString().endsWith("]/runnable")) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Prints the stuck threads to standard error, and then all others, unless another dump is just printing those. */
     public static void print(Predicate<Thread> isStuck) {
         Set<Thread> others = new LinkedHashSet<>();
