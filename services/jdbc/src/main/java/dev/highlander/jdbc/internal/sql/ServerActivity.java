@@ -1,5 +1,6 @@
 package dev.highlander.jdbc.internal.sql;
 
+import java.util.Optional;
 import dev.highlander.internal.shared.PostgresActivity;
 import dev.highlander.jdbc.internal.protocol.Reply;
 import dev.highlander.jdbc.internal.sql.TableSql.Sql;
@@ -42,12 +43,15 @@ record ServerActivity(Statements statements) {
      * counted connection only if it is listed both before and after the count, or a new client could mask a hidden one.
      */
     private Reply inProcessList() throws SQLException {
+        if (counter("wsrep_cluster_size").orElse(0L) > 1) {
+            return hidden("each member of a Galera cluster lists only its own", "Lower outlast for a shorter wait.");
+        }
         Set<String> before = clients().stream().map(Client::id).collect(Collectors.toSet());
-        long connected = counter("Threads_connected");
+        long connected = counter("Threads_connected").orElse(Long.MAX_VALUE);
         List<Client> clients = clients();
         boolean isComplete = clients.stream().map(Client::user).distinct().count() > 1
                 || clients.stream().map(Client::id).filter(before::contains).count() >= connected;
-        if (!isComplete && counter("Threads_running") != 1) {
+        if (!isComplete && counter("Threads_running").orElse(0L) != 1) {
             return hidden(
                     "the server hides those of other users",
                     "Let an administrator execute: grant process on *.* to " + statements.user()
@@ -63,10 +67,9 @@ record ServerActivity(Statements statements) {
                 Sql.of(CLIENTS), row -> new Client(row.getString(1), row.getString(2), row.getBoolean(3)));
     }
 
-    private long counter(String name) throws SQLException {
+    private Optional<Long> counter(String name) throws SQLException {
         return statements.query(Sql.of("show global status like '" + name + "'"), row -> row.getLong(2)).stream()
-                .findFirst()
-                .orElse(Long.MAX_VALUE);
+                .findFirst();
     }
 
     private static Reply hidden(String why, String remedy) {
