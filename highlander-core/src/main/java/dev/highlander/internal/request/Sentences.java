@@ -21,10 +21,11 @@ public final class Sentences {
 
     /** Follows the news that a node has not stopped in time. It names no key, because a job of a group has its own. */
     static final String HOW_TO_STOP =
-            " If the run of a job hangs, \"highlander status\" names that job, and \"highlander stop\" with its key ends the run.";
+            " \"highlander status\" names what still runs. If that is the run of a job, \"highlander stop\" with its key ends it.";
 
     public static final String RESTART_ENDS_WAIT =
-            " If that process has died, the wait ends shortly after its restart on the same machine or in the same pod.";
+            " If that process has died, the wait ends shortly after its restart on the same machine or in the same pod."
+                    + " Its work is not dead while the database still runs its statement, which the restarted node's log would name.";
 
     private Sentences() {}
 

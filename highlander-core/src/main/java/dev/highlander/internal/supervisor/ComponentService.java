@@ -9,6 +9,10 @@ import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +29,9 @@ final class ComponentService implements Service<ManagedComponent> {
     private volatile boolean hasStarted;
     private volatile @Nullable Agenda checks;
 
+    /** Keeps its thread, because a JVM starts one thread at a time. A new one for each check would delay the stops on a busy machine. */
+    private final ExecutorService checker;
+
     /** Counts intervals instead of time, so that a freeze of the process kills no component. */
     private final AtomicInteger unansweredSeconds = new AtomicInteger();
 
@@ -32,6 +39,14 @@ final class ComponentService implements Service<ManagedComponent> {
         this.id = id;
         this.component = component;
         this.time = time;
+        this.checker = new ThreadPoolExecutor(
+                1,
+                1,
+                0,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                ChildThreads.of(time, id + "-check"),
+                new ThreadPoolExecutor.DiscardPolicy());
     }
 
     /** Starts nothing: see {@link #beginWork}. */
@@ -53,7 +68,7 @@ final class ComponentService implements Service<ManagedComponent> {
             checkLater(agenda);
             int seconds = unansweredSeconds.getAndIncrement();
             if (seconds == 0) {
-                time.fork(id + "-check", this::check);
+                checker.execute(this::check);
             } else if (seconds == MAX_UNANSWERED_SECONDS) {
                 die("has not answered for " + seconds + " s");
             }
@@ -87,6 +102,7 @@ final class ComponentService implements Service<ManagedComponent> {
         Agenda agenda = checks;
         if (agenda != null) {
             agenda.close();
+            checker.shutdown();
         }
         try {
             component.stop();

@@ -1,6 +1,5 @@
 package dev.highlander.jdbc.internal.sql;
 
-import java.util.Optional;
 import dev.highlander.internal.shared.PostgresActivity;
 import dev.highlander.jdbc.internal.protocol.Reply;
 import dev.highlander.jdbc.internal.sql.TableSql.Sql;
@@ -8,6 +7,7 @@ import dev.highlander.lock.Condition.Problem;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
