@@ -250,6 +250,14 @@ class OutageGraceTest {
     }
 
     @Test
+    void a_grace_of_milliseconds_gets_a_warning() {
+        assertThat(warningsOf(() -> start(child.outageGrace(ofMillis(40)))))
+                .singleElement()
+                .asString()
+                .contains("40 ms");
+    }
+
+    @Test
     void it_is_refused_on_a_job_and_out_of_range() {
         ChildSpec job = node.jobs("job", JobSpec.of("job", Schedule.oncePerTerm(), run -> {}))
                 .outageGrace(ofSeconds(40));

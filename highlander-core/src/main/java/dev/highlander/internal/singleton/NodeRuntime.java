@@ -102,8 +102,11 @@ public final class NodeRuntime {
     /** Logs why an outage grace does not apply. Each reason is logged once, because it may hold for a thousand keys. */
     synchronized void warnOfOutageGrace(String id, String why) {
         if (threads != null && graceWarnings.add(why)) {
-            Level level = locks.guarantee().lease().isPresent() ? Level.WARNING : Level.INFO;
-            threads.events.execute(() -> log.log(level, id + " does not get its outageGrace. " + why));
+            boolean canLoseKey = locks.guarantee().lease().isPresent();
+            String text = id + " does not get its outageGrace"
+                    + (canLoseKey ? ", so a slow stop in an outage can halt the JVM. " : ". ") + why
+                    + " This is logged only for the first such key.";
+            threads.events.execute(() -> log.log(canLoseKey ? Level.WARNING : Level.INFO, text));
         }
     }
 

@@ -174,6 +174,8 @@ final class SingletonReporter {
         if (wanted.compareTo(spec.outageGrace().orElse(Duration.ZERO)) > 0) {
             runtime.warnOfOutageGrace(
                     child.id(), "It is inside a tree or another singleton, which has less time. Set it there too.");
+        } else if (!wanted.isZero() && wanted.toSeconds() == 0) {
+            runtime.warnOfOutageGrace(child.id(), "It is only " + wanted.toMillis() + " ms. Check its unit.");
         } else if (!wanted.isZero() && spec.start() instanceof Command) {
             runtime.warnOfOutageGrace(
                     child.id(), "It is a command, which is killed in time instead. Remove the setting.");

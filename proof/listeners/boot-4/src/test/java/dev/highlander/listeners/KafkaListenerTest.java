@@ -20,7 +20,9 @@ import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.kafka.annotation.RetryableTopic;
 import org.springframework.kafka.annotation.TopicPartition;
 import org.springframework.kafka.config.ConcurrentKafkaListenerContainerFactory;
+import org.springframework.kafka.config.ContainerCustomizer;
 import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
+import org.springframework.kafka.listener.ConcurrentMessageListenerContainer;
 import org.springframework.kafka.listener.MessageListener;
 import org.springframework.kafka.listener.MessageListenerContainer;
 
@@ -122,6 +124,7 @@ class KafkaListenerTest extends ListenerContract {
     void forms_that_cannot_be_protected_are_refused() {
         assertRefused("enable.auto.commit", Orders.class, "spring.kafka.consumer.enable-auto-commit=true");
         assertRefused("asyncAcks", Orders.class, "spring.kafka.listener.async-acks=true");
+        assertRefused("fixTxOffsets", FixingOffsets.class);
         assertRefused("retry topics", Retried.class);
         assertRefused("CompletableFuture", Asynchronous.class);
         assertRefused("listener of its class", OfClass.class);
@@ -133,6 +136,17 @@ class KafkaListenerTest extends ListenerContract {
         void receive(String order) {
             handler.handle(order);
         }
+    }
+
+    static class FixingOffsets {
+        @Bean
+        static ContainerCustomizer<Object, Object, ConcurrentMessageListenerContainer<Object, Object>> fixOffsets() {
+            return container -> container.getContainerProperties().setFixTxOffsets(true);
+        }
+
+        @KafkaListener(topics = "${queue}")
+        @ClusterSingleton("orders")
+        void receive(String order) {}
     }
 
     record Ordinary(Handler handler) {

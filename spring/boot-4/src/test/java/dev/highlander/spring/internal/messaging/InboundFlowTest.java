@@ -16,6 +16,10 @@ import dev.highlander.spring.Refusals;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Pipe;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -39,6 +43,7 @@ import org.springframework.integration.dsl.SourcePollingChannelAdapterSpec;
 import org.springframework.integration.endpoint.MessageProducerSupport;
 import org.springframework.integration.endpoint.SourcePollingChannelAdapter;
 import org.springframework.messaging.support.GenericMessage;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /** Flows, inbound adapters and roles of Spring Integration. */
 @Tag("thorough")
@@ -105,8 +110,23 @@ class InboundFlowTest {
 
     @Test
     void a_source_that_waits_for_a_message_does_not_keep_the_key() {
+        assertReleases(Blocking.class);
+    }
+
+    @Test
+    void neither_does_a_source_that_blocks_in_a_read() {
+        assertReleases(Reading.class);
+    }
+
+    @Test
+    void neither_does_a_poll_that_waits_for_room_in_a_queue() {
+        rows.mayGoOn.countDown();
+        assertReleases(WithFullQueue.class);
+    }
+
+    private void assertReleases(Class<?> flow) {
         locks.automatic();
-        application(Blocking.class).run(context -> {
+        application(flow).run(context -> {
             soon().until(() -> rows.isBusy);
 
             singleton(context).stepDown(Duration.ofHours(1));
@@ -119,6 +139,7 @@ class InboundFlowTest {
     void a_flow_that_cannot_be_protected_is_refused_if_it_would_run_everywhere() {
         Refusals.assertRefused(application(WithoutSource.class), "does not begin with", "Move");
         Refusals.assertRefused(application(WithExecutor.class), "ExecutorChannel", "autoStartup(false)");
+        Refusals.assertRefused(application(Reactive.class), "ReactiveStreamsConsumer", "autoStartup(false)");
     }
 
     @Test
@@ -204,6 +225,57 @@ class InboundFlowTest {
             return IntegrationFlow.fromSupplier(
                             () -> rows.handle(0), adapter -> adapter.poller(poller -> poller.fixedDelay(10)))
                     .nullChannel();
+        }
+    }
+
+    static class Reading {
+        @Bean
+        @ClusterSingleton("orders")
+        IntegrationFlow orders(Rows rows) {
+            return IntegrationFlow.fromSupplier(
+                            () -> read(rows), adapter -> adapter.poller(poller -> poller.fixedDelay(10)))
+                    .nullChannel();
+        }
+
+        private static int read(Rows rows) {
+            rows.isBusy = true;
+            try (Pipe.SourceChannel silent = Pipe.open().source()) {
+                return silent.read(ByteBuffer.allocate(1));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
+    static class WithFullQueue {
+        @Bean
+        ThreadPoolTaskScheduler taskScheduler() {
+            ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
+            scheduler.setPoolSize(2);
+            return scheduler;
+        }
+
+        @Bean
+        @ClusterSingleton("orders")
+        IntegrationFlow orders(Rows rows) {
+            return rows.polled(adapter -> adapter.autoStartup(false))
+                    .split()
+                    .channel(channels -> channels.queue(1))
+                    .handle(
+                            row -> rows.handle(row.getPayload()),
+                            consumer -> consumer.poller(
+                                    poller -> poller.fixedDelay(500).maxMessagesPerPoll(1)))
+                    .get();
+        }
+    }
+
+    static class Reactive {
+        @Bean
+        @ClusterSingleton("orders")
+        IntegrationFlow orders(Rows rows) {
+            return rows.polled(adapter -> {})
+                    .handle(row -> rows.handle(row.getPayload()), consumer -> consumer.reactive())
+                    .get();
         }
     }
 

@@ -19,6 +19,12 @@ final class Gate {
         return !isClosed && inside.add(Thread.currentThread());
     }
 
+    /** Enters even a closed gate while another thread is inside, for work on which that thread may wait. */
+    synchronized boolean tryJoin() {
+        Thread current = Thread.currentThread();
+        return !inside.stream().allMatch(current::equals) && inside.add(current);
+    }
+
     /** Does nothing if this thread is not inside. */
     synchronized void leave() {
         if (inside.remove(Thread.currentThread())) {

@@ -19,6 +19,7 @@ import org.springframework.integration.endpoint.AbstractEndpoint;
 import org.springframework.integration.endpoint.AbstractPollingEndpoint;
 import org.springframework.integration.endpoint.IntegrationConsumer;
 import org.springframework.integration.endpoint.MessageProducerSupport;
+import org.springframework.integration.endpoint.ReactiveStreamsConsumer;
 import org.springframework.integration.endpoint.SourcePollingChannelAdapter;
 import org.springframework.integration.handler.AbstractMessageProducingHandler;
 import org.springframework.integration.handler.DelayHandler;
@@ -61,6 +62,12 @@ final class InboundFlow extends Receiver {
             throw obstacle.get().refusal(origin);
         }
         obstacle.ifPresent(present -> present.warn(origin));
+        if (first instanceof MessageProducerSupport) {
+            new Obstacle(
+                            "its adapter has threads of its own, so Highlander sees neither their death nor their retries and error flows",
+                            "Prefer an annotated listener method or a poller, and do not call context.start(), which starts the adapter without its key.")
+                    .warn(origin);
+        }
         return hasSource ? Optional.of(new InboundFlow((Lifecycle) whole, first)) : Optional.empty();
     }
 
@@ -74,6 +81,9 @@ final class InboundFlow extends Receiver {
     }
 
     private static Optional<Object> asyncStepOf(AbstractEndpoint endpoint) {
+        if (endpoint instanceof ReactiveStreamsConsumer) {
+            return Optional.of(endpoint);
+        }
         Stream<@Nullable Object> steps = Stream.empty();
         if (endpoint instanceof IntegrationConsumer consumer) {
             steps = Stream.of(consumer.getHandler(), consumer.getOutputChannel());

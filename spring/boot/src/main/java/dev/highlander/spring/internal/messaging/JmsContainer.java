@@ -10,6 +10,7 @@ import org.springframework.jms.config.JmsListenerEndpoint;
 import org.springframework.jms.config.JmsListenerEndpointRegistry;
 import org.springframework.jms.config.MethodJmsListenerEndpoint;
 import org.springframework.jms.connection.CachingConnectionFactory;
+import org.springframework.jms.connection.SingleConnectionFactory;
 import org.springframework.jms.listener.DefaultMessageListenerContainer;
 import org.springframework.jms.listener.MessageListenerContainer;
 
@@ -36,6 +37,12 @@ public final class JmsContainer extends ListenerContainer {
             return Optional.of(new Obstacle(
                     "its CachingConnectionFactory caches consumers, which would keep prefetched messages from the next holder",
                     "Call setCacheConsumers(false) on it, or remove spring.jms.cache.consumers."));
+        }
+        if (container.getConnectionFactory() instanceof SingleConnectionFactory shared
+                && Fields.get(shared, "clientId").isPresent()) {
+            return Optional.of(new Obstacle(
+                    "its shared connection has a clientId, which it would keep from the next holder",
+                    "Give the container the broker's own ConnectionFactory, and set the clientId on the container."));
         }
         if (Fields.<Long>require(container, "receiveTimeout") == 0) {
             return Optional.of(new Obstacle(

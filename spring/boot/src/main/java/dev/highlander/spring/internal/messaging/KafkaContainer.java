@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -38,6 +39,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
 
     private final AbstractMessageListenerContainer<K, V> container;
     private final Gate handlers = new Gate();
+    private final Set<Thread> recovering = ConcurrentHashMap.newKeySet();
     private List<Optional<Object>> ownInterceptors = List.of();
 
     static ListenerContainer of(Object container) {
@@ -56,7 +58,8 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
                 fail("a consumer has stopped with the reason " + stopped.getReason(), null);
             }
         }));
-        if (!commitsAutomatically()) { // otherwise all fetched records count as handled, so they must be finished
+        // With these two settings, all fetched records count as handled, so they must be finished.
+        if (!commitsAutomatically() && !settings.isFixTxOffsets()) {
             settings.setStopImmediate(true);
             intercept();
         }
@@ -96,6 +99,11 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
                     "it has enable.auto.commit=true, so it can't stop between two fetched records without losing the rest",
                     "Remove that setting. Spring then commits the records that were handled."));
         }
+        if (container.getContainerProperties().isFixTxOffsets()) {
+            return Optional.of(new Obstacle(
+                    "it has fixTxOffsets, so it can't stop between two fetched records without losing the rest",
+                    "Remove that setting."));
+        }
         if (container.getContainerProperties().isAsyncAcks()) {
             return Optional.of(new Obstacle(
                     "it has asyncAcks, so its work may go on after the handler has returned",
@@ -118,7 +126,8 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         long began = System.nanoTime();
         await(() -> {
             container.stop(false); // repeated, because it may restart itself after a failed authentication
-            return haveConsumersEnded() || (mayLeaveConsumers && handlers.isIdleFor(COMMIT_TIMEOUT, began));
+            return haveConsumersEnded()
+                    || (mayLeaveConsumers && handlers.isIdleFor(COMMIT_TIMEOUT, began) && !isRecovering());
         });
         handlers.close();
         await(() -> handlers.threads().isEmpty());
@@ -128,6 +137,11 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
                     "The listener {0} has stopped without an answer from Kafka, so its last records may be delivered again.",
                     container.getListenerId());
         }
+    }
+
+    /** Whether an error handler may be at work, as opposed to a commit before or after it. */
+    private boolean isRecovering() {
+        return recovering.stream().anyMatch(thread -> !isIn(thread, "org.apache.kafka.clients.consumer."));
     }
 
     /** Only an Error ends a consumer without a commit and without the error handler, so that the holder gets the record. */
@@ -149,11 +163,13 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         /** Leaves now, because the container commits before it calls the error handler. */
         @Override
         public void failure(ConsumerRecord<K, V> record, Exception failure, Consumer<K, V> consumer) {
+            recovering.add(Thread.currentThread());
             handlers.leave();
         }
 
         @Override
         public void clearThreadState(Consumer<?, ?> consumer) {
+            recovering.remove(Thread.currentThread());
             handlers.leave();
         }
     }

@@ -12,6 +12,7 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.task.SyncTaskExecutor;
+import org.springframework.integration.channel.QueueChannel;
 import org.springframework.integration.endpoint.AbstractPollingEndpoint;
 import org.springframework.integration.endpoint.PollingConsumer;
 import org.springframework.integration.endpoint.SourcePollingChannelAdapter;
@@ -24,28 +25,43 @@ final class Pollers {
     /** A source may block until a message comes, so a poll that has no message yet is interrupted after this time. */
     private static final Duration RECEIVE_TIMEOUT = Duration.ofSeconds(2);
 
+    /** A source in I/O gets most of the grace, because it may have marked rows that it has not returned yet. */
+    private static final Duration IO_TIMEOUT = Duration.ofSeconds(20);
+
     private static final Set<String> RECEIVING =
             Set.of(SourcePollingChannelAdapter.class.getName(), PollingConsumer.class.getName());
 
     private final Gate polls = new Gate();
+    private final List<AbstractPollingEndpoint> endpoints;
 
     /** Takes effect at the next start of the endpoints. */
     Pollers(List<AbstractPollingEndpoint> endpoints) {
+        this.endpoints = endpoints;
         endpoints.forEach(this::guard);
     }
 
     private void guard(AbstractPollingEndpoint endpoint) {
         List<Advice> chain = new ArrayList<>(
                 Fields.<List<Advice>>get(endpoint, "adviceChain").orElse(List.of()));
-        chain.add(0, (MethodInterceptor) this::pollIfOpen); // outermost, so that it includes the poll's transaction
+        // Outermost, so that it includes the poll's transaction.
+        chain.add(0, (MethodInterceptor) poll -> pollIfOpen(endpoint, poll));
         endpoint.setAdviceChain(chain);
         if (Fields.<Boolean>require(endpoint, "syncExecutor")) {
-            endpoint.setTaskExecutor(includingErrorHandler(Fields.require(endpoint, "taskExecutor")));
+            endpoint.setTaskExecutor(includingErrorHandler(endpoint, Fields.require(endpoint, "taskExecutor")));
         }
     }
 
-    private @Nullable Object pollIfOpen(MethodInvocation poll) throws Throwable {
-        if (!polls.tryEnter()) {
+    /** The consumer of a full queue goes on during a stop, because the poll in hand may wait for room in that queue. */
+    private boolean tryEnter(AbstractPollingEndpoint endpoint) {
+        return polls.tryEnter()
+                || (endpoint instanceof PollingConsumer consumer
+                        && consumer.getInputChannel() instanceof QueueChannel queue
+                        && queue.getRemainingCapacity() == 0
+                        && polls.tryJoin());
+    }
+
+    private @Nullable Object pollIfOpen(AbstractPollingEndpoint endpoint, MethodInvocation poll) throws Throwable {
+        if (!tryEnter(endpoint)) {
             return null; // as if the source had no message
         }
         try {
@@ -56,11 +72,11 @@ final class Pollers {
     }
 
     /** The endpoint's executor calls the error handler, outside all advice. */
-    private Executor includingErrorHandler(Executor own) {
+    private Executor includingErrorHandler(AbstractPollingEndpoint endpoint, Executor own) {
         return new SyncTaskExecutor() {
             @Override
             public void execute(Runnable poll) {
-                if (polls.tryEnter()) {
+                if (tryEnter(endpoint)) {
                     try {
                         own.execute(poll);
                     } finally {
@@ -78,19 +94,30 @@ final class Pollers {
     /** Lets no further poll begin, and waits for those in progress. */
     void pauseAndWait() {
         polls.close();
+        long began = System.nanoTime();
         while (!polls.threads().isEmpty()) {
             long deadline = System.nanoTime() + RECEIVE_TIMEOUT.toNanos();
             Receiver.await(() -> polls.threads().isEmpty() || System.nanoTime() - deadline > 0);
             polls.threads().stream().distinct().filter(Pollers::waitsForMessage).forEach(Thread::interrupt);
+            if (System.nanoTime() - began > IO_TIMEOUT.toNanos()
+                    && polls.threads().stream().allMatch(Pollers::isReceiving)) {
+                endpoints.forEach(AbstractPollingEndpoint::stop); // interrupts the polls, and closes their sources
+            }
         }
     }
 
-    /** Reads the stack, because advice on a source would replace it with a proxy that the application can see. */
+    /** A virtual thread also waits when it reads from a socket. */
     private static boolean waitsForMessage(Thread poller) {
         Thread.State state = poller.getState();
         return (state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING)
-                && Stream.of(poller.getStackTrace())
-                        .anyMatch(frame -> frame.getMethodName().equals("receiveMessage")
-                                && RECEIVING.contains(frame.getClassName()));
+                && !Receiver.isIn(poller, "sun.nio.ch.")
+                && isReceiving(poller);
+    }
+
+    /** Reads the stack, because advice on a source would replace it with a proxy that the application can see. */
+    private static boolean isReceiving(Thread poller) {
+        return Stream.of(poller.getStackTrace())
+                .anyMatch(frame ->
+                        frame.getMethodName().equals("receiveMessage") && RECEIVING.contains(frame.getClassName()));
     }
 }

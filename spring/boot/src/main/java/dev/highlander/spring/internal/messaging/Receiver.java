@@ -4,6 +4,7 @@ import dev.highlander.supervisor.ManagedComponent;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.springframework.context.Lifecycle;
 
 /** A listener container or a flow. Its stop returns only when no handler is in progress. */
@@ -55,5 +56,10 @@ public abstract class Receiver implements ManagedComponent {
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    static boolean isIn(Thread thread, String packagePrefix) {
+        return Stream.of(thread.getStackTrace())
+                .anyMatch(frame -> frame.getClassName().startsWith(packagePrefix));
     }
 }

@@ -1,6 +1,6 @@
 package dev.highlander.spring.internal.singleton;
 
-import dev.highlander.Term;
+import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.supervisor.Service;
 import dev.highlander.supervisor.StopReason;
 import java.lang.System.Logger.Level;
@@ -40,9 +40,11 @@ final class LifecycleService implements Service<Lifecycle> {
                 started.stop();
             }
         } catch (RuntimeException | Error e) {
-            if (!isKilled()) {
+            if (!ServiceChild.isInKilledStop()) {
                 awaitNotRunning(e);
-                if (!isKilled()) { // after the kill, an exception would keep the key although the bean has ended
+                if (!ServiceChild
+                        .isInKilledStop()) { // after the kill, an exception would keep the key although the bean has
+                    // ended
                     throw e;
                 }
             } else if (callback != null) {
@@ -55,10 +57,6 @@ final class LifecycleService implements Service<Lifecycle> {
                 throw e;
             }
         }
-    }
-
-    private static boolean isKilled() {
-        return Term.current().filter(Term::isKilled).isPresent();
     }
 
     private void awaitNotRunning(Throwable failure) {
