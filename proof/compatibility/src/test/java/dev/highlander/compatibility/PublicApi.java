@@ -43,6 +43,7 @@ final class PublicApi {
         try (Stream<Path> files = Files.walk(module.resolve("dev"))) {
             files.map(file -> module.relativize(file).toString())
                     .filter(file -> file.endsWith(".class") && !file.endsWith("-info.class"))
+                    .filter(file -> !file.contains("internal")) // some of these need optional libraries
                     .map(file -> load(file.substring(0, file.length() - ".class".length())))
                     .filter(type -> exported.test(type.getPackageName()) && canBeNamed(type))
                     .forEach(type -> lines.addAll(Signatures.of(type)));
