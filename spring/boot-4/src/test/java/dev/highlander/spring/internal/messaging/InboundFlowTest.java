@@ -122,6 +122,9 @@ class InboundFlowTest {
     void neither_does_a_poll_that_waits_for_room_in_a_queue() {
         rows.mayGoOn.countDown();
         assertReleases(WithFullQueue.class);
+        assertThat(rows.handled)
+                .as("all rows but the one that fits into the queue")
+                .contains(9);
     }
 
     private void assertReleases(Class<?> flow) {
@@ -259,6 +262,7 @@ class InboundFlowTest {
         @ClusterSingleton("orders")
         IntegrationFlow orders(Rows rows) {
             return rows.polled(adapter -> adapter.autoStartup(false))
+                    .transform(few -> List.of(1, 2, 3, 4, 5, 6, 7, 8, 9, 10))
                     .split()
                     .channel(channels -> channels.queue(1))
                     .handle(

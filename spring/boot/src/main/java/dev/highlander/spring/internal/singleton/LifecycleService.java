@@ -42,9 +42,8 @@ final class LifecycleService implements Service<Lifecycle> {
         } catch (RuntimeException | Error e) {
             if (!ServiceChild.isInKilledStop()) {
                 awaitNotRunning(e);
-                if (!ServiceChild
-                        .isInKilledStop()) { // after the kill, an exception would keep the key although the bean has
-                    // ended
+                // After the kill, an exception would keep the key although the bean has ended.
+                if (!ServiceChild.isInKilledStop()) {
                     throw e;
                 }
             } else if (callback != null) {
