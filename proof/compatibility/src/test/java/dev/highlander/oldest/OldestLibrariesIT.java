@@ -145,7 +145,7 @@ class OldestLibrariesIT {
 
     private static List<String> application(List<String> libraries) throws Exception {
         List<String> path = new ArrayList<>(libraries);
-        path.removeIf(jar -> jar.contains("/org/mongodb/")); // Boot would connect to the default port
+        path.removeIf(jar -> jar.matches(".*/(mongodb|amqp|kafka)/.*")); // Boot would connect to their default ports
         PostgresServer server = PostgresServer.shared(18);
         String database = server.newDatabase();
         return List.of(
