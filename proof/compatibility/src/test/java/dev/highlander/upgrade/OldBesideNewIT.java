@@ -132,7 +132,7 @@ class OldBesideNewIT {
         for (int i = 0; i < 2; i++) {
             Running standby = node(service, "job", other(holder.version()), holder);
             awaitStandby(standby, holder);
-            boolean isOld = standby.version().equals(old);
+            boolean isOld = standby.version().equals(old) && Version.TESTED.matches("0\\.[1-6]\\.0");
             standby.await(isOld ? "answers where it is asked whether it lives" : "has confirmed that it is alive");
 
             holder.kill();
