@@ -194,9 +194,9 @@ class OneTruthIT {
         assertThat(get(agentAddress + "/health")).contains("\"healthy\":true", "broken: ");
         alerts.then(ofMinutes(5), looping).fires("HighlanderCrashLoop", "HighlanderNobodyRuns");
         reload(RELAY);
-        Scrape over = scrape(agentAddress, it -> copies(it) == 1 && it.sum("highlander_state") == 1);
-        alerts.then(ofMinutes(16), over).fires("HighlanderCrashLoop");
-        alerts.then(ofMinutes(5), over);
+        Predicate<Scrape> isRemoved = it -> it.sum("highlander_transitions_total", "key=broken") == 0;
+        Scrape over = scrape(agentAddress, isRemoved.and(it -> copies(it) == 1 && it.sum("highlander_state") == 1));
+        alerts.then(ofMinutes(16), over);
     }
 
     /** Waits until all views have the same headline and concerns, and no key but {@code key} has a problem. */
