@@ -134,7 +134,7 @@ final class LogLines {
                                 + " Make the task end when it is interrupted, or close what it waits for in a Term.onStop hook.");
     }
 
-    /** What follows from a stuck child. A loss is not urgent during an outage grace. */
+    /** Describes the consequence of a stuck child. A loss is not urgent during an outage grace. */
     static String fateOfKey(boolean isLost, boolean isUrgent, boolean halting) {
         if (!isUrgent) {
             return isLost

@@ -32,7 +32,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.Lifecycle;
 
-/** What an annotated listener does on each real broker. Each instance has fake locks of its own, so the test decides who holds the key. */
+/** Tests an annotated listener on each real broker. Each instance has fake locks of its own, so the test decides who holds the key. */
 @ExtendWith(OutputCaptureExtension.class)
 @ResourceLock(Resources.SYSTEM_OUT)
 abstract class ListenerContract {

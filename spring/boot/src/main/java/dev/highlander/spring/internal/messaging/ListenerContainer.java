@@ -13,7 +13,7 @@ import org.springframework.core.task.AsyncTaskExecutor;
 import org.springframework.util.backoff.BackOff;
 import org.springframework.util.backoff.BackOffExecution;
 
-/** What the containers of all libraries need: a count of their consumer threads, and a way to tell a failure from a stop on purpose. */
+/** The base for the containers of all libraries. It counts their consumer threads, and tells a failure from a stop on purpose. */
 public abstract class ListenerContainer extends Receiver {
     private final AtomicInteger consumers = new AtomicInteger();
     private volatile @Nullable RuntimeException failure;

@@ -41,7 +41,7 @@ public abstract class Receiver implements ManagedComponent {
         }
     }
 
-    /** What the library says. A handler may still be in progress when this is false. */
+    /** Returns the answer of the library. A handler may still be in progress when this is false. */
     public final boolean isRunning() {
         return source.isRunning();
     }
