@@ -16,9 +16,9 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each Java example compiles as it stands on its page, or is an excerpt of a sample that has its own build. */
+/** Each Java example compiles as it stands on its page, or is an excerpt of a class that another module compiles. */
 class ExamplesTest {
-    private static final Pattern BEAN = Pattern.compile("@(ApplicationScoped|Singleton)\n");
+    private static final Pattern CLASS = Pattern.compile("(?m)^(public )?class ");
     private static final Pattern MARKED_PART = Pattern.compile("(?s)// guide\n(.*?)// end");
 
     /** Surrounds an example that has no imports, and declares the names that it takes for granted. */
@@ -28,13 +28,15 @@ class ExamplesTest {
             import dev.highlander.job.*;
             import dev.highlander.lock.*;
             import dev.highlander.spring.ClusterSingleton;
-            import dev.highlander.supervisor.ChildSpec;
+            import dev.highlander.supervisor.*;
             import java.security.Security;
             import java.time.*;
             import javax.sql.DataSource;
+            import org.springframework.kafka.annotation.KafkaListener;
             import org.springframework.scheduling.annotation.Scheduled;
             class MailRelay {
                 Highlander highlander;
+                ChildSpec web, mailRelay, fetch, store;
                 DataSource pool;
                 org.springframework.context.Lifecycle consumer;
                 String url;
@@ -61,8 +63,11 @@ class ExamplesTest {
     }
 
     @Test
-    void each_excerpt_is_part_of_a_sample() throws IOException {
+    void each_excerpt_is_part_of_a_sample_or_of_a_class_that_a_module_runs() throws IOException {
         List<String> samples = new ArrayList<>();
+        for (Path file : guideClasses()) {
+            samples.add(unindented(Files.readString(file)));
+        }
         for (Path file : samples()) {
             String marked = markedParts(file);
             samples.add(marked.isEmpty() ? unindented(Files.readString(file)) : marked);
@@ -89,13 +94,13 @@ class ExamplesTest {
     @Test
     void the_examples_that_other_modules_run_are_those_of_the_pages() throws IOException {
         List<String> shown = Example.all().stream().map(Example::code).toList();
-        List<Path> examples = Checkout.files(".java").stream()
-                .filter(file -> file.getParent().endsWith("dev/highlander/guide") && isExample(file, shown))
-                .toList();
+        List<Path> examples =
+                guideClasses().stream().filter(file -> isExample(file, shown)).toList();
 
         assertThat(examples).isNotEmpty().allSatisfy(file -> {
             String code = Files.readString(file).replaceFirst("^package .*;\n\n", "");
-            assertThat(shown.contains(code)).as("a page shows it").isTrue();
+            boolean isShown = shown.contains(code) || shown.contains(code.replaceAll("(?m)^import .*\n+", ""));
+            assertThat(isShown).as("a page shows it").isTrue();
         });
     }
 
@@ -106,10 +111,11 @@ class ExamplesTest {
                 : !name.equals("package-info");
     }
 
-    /** A sample's own page shows excerpts. So do beans of CDI and Micronaut, whose libraries only the samples have. */
+    /** A sample's own page shows excerpts. On other pages, a class without its imports is an excerpt. */
     private static boolean isExcerpt(Example example) {
+        String code = example.code();
         return example.page().startsWith(Checkout.ROOT.resolve("samples"))
-                || BEAN.matcher(example.code()).lookingAt();
+                || (!code.startsWith("import ") && CLASS.matcher(code).find());
     }
 
     /** Keeps the name and the line numbers of the page, so that an error of the compiler points there. */
@@ -141,6 +147,12 @@ class ExamplesTest {
         }
         return SURROUNDINGS
                 + (code.startsWith("@") ? code : "void example() throws InterruptedException { " + code + "}") + "}";
+    }
+
+    private static List<Path> guideClasses() throws IOException {
+        return Checkout.files(".java").stream()
+                .filter(file -> file.getParent().endsWith("dev/highlander/guide"))
+                .toList();
     }
 
     private static List<Path> samples() throws IOException {

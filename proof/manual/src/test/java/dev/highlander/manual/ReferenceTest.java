@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ReferenceTest {
     private static final Path FOLDER = Checkout.ROOT.resolve("docs/reference");
     private static final List<String> GENERATED =
-            List.of("README.md", "commands.md", "spring-properties.md", "job-file.md", "metrics.md", "tables.md");
+            List.of("../README.md", "commands.md", "spring-properties.md", "agent.md", "metrics.md", "tables.md");
     private static final Pattern PART = Pattern.compile("(?s)(<!-- generated: (.*?) -->\n).*?(<!-- end -->)");
     private static final Map<String, String> SCOPES =
             Map.of("Every job", "ALL", "Scheduled commands", "SCHEDULED", "Daemons", "DAEMON");
@@ -72,19 +72,19 @@ class ReferenceTest {
 
     @Test
     void each_key_of_the_job_file_stands_under_its_kind_of_job() throws IOException {
-        String page = read("job-file.md");
+        String page = read("agent.md");
 
         Findings.assertNone(SCOPES.entrySet().stream()
                 .flatMap(scope -> differences(
-                        "job-file.md, " + scope.getKey(),
-                        section(page, scope.getKey()),
-                        JobKeys.of(scope.getValue()))));
+                        "agent.md, " + scope.getKey(), section(page, scope.getKey()), JobKeys.of(scope.getValue()))));
     }
 
     @Test
     void writing_out_the_default_of_a_key_does_not_change_a_job() throws IOException {
-        Stream<List<String>> withDefault =
-                Markdown.rows(read("job-file.md")).filter(row -> row.get(2).startsWith("`"));
+        String page = read("agent.md");
+        Stream<List<String>> withDefault = SCOPES.keySet().stream()
+                .flatMap(heading -> Markdown.rows(section(page, heading)))
+                .filter(row -> row.get(2).startsWith("`"));
 
         assertThat(withDefault).isNotEmpty().allSatisfy(row -> {
             String key = row.get(0).replace("`", "");
@@ -138,8 +138,9 @@ class ReferenceTest {
     private static String contents() throws IOException {
         List<String> links = new ArrayList<>();
         for (Path page : Checkout.files(".md")) {
-            if (page.startsWith(FOLDER) && !page.endsWith("README.md")) {
-                links.add("- [" + Files.readAllLines(page).get(0).substring(2) + "](" + page.getFileName() + ")\n");
+            if (page.startsWith(FOLDER)) {
+                String title = Files.readAllLines(page).get(0).substring(2);
+                links.add("- [" + title + "](reference/" + page.getFileName() + ")\n");
             }
         }
         return String.join("", links);

@@ -3,7 +3,7 @@ package dev.highlander.jdbc;
 import java.util.Objects;
 import java.util.Optional;
 
-/** The contract on a user's own database. It runs only by name, with the command in {@code docs/reference/testkit.md}. */
+/** The contract on a user's own database. It runs only by name, with the command in {@code samples/lock-service}. */
 final class OwnDatabaseCheck extends JdbcContract {
     @Override
     String url() {
