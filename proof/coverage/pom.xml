@@ -217,18 +217,7 @@
             <configuration>
               <dataFile>${project.build.directory}/all.exec</dataFile>
               <includes>
-                <include>dev/highlander/cluster/*Protocol*.class</include>
-                <include>dev/highlander/cluster/*Rules*.class</include>
-                <include>dev/highlander/cluster/Member.class</include>
-                <include>dev/highlander/cluster/Member$*.class</include>
-                <include>dev/highlander/cluster/Registry*.class</include>
-                <include>dev/highlander/cluster/Settle.class</include>
-                <include>dev/highlander/cluster/Tenure.class</include>
-                <include>dev/highlander/cluster/Claims*.class</include>
-                <include>dev/highlander/cluster/HolderTracker.class</include>
-                <include>dev/highlander/cluster/LoneStart.class</include>
-                <include>dev/highlander/cluster/HighestToken.class</include>
-                <include>dev/highlander/cluster/PreviousTokens*.class</include>
+                <include>dev/highlander/cluster/**/protocol/*.class</include>
               </includes>
               <rules>
                 <rule>

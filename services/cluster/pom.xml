@@ -84,33 +84,6 @@
             <artifactId>pitest-maven</artifactId>
             <configuration>
               <mutationThreshold>86</mutationThreshold>
-              <targetClasses combine.children="append">
-                <param>dev.highlander.cluster.Member</param>
-                <param>dev.highlander.cluster.Member$*</param>
-                <param>dev.highlander.cluster.Registry*</param>
-                <param>dev.highlander.cluster.Settle</param>
-                <param>dev.highlander.cluster.Tenure</param>
-                <param>dev.highlander.cluster.Claims</param>
-                <param>dev.highlander.cluster.Claims$*</param>
-                <param>dev.highlander.cluster.HolderTracker*</param>
-                <param>dev.highlander.cluster.LoneStart</param>
-                <param>dev.highlander.cluster.HighestToken</param>
-                <param>dev.highlander.cluster.PreviousTokens*</param>
-              </targetClasses>
-              <targetTests combine.children="append">
-                <param>dev.highlander.cluster.CrashLoopTest</param>
-                <param>dev.highlander.cluster.FirstTextsOfAJoinerTest</param>
-                <param>dev.highlander.cluster.GoodbyeTest</param>
-                <param>dev.highlander.cluster.LostMessagesTest</param>
-                <param>dev.highlander.cluster.MemberTest</param>
-                <param>dev.highlander.cluster.MessagesOfHandoverTest</param>
-                <param>dev.highlander.cluster.OpenedAgainTest</param>
-                <param>dev.highlander.cluster.PreviousTokenTest</param>
-                <param>dev.highlander.cluster.ReadinessTest</param>
-                <param>dev.highlander.cluster.RegistryTest</param>
-                <param>dev.highlander.cluster.SilentCoordinatorTest</param>
-                <param>dev.highlander.cluster.TwoViewsInARowTest</param>
-              </targetTests>
             </configuration>
           </plugin>
         </plugins>

@@ -17,22 +17,17 @@ import org.junit.jupiter.api.Test;
 class LayoutTest {
     private static final int MOST_FILES = 40;
 
-    /** This package is one protocol, and stays whole. */
-    private static final Path CLUSTER = Checkout.ROOT.resolve("services/cluster/src/main/java/dev/highlander/cluster");
-
     private static final Pattern LISTED_CLASS =
             Pattern.compile("<(?:param|include)>(dev[./]highlander[./][\\w./]*[A-Z]\\w*)(\\*?)(?:\\.class)?</");
 
     @Test
-    void no_package_of_main_code_but_the_clusters_has_more_than_40_files() throws IOException {
+    void no_package_of_main_code_has_more_than_40_files() throws IOException {
         Map<Path, Long> sizes = Checkout.files(".java").stream()
                 .filter(file -> slashed(file).contains("/src/main/java/"))
                 .collect(groupingBy(Path::getParent, counting()));
-        assertThat(sizes).containsKey(CLUSTER);
+        assertThat(sizes).isNotEmpty();
 
-        assertThat(sizes.entrySet().stream()
-                        .filter(size ->
-                                size.getValue() > MOST_FILES && !size.getKey().equals(CLUSTER)))
+        assertThat(sizes.entrySet().stream().filter(size -> size.getValue() > MOST_FILES))
                 .as("packages to split by subject")
                 .isEmpty();
     }

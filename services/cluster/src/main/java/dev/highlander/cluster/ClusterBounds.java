@@ -1,5 +1,6 @@
 package dev.highlander.cluster;
 
+import dev.highlander.cluster.internal.protocol.ClusterSettings;
 import dev.highlander.lock.Bounds;
 import dev.highlander.lock.Bounds.Mishap;
 import dev.highlander.lock.Guarantee;

@@ -1,6 +1,7 @@
 package dev.highlander.cluster;
 
 import dev.highlander.cluster.internal.SettingsException;
+import dev.highlander.cluster.internal.protocol.ClusterSettings;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;

@@ -1,7 +1,10 @@
 package dev.highlander.cluster;
 
-import dev.highlander.cluster.ClusterMessage.ReportedTerm;
-import dev.highlander.cluster.ClusterMessage.Stage;
+import dev.highlander.cluster.internal.protocol.ClusterKey;
+import dev.highlander.cluster.internal.protocol.ClusterMessage.ReportedTerm;
+import dev.highlander.cluster.internal.protocol.ClusterMessage.Stage;
+import dev.highlander.cluster.internal.protocol.Member;
+import dev.highlander.cluster.internal.protocol.MemberStatus;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.KeyDirectory.Entry;
 import dev.highlander.lock.KeyDirectory.Roster;

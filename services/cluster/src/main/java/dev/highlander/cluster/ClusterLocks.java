@@ -1,6 +1,10 @@
 package dev.highlander.cluster;
 
-import dev.highlander.cluster.ClusterMessage.Who;
+import dev.highlander.cluster.internal.protocol.ClusterMessage.Who;
+import dev.highlander.cluster.internal.protocol.ClusterProtocol;
+import dev.highlander.cluster.internal.protocol.ClusterSettings;
+import dev.highlander.cluster.internal.protocol.PreviousTokens;
+import dev.highlander.cluster.internal.protocol.Problems;
 import dev.highlander.lock.Check;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;

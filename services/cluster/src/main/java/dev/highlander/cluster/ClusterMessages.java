@@ -1,5 +1,6 @@
 package dev.highlander.cluster;
 
+import dev.highlander.cluster.internal.protocol.Mailbox;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Messages;
 import dev.highlander.lock.Namespace;

@@ -1,5 +1,16 @@
 package dev.highlander.cluster;
 
+import dev.highlander.cluster.internal.protocol.Action;
+import dev.highlander.cluster.internal.protocol.ClusterKey;
+import dev.highlander.cluster.internal.protocol.ClusterMessage;
+import dev.highlander.cluster.internal.protocol.ClusterProtocol;
+import dev.highlander.cluster.internal.protocol.ClusterSettings;
+import dev.highlander.cluster.internal.protocol.ClusterView;
+import dev.highlander.cluster.internal.protocol.Event;
+import dev.highlander.cluster.internal.protocol.Mailbox;
+import dev.highlander.cluster.internal.protocol.MemberStatus;
+import dev.highlander.cluster.internal.protocol.Peer;
+import dev.highlander.cluster.internal.protocol.Problems;
 import dev.highlander.lock.Check;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;

@@ -1,5 +1,6 @@
 package dev.highlander.cluster;
 
+import dev.highlander.cluster.internal.protocol.Problems;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Problem;
 import java.lang.System.Logger.Level;

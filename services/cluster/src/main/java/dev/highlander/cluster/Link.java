@@ -1,5 +1,10 @@
 package dev.highlander.cluster;
 
+import dev.highlander.cluster.internal.protocol.ClusterMessage;
+import dev.highlander.cluster.internal.protocol.ClusterView;
+import dev.highlander.cluster.internal.protocol.Peer;
+import dev.highlander.cluster.internal.protocol.Problems;
+import dev.highlander.cluster.internal.protocol.ViewId;
 import java.io.IOException;
 import org.jgroups.Address;
 import org.jgroups.BytesMessage;

@@ -1,5 +1,6 @@
 package dev.highlander.cluster;
 
+import dev.highlander.cluster.internal.protocol.Problems;
 import dev.highlander.lock.Condition.Problem;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package dev.highlander.cluster;
 
+import dev.highlander.cluster.internal.protocol.MemberStatus;
 import dev.highlander.lock.Messages;
 import java.io.IOException;
 import java.net.ProtocolException;

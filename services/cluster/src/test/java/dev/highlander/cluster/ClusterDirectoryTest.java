@@ -7,9 +7,11 @@ import static dev.highlander.lock.KeyDirectory.State.WANTED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.highlander.cluster.ClusterMessage.ReportedTerm;
-import dev.highlander.cluster.ClusterMessage.Stage;
-import dev.highlander.cluster.ClusterMessage.Who;
+import dev.highlander.cluster.internal.protocol.ClusterKey;
+import dev.highlander.cluster.internal.protocol.ClusterMessage.ReportedTerm;
+import dev.highlander.cluster.internal.protocol.ClusterMessage.Stage;
+import dev.highlander.cluster.internal.protocol.ClusterMessage.Who;
+import dev.highlander.cluster.internal.protocol.MemberStatus;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Namespace;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.highlander.cluster;
 
-import static dev.highlander.cluster.Cast.SECRET;
-import static dev.highlander.cluster.Cast.WRONG_SECRET;
+import static dev.highlander.cluster.Wire.SECRET;
+import static dev.highlander.cluster.Wire.WRONG_SECRET;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

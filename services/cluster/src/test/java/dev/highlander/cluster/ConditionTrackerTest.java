@@ -2,6 +2,8 @@ package dev.highlander.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.cluster.internal.protocol.Cast;
+import dev.highlander.cluster.internal.protocol.Problems;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Problem;
 import java.lang.System.Logger.Level;

@@ -2,12 +2,14 @@ package dev.highlander.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.cluster.ClusterMessage.ReportedTerm;
-import dev.highlander.cluster.ClusterMessage.Stage;
-import dev.highlander.cluster.ClusterMessage.Who;
 import dev.highlander.cluster.StatusFormat.Answer;
 import dev.highlander.cluster.StatusFormat.Question;
 import dev.highlander.cluster.StatusFormat.Visit;
+import dev.highlander.cluster.internal.protocol.ClusterKey;
+import dev.highlander.cluster.internal.protocol.ClusterMessage.ReportedTerm;
+import dev.highlander.cluster.internal.protocol.ClusterMessage.Stage;
+import dev.highlander.cluster.internal.protocol.ClusterMessage.Who;
+import dev.highlander.cluster.internal.protocol.MemberStatus;
 import dev.highlander.lock.Key;
 import java.io.IOException;
 import java.nio.file.Files;
