@@ -14,7 +14,7 @@
 (***************************************************************************)
 EXTENDS Naturals, FiniteSets, TLC
 CONSTANTS Nodes, Slots, L, Q, MaxAlive,
-  AcqAt,            \* "grant": announcement at grant (as first designed);  "start": `run` when startable
+  AcqAt,            \* "grant": announcement at grant;  "start": `run` when startable
   CleanWhen,        \* "any": a settling hold that is given up announces clean;  "startable": only if startable
   GuardHeld,        \* run/clean statements check that their own session holds the lock
   SilentDrop,       \* DISCARD ALL / unlock_all drops the lock, the session lives on

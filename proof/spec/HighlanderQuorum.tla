@@ -11,7 +11,7 @@ CONSTANTS Nodes, Quorum, MaxV, Lq, Qq,
   MCountMembers,    \* view size instead of members that reported in the view
   MAckAnyView,      \* members acknowledge heartbeats of a view they have left
   MExtendUnconfirmed, \* heartbeats in a new view extend a hold the new coordinator has not confirmed
-  MNoLease,         \* the holder stops only when its own view is small (as first designed)
+  MNoLease,         \* the holder stops only when its own view is small
   MStaleGrant,      \* a grant of an older view is obeyed
   MConfirmRestarts, \* a confirmation also lets the child start again
   MLeaseAtGrant     \* the lease begins with the grant, without a confirmed round

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 
-/** Plausible mistakes, one rule dropped in each. */
+/** Plausible mistakes, one rule dropped in each. The model is {@code proof/spec/HighlanderPg.tla}. */
 final class SimMutants {
     private SimMutants() {}
 
@@ -44,38 +44,61 @@ final class SimMutants {
 
     private static void ofTheProtocol(Map<String, Mutant> all) {
         SimOptions real = real();
+        // Rule 5; in the model: MNoSettle
         all.put("starts without a settle", new Mutant(real.rules(new NoSettle()), 0));
+        // Rule 5; in the model: Q = L
         all.put(
                 "settles for one lease only",
                 new Mutant(real.rules(new SettleTooShort()).grim(), 49));
+        // Rule 5; in the model: MSettleFromSend
         all.put(
                 "settles from the sending of the try",
                 new Mutant(real.rules(new SettleFromSending()).grim(), 49));
+        // Rule 5; in the model: MSettleFromOldSession
         all.put(
                 "settles from its connection on",
                 new Mutant(real.protocol(Remembering.protocols(SettleFromConnecting::new)), 1));
+        // Rule 5; in the model: MSettleFromOldSession
         all.put(
                 "carries a settle over to another hold",
                 new Mutant(real.protocol(Remembering.protocols(SettleCarriedOver::new)), 17));
+        // Rule 5; in the model: MNoSettle
         all.put(
                 "does not settle after its own session was ended",
                 new Mutant(real.protocol(Remembering.protocols(NoSettleAfterEnd::new)), 0));
+        // Rule 6; in the model: MTrustReply
         all.put("trusts from the reply on", new Mutant(real.rules(new TrustFromReply()), 17));
+        // Rule 6
         all.put("does not look at what a check says", new Mutant(real.rules(new ChecksIgnored()), 6));
+        // Rule 6
         all.put("takes any reply for a check", new Mutant(real.protocol(AnyReplyIsACheck::new), 17));
+        // Rule 1; in the model: MEvidenceKept
         all.put("keeps evidence over a reconnect", new Mutant(real.rules(new EvidenceKept()), 8));
+        // Rule 1
         all.put("takes any clean for evidence, whatever ran since", new Mutant(real.rules(new RunNotHeard()), 11));
+        // Rule 1
         all.put("takes a settle for the end of a term", new Mutant(real.rules(new SettleEndsTerm()), 37));
+        // Rule 1; in the model: MNoOwnRead
         all.put("does not wait for its mark", new Mutant(real.protocol(MarkNotAwaited::new), 23));
+        // Rule 1; in the model: MNoOwnRead
         all.put("takes another's mark for its own", new Mutant(real.rules(new AnyMark()), 174));
+        // Rule 3; in the model: CleanWhen = "any"
         all.put("says clean of a term that never ran", new Mutant(real.rules(new CleanBeforeRun()), 835));
+        // Rule 3
         all.put("says clean of an earlier session's term", new Mutant(real.protocol(CleanOnAnotherSession::new), 3));
+        // Rule 4; in the model: GuardHeld = FALSE
         all.put("does not look at what run says", new Mutant(real.rules(new RunIgnored()), 236));
+        // Rule 4; in the model: GuardHeld = FALSE
         all.put("says run and clean of locks it does not hold", new Mutant(real.unguarded(), 236));
+        // No numbered rule
         all.put("takes what it holds again, so that locks stack", new Mutant(real.protocol(TriesWhatItHolds::new), 0));
+        // No numbered rule
         all.put("unlocks what an earlier hold has lost", new Mutant(real.protocol(UnlocksTwice::new), 0));
+        // Liveness
         all.put("waits to be told that a key is free, and never polls", new Mutant(real.protocol(NeverPolls::new), 14));
+        // Liveness
         all.put("keeps its holds when its session ends", new Mutant(real.protocol(HoldsKept::new), 60));
+        // Rule 9
         all.put(
                 "is let in with another lease",
                 new Mutant(
@@ -86,27 +109,43 @@ final class SimMutants {
     }
 
     private static void ofTheSession(Map<String, Mutant> all) {
+        // Rule 6; in the model: MTrustReply
         all.put(
                 "takes the reply to an older check for the latest one's",
                 of(Mistake.ASKS_AGAIN_ON_THE_SAME_CONNECTION, 91));
+        // Rule 6; in the model: MTrustReply
         all.put("reads the clock after sending", of(Mistake.READS_THE_CLOCK_AFTER_SENDING, 559));
+        // Liveness
         all.put("gives up connecting", of(Mistake.GIVES_UP_CONNECTING, 18));
+        // No numbered rule
         all.put("keeps a hold over a reconnect, and renews it", of(Mistake.KEEPS_ITS_HOLD_OVER_A_RECONNECT, 0));
         SimOptions forgets = real().mistake(Mistake.FORGETS_A_GRANT_THAT_COMES_TOO_LATE);
+        // Liveness
         all.put("forgets a grant that comes too late", new Mutant(forgets.aim(Kind.STEP_DOWN, Moment.TRIED), 20));
+        // Tokens
         all.put("makes its token without the timeline", of(Mistake.TOKEN_WITHOUT_ITS_TIMELINE, 54));
+        // Tokens
         all.put("makes its token of a transaction that is not flushed", of(Mistake.TOKEN_OF_A_BARE_TRANSACTION, 4579));
+        // Tokens
         all.put("takes a token made in advance whatever has run since", of(Mistake.SPARE_TOKEN_WHATEVER_RAN, 33));
     }
 
     private static void ofTheCore(Map<String, Mutant> all) {
+        // Rule 3; in the model: MCleanEarly
         all.put("releases when the stop begins", of(Mistake.RELEASES_WHEN_THE_STOP_BEGINS, 0));
+        // Rule 3; in the model: MCleanEarly
         all.put("releases when the kill is sent", of(Mistake.RELEASES_WHEN_THE_KILL_IS_SENT, 0));
+        // Rule 6; in the model: MNoLeaseCheck
         all.put("starts without a look at the lease", of(Mistake.STARTS_WITHOUT_A_LOOK_AT_THE_LEASE, 4487));
+        // Rule 2; in the model: MNoRunAck
         all.put("starts before the reply to run", of(Mistake.STARTS_WHEN_RUN_IS_SENT, 115));
+        // Rule 6
         all.put("begins its stop when the lease ends", of(Mistake.STOPS_WHEN_THE_LEASE_ENDS, 11));
+        // Rule 6
         all.put("halts when the lease ends", of(Mistake.HALTS_WHEN_THE_LEASE_ENDS, 11));
+        // Rule 6
         all.put("does not count what its machine has slept", of(Mistake.COUNTS_NO_SUSPENDED_TIME, 37));
+        // Rule 6
         all.put("measures by the wall clock", of(Mistake.MEASURES_BY_THE_WALL_CLOCK, 46));
     }
 

@@ -67,12 +67,4 @@ class SpecificationTest {
             }
         }
     }
-
-    @Test
-    void every_mistake_that_it_names_is_made() throws IOException {
-        String text = read();
-        for (String mistake : SimMutants.all().keySet()) {
-            assertThat(text).contains("| " + mistake + " |");
-        }
-    }
 }

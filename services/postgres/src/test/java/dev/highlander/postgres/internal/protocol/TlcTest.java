@@ -27,8 +27,8 @@ class TlcTest {
 
     /** Each other configuration drops a rule, and must be violated. */
     private static final List<String> HOLDING = List.of(
-            "mended-2",
-            "mended-3",
+            "holds-2",
+            "holds-3",
             "ledger-3",
             "cert-3",
             "q-holds-v3",

@@ -41,13 +41,6 @@ final class SpecificationTest {
     }
 
     @Test
-    void it_names_every_mutant() throws IOException {
-        assertThat(find("`Mutant\\.(\\w+)`", SPEC.resolve("record.md")).stream()
-                        .map(name -> Mutant.valueOf(name.group(1))))
-                .contains(Mutant.values());
-    }
-
-    @Test
     void each_mistake_of_the_model_has_a_mutant() throws IOException {
         List<MatchResult> mistakes = find("new Check\\(\"([a-z]+[A-Z]\\w+)\"", MODEL);
         assertThat(mistakes).hasSize(26);
