@@ -89,6 +89,8 @@ report() {
   skipped_tests
   if has_failed; then
     print_failures
+    # Some viewers keep only the end of a log, so it names the failed tests of all steps once more.
+    sed -sn '/^\[INFO\] Results:/,/Tests run:/p' "$scratch"/failed/* | sed -n 's/^\(\[ERROR\]   .\{1,300\}\).*/\1/p'
     sed -n '/^FAILED/p' "$scratch/times"
   fi
   awk -v wall="$SECONDS" '{ sum += $5 } END { printf "\nIn all: %d s wall, %d s processor\n", wall, sum }' "$scratch/times"
