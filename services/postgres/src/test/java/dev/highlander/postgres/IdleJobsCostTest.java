@@ -80,7 +80,8 @@ final class IdleJobsCostTest {
             for (List<Counted> alike : List.of(holders, standbys)) {
                 List<Integer> counts =
                         alike.stream().map(node -> node.forKeys.get()).toList();
-                int most = counts.get(0) * 3 / 2 + 1; // tries have a random pause
+                // The pause between two tries is random, and the longest is three times the shortest.
+                int most = 3 * (counts.get(0) + 1);
                 assertThat(counts).allSatisfy(count -> assertThat(count).isBetween(1, most));
             }
         } finally {
