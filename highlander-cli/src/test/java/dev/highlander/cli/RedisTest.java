@@ -33,7 +33,7 @@ class RedisTest {
         assertThat(Files.readString(Path.of("../docs/redis.md"))).contains(rule + "\n");
         assertThat(output(64, "schema", "--database=valkey", "--grant-to=app on"))
                 .contains("is not the name of a user");
-        assertThat(Files.readString(Path.of("../docs/rights.md")))
+        assertThat(Files.readString(Path.of("../docs/redis.md")))
                 .contains(output(0, "schema", "--database=redis", "--job-output", "--grant-to=agent") + "\n");
         assertThat(output(64, "schema", "--database=redis", "--lease=5s")).contains("--lease has no meaning");
     }

@@ -5,7 +5,6 @@ import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toList;
 
 import dev.highlander.cli.CommandUnderTest;
-import dev.highlander.cli.input.Settings;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -17,9 +16,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/** Writes the commands from the descriptions of their help. An option that several commands have stands once. */
+/** Writes the commands from the descriptions of their help. Shared options and common exit statuses stand once. */
 final class CommandsPage {
-    private static final List<String> HEAD = List.of("option", "variable", "meaning");
+    private static final List<String> HEAD = List.of("option", "meaning");
+    private static final List<String> STATUS_HEAD = List.of("exit status", "meaning");
+    private static final int MIN_COMMANDS_OF_COMMON_STATUS = 5;
 
     private record Option(String name, List<String> row) {}
 
@@ -37,11 +38,17 @@ final class CommandsPage {
     }
 
     String commands() {
-        Stream<List<String>> rows = commands.stream()
-                .map(command -> List.of(
-                        "[`%1$s`](#%1$s)".formatted(command.name()),
-                        text(command.usageMessage().header())));
-        return Markdown.table(List.of("command", "purpose"), rows)
+        String links = commands.stream()
+                .map(command -> "[`%1$s`](#%1$s)".formatted(command.name()))
+                .collect(joining(", "));
+        Stream<List<String>> common = commands.stream()
+                .flatMap(CommandsPage::statuses)
+                .filter(this::isCommon)
+                .distinct()
+                .sorted(Comparator.comparing(status -> status.get(0)));
+        return Markdown.paragraph("The commands are " + links + ".")
+                + "\nThey share these exit statuses, unless a command's own table gives another meaning:\n\n"
+                + Markdown.table(STATUS_HEAD, common)
                 + commands.stream().map(this::section).collect(joining());
     }
 
@@ -50,9 +57,16 @@ final class CommandsPage {
                 .filter(this::isShared)
                 .collect(groupingBy(users::get, LinkedHashMap::new, toList()));
         return groups.entrySet().stream()
-                .map(group -> Markdown.paragraph("For " + Markdown.codes(group.getKey().stream()) + ":") + "\n"
+                .map(group -> Markdown.paragraph(caption(group.getKey())) + "\n"
                         + Markdown.table(HEAD, group.getValue().stream().map(Option::row)))
                 .collect(joining("\n"));
+    }
+
+    private String caption(List<String> names) {
+        Stream<String> others = commands.stream().map(CommandSpec::name).filter(name -> !names.contains(name));
+        return areMostCommands(names)
+                ? "General options, for all commands except " + Markdown.codes(others) + ":"
+                : "For " + Markdown.codes(names.stream()) + ":";
     }
 
     private String section(CommandSpec command) {
@@ -71,27 +85,33 @@ final class CommandsPage {
             parts.add(Markdown.table(
                     HEAD, options(command).filter(option -> !isShared(option)).map(Option::row)));
         }
-        if (options(command).anyMatch(this::isShared)) {
-            parts.add(Markdown.paragraph("[Shared options](#shared-options): " + sharedNames(command) + "."));
+        String shared = Markdown.codes(options(command)
+                .filter(option -> isShared(option) && !areMostCommands(users.get(option)))
+                .map(Option::name));
+        if (!shared.isEmpty()) {
+            parts.add(Markdown.paragraph("[Shared options](#shared-options): " + shared + "."));
         }
-        if (!usage.exitCodeList().isEmpty()) {
-            parts.add(Markdown.table(
-                    List.of("exit status", "meaning"),
-                    usage.exitCodeList().entrySet().stream()
-                            .map(status -> List.of(status.getKey(), text(status.getValue())))));
+        if (!statuses(command).allMatch(this::isCommon)) {
+            parts.add(Markdown.table(STATUS_HEAD, statuses(command).filter(status -> !isCommon(status))));
         }
         return String.join("\n", parts);
     }
 
-    /** Sums up the options that nearly all commands have. */
-    private String sharedNames(CommandSpec command) {
-        boolean connects = command.findOption("--locks") != null;
-        Stream<String> names = options(command)
-                .filter(this::isShared)
-                .filter(option -> !connects || users.get(option).size() < commands.size() / 2)
-                .map(option -> Markdown.code(option.name()));
-        return Stream.concat(names, connects ? Stream.of("`--locks` and the other general ones") : Stream.empty())
-                .collect(joining(", "));
+    private static Stream<List<String>> statuses(CommandSpec command) {
+        return command.usageMessage().exitCodeList().entrySet().stream()
+                .map(status -> List.of(status.getKey(), text(status.getValue())));
+    }
+
+    private boolean isCommon(List<String> status) {
+        return commands.stream()
+                        .flatMap(CommandsPage::statuses)
+                        .filter(status::equals)
+                        .count()
+                >= MIN_COMMANDS_OF_COMMON_STATUS;
+    }
+
+    private boolean areMostCommands(List<String> names) {
+        return names.size() > commands.size() / 2;
     }
 
     private boolean isShared(Option option) {
@@ -106,7 +126,6 @@ final class CommandsPage {
                         option.longestName(),
                         List.of(
                                 Markdown.code(String.join(", ", option.names()) + value(option)),
-                                Markdown.code(Settings.variable(Settings.name(option))),
                                 text(option.description()))));
     }
 

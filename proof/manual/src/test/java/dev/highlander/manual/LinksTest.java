@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +28,25 @@ class LinksTest {
                         .results()
                         .filter(link -> !leadsSomewhere(page, link.group(1), link.group(2)))
                         .map(link -> Checkout.ROOT.relativize(page) + ": " + link.group())));
+    }
+
+    /** Messages and Javadoc name these places, and a released version can't follow when one moves. */
+    @Test
+    void each_place_that_a_release_names_still_has_its_topic() {
+        Map<String, String> topics = Map.of(
+                "spring-boot.md", "# Kotlin coroutines\n",
+                "coming-from.md", "# Locks outside of schedules\n",
+                "reference/listeners.md", "# Debezium\n",
+                "getting-started.md", "java -jar",
+                "testing.md", "LocksContract",
+                "reference/page.md", "API\n",
+                "reference/status.md", "`missing`");
+
+        Findings.assertNone(topics.entrySet().stream()
+                .filter(topic ->
+                        !text(Checkout.ROOT.resolve("docs/" + topic.getKey())).contains(topic.getValue()))
+                .map(topic -> "docs/" + topic.getKey() + " must keep "
+                        + topic.getValue().strip()));
     }
 
     private static boolean leadsSomewhere(Path page, String file, String anchor) {

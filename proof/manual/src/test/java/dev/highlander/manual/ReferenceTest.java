@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.cli.CommandUnderTest;
 import dev.highlander.cli.jobfile.JobFile;
 import dev.highlander.cli.jobfile.JobKeys;
+import dev.highlander.spring.ClusterSingleton;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,15 +38,44 @@ class ReferenceTest {
         for (String name : GENERATED) {
             String page = read(name);
             assertThat(page).as(name).containsPattern(PART);
-            String wanted = regenerated(page);
-            if (Boolean.getBoolean("reference.write")) {
-                Files.writeString(FOLDER.resolve(name), wanted);
-            } else if (!wanted.equals(page)) {
-                outdated.add("docs/reference/" + name + " is out of date. Run proof/manual/generate.");
-            }
+            compareOrWrite(FOLDER.resolve(name), regenerated(page), outdated);
         }
 
         Findings.assertNone(outdated.stream());
+    }
+
+    @Test
+    void each_schema_is_the_output_of_the_command_in_its_first_line() throws IOException {
+        List<Path> schemas = Checkout.files("").stream()
+                .filter(file -> file.startsWith(FOLDER.resolve("schemas")))
+                .toList();
+        List<String> outdated = new ArrayList<>();
+        for (Path schema : schemas) {
+            String comment = Files.readAllLines(schema).get(0);
+            String output = CommandUnderTest.output(comment.split(" highlander ", 2)[1].split(" "));
+            compareOrWrite(schema, comment + "\n" + output.strip().indent(0), outdated);
+        }
+
+        assertThat(schemas).isNotEmpty();
+        Findings.assertNone(outdated.stream());
+    }
+
+    private static void compareOrWrite(Path file, String wanted, List<String> outdated) throws IOException {
+        if (Boolean.getBoolean("reference.write")) {
+            Files.writeString(file, wanted);
+        } else if (!wanted.equals(Files.readString(file))) {
+            outdated.add(Checkout.ROOT.relativize(file) + " is out of date. Run proof/manual/generate.");
+        }
+    }
+
+    @Test
+    void each_attribute_of_the_annotation_is_listed() throws IOException {
+        String table = section(read("spring-properties.md"), "Attributes of the annotation");
+        List<String> attributes = Stream.of(ClusterSingleton.class.getDeclaredMethods())
+                .map(Method::getName)
+                .toList();
+
+        Findings.assertNone(differences("spring-properties.md", table, attributes));
     }
 
     /** The promises come from real scrapes, so this shows a metric that {@link MetricsPage} overlooks. */
@@ -67,7 +98,7 @@ class ReferenceTest {
 
         Findings.assertNone(differences("problems.md", page, ProblemCodes.all()));
         assertThat(Markdown.rows(page))
-                .allSatisfy(row -> assertThat(row).hasSize(4).doesNotContain(""));
+                .allSatisfy(row -> assertThat(row).hasSize(3).doesNotContain(""));
     }
 
     @Test

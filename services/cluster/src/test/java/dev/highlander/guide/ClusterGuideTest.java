@@ -7,9 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** Compares docs/reference/lock-services.md with the code. */
+/** Compares docs/cluster.md with the code. */
 class ClusterGuideTest {
-    private static final Path PAGE = Path.of("../../docs/reference/lock-services.md");
+    private static final Path PAGE = Path.of("../../docs/cluster.md");
 
     @Test
     void the_table_of_detections_has_the_times_of_the_code() throws Exception {
@@ -17,7 +17,7 @@ class ClusterGuideTest {
         for (Detection each : Detection.values()) {
             assertThat(page)
                     .containsPattern(
-                            "\\| `" + each + "`[^|]*\\| " + each.silence().toSeconds() + " s \\|");
+                            "(?i)\\| `" + each + "`[^|]*\\| " + each.silence().toSeconds() + " s \\|");
         }
     }
 }

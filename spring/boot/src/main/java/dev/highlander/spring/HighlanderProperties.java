@@ -16,8 +16,8 @@ import org.springframework.context.SmartLifecycle;
  * @param locks Kind of lock service. By default, the application's database.
  * @param namespace Name that separates the keys from those of other applications. Must be the same on all instances.
  * @param node Name of this instance, at most 63 bytes. By default, host and process id.
- * @param lease How long a key is trusted after a check. Must be the same on all instances of a namespace. By default, ten
- *     seconds on a database, and the time of the failure detection in a cluster.
+ * @param lease How long an instance may keep working without an answer from the lock service. By default, ten seconds, or the time
+ *     of the failure detection in a cluster. On Postgres without a ledger and in a cluster, all instances need the same lease.
  * @param whenStuck Reaction to a child that goes on after its key is lost: halt the JVM before another instance starts the
  *     child, or report it. By default, halt if the locks promise never two, unless a debugger has launched the JVM.
  * @param standAside How long an instance leaves a child to others after the child has ended repeatedly on it.
