@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A child that eats up the heap takes memory from the thread that watches its deadline, too. That thread died of it, or lost
- * its next timer: the child then ran on when its key was lost, and nothing could be closed any more.
+ * A child that eats up the heap takes memory from the thread that watches its deadline, too. That thread must survive and keep its
+ * next timer, or the child would run on after its key is lost.
  */
 @Tag("thorough")
 class ExhaustedHeapTest {

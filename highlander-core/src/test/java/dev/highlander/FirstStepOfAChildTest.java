@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A child could run before its start had returned, and then had no term. A database connection that it took was not aborted when the
- * key was lost.
+ * A child may run before its start has returned. It needs its term by then, or a database connection that it takes is not aborted when
+ * the key is lost.
  */
 class FirstStepOfAChildTest {
     @TempDir

@@ -18,8 +18,8 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /**
- * The thread that starts a child may come late: its process was frozen right after the start was decided. The simulation
- * found that it started the child all the same, under a lease that was long over, with another node's child running.
+ * The thread that starts a child comes late if its process freezes right after the start is decided. If the lease is over by then, the
+ * child must not start, because another node's child may be running.
  */
 class LateStartTest {
     private final BlockingQueue<Runnable> starts = new LinkedBlockingQueue<>();

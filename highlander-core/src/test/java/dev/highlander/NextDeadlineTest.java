@@ -24,8 +24,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whatever fails while something is decided, for want of memory say, the next deadline is watched. It was not: a child ran on
- * beyond its lease, and one that ignored its stop was never killed.
+ * The next deadline is watched even if a decision fails, as for lack of memory. Otherwise a child would run on beyond its lease, and
+ * one that ignores its stop would never be killed.
  */
 class NextDeadlineTest {
     private final AtomicBoolean poor = new AtomicBoolean();

@@ -13,7 +13,10 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Shared threads kept what the request had that opened the first singleton, and passed it on to the tasks of all others. */
+/**
+ * The request that opens the first singleton may start shared threads. These must not pass its context, such as a tenant, on to the
+ * tasks of other singletons.
+ */
 class TenantOfAnotherRequestTest {
     private static final Duration LONG = Duration.ofMinutes(2);
     private static final ThreadLocal<String> TENANT = new InheritableThreadLocal<>();

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An application server loads an application anew each time it is deployed, and runs out of memory if something of the JVM
- * holds on to the earlier ones. A shutdown hook and a thread of the JDK did, for each that had closed all that it had opened.
+ * An application server loads an application anew each time it is deployed, and runs out of memory if the JVM holds on to the earlier
+ * ones. So no shutdown hook and no thread of the JDK may refer to an application that has closed all that it opened.
  */
 @Tag("thorough")
 class UndeployedApplicationTest {

@@ -10,7 +10,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A stop hook that blocked kept all later hooks from running, and used up time that the task needed to end. */
+/** A stop hook that blocks must neither hold up later hooks nor use up the time that the task needs to end. */
 class BlockedStopHookTest {
     private final Stage stage = Stage.threaded();
     private final List<String> heard = new CopyOnWriteArrayList<>();

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * The key of a child that was started is kept until it is seen to have ended, whatever its methods do. It was once released
- * when the stage that tells of the end was cancelled; and a child whose stop threw was never killed under a grace for ever.
+ * The key of a started child is kept until the child is seen to have ended, whatever its methods do. A cancelled stage does not prove
+ * an end, and a child whose stop throws is killed even if its grace is unlimited.
  */
 class BrokenChildOfASingletonTest {
     private final Stage stage = Stage.simpleWithLease();

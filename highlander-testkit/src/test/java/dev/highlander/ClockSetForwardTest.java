@@ -8,7 +8,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A step of the wall clock left a task 50 ms to end. A healthy JVM was halted, and the message blamed the task. */
+/** A step of the wall clock must leave a task its usual time to end, or a healthy JVM would be halted. */
 class ClockSetForwardTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 

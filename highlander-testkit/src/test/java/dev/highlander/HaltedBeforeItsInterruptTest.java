@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** After a freeze, a child's 50 ms began before its interrupt. So a JVM with many tasks was halted although all of them obeyed. */
+/** After a freeze, a child's 50 ms count from its interrupt. Otherwise a JVM with many tasks would be halted although all obey. */
 class HaltedBeforeItsInterruptTest {
     private final Stage stage = Stage.simpleWithLease();
     private final CompletableFuture<Exit> ended = new CompletableFuture<>();

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** A node that had missed an unstored request never learnt of it, unless it noticed an outage. */
+/** A node that misses an unstored request must learn of it later, even if it has noticed no outage. */
 class MissedResumeTest {
     private static final Duration CONVERGENCE = Duration.ofSeconds(30);
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 
-/** Requests reported a success although they had changed nothing. These tests use real nodes, on lock files. */
+/** A request that changes nothing must not report a plain success. These tests use real nodes, on lock files. */
 @Tag("thorough")
 class UntrueAnswersTest extends NodesOfOneMachine {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

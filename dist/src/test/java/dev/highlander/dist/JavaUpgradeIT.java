@@ -10,8 +10,8 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /**
- * An upgrade once replaced Java while a standby ran, which could never start its command then. Java had started programs through a
- * helper, and that of another version refuses. Here the command removes the helper, and a script has to start after that.
+ * An upgrade may replace Java while a standby runs. By default, Java starts programs through a helper, and the helper of another
+ * version refuses to work. Here the command removes the helper, and a script has to start after that.
  */
 @EnabledOnOs(OS.LINUX)
 @Tag("thorough")

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A node with advisory locks started a key that a node with tables ran on the same database. */
+/** A node with advisory locks must not start a key that a node with tables runs on the same database. */
 @Tag("thorough")
 class AdvisoryLocksBesideTablesTest {
     private static final Lease STEADY = Lease.of(Duration.ofSeconds(8));

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** After a split had healed, the last script of {@code --on-change} was the loser's, so a load balancer stayed on that node. */
+/** After a split heals, the last script of {@code --on-change} must be the winner's, or a load balancer stays on the loser. */
 @EnabledOnOs(OS.LINUX)
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("thorough")

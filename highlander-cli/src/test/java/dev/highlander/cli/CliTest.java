@@ -363,8 +363,8 @@ class CliTest {
     }
 
     /**
-     * With {@code --local --directory "$LOCKS"}, and no such variable, each run once had its lock files where it was started, so that
-     * two did not exclude each other; and {@code schema} printed statements that failed half-way.
+     * With {@code --local --directory "$LOCKS"} and no such variable, each run would have its lock files in its working directory, so
+     * two runs would not exclude each other. And {@code schema} would print statements that fail half-way.
      */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -382,7 +382,7 @@ class CliTest {
         assertThat(status).isEqualTo(ExitStatus.USAGE);
     }
 
-    /** {@code run --ledger ./relay.sh} once took the command for the ledger's schema, and said that there was no command. */
+    /** In {@code run --ledger ./relay.sh}, the last word is the command. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             run --key k --ledger ./relay.sh --all  | true  |     | ./relay.sh --all

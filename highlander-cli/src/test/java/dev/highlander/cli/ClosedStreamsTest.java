@@ -14,8 +14,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A command whose standard input was closed, as by {@code nohup highlander run ... <&-}, once read 130 MB of Java's own classes
- * from it.
+ * If standard input is closed, as by {@code nohup highlander run ... <&-}, the file with Java's own classes gets its descriptor. The
+ * command must not inherit that file as its input.
  */
 @EnabledOnOs(OS.LINUX)
 class ClosedStreamsTest {

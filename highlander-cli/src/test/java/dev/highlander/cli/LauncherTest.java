@@ -279,7 +279,7 @@ class LauncherTest {
         assertThat(launch("status").out).isEqualTo("<>\n");
     }
 
-    /** Two nodes once had different keys, since one of them had a locale that was not installed there. */
+    /** A locale that is not installed must not change the key. */
     @Test
     void java_reads_all_characters_also_where_the_locale_is_not_installed() throws Exception {
         script(jdk.resolve("bin/java"), "echo \"$(locale charmap), $HIGHLANDER_GIVEN_LC_ALL\"");

@@ -103,10 +103,7 @@ class LocksOptionTest {
         }
     }
 
-    /**
-     * Options of a cluster were once ignored without {@code --cluster}: who gave {@code --quorum 2} or {@code --detection quick}
-     * beside a {@code DATABASE_URL} had neither, and was not told.
-     */
+    /** Otherwise a user who gives {@code --quorum 2} beside a {@code DATABASE_URL} would rely on a quorum that does not exist. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             explain --quorum 2                | --quorum applies only to a peer cluster.

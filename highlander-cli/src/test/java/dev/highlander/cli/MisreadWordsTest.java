@@ -11,8 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Where a locale is not installed, Java reads {@code käse} as {@code k??se}. So two nodes ran one command each, and the command
- * got other words than it was given.
+ * Where a locale is not installed, Java reads {@code käse} as {@code k??se}. Two nodes would then have different keys, and the command
+ * would get changed arguments.
  */
 @EnabledOnOs(OS.LINUX)
 @Tag("thorough")

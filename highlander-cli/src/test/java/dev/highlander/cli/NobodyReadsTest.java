@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A run whose standard error nobody read any more, such as a log shipper that hung, once did not end when its command had: no
- * service manager started it again, and the node was missing among those that stand by.
+ * A run must end with its command even if nobody reads its standard error, as when a log shipper hangs. Otherwise no service manager
+ * restarts it, and the node no longer stands by.
  */
 @EnabledOnOs(OS.LINUX)
 class NobodyReadsTest {

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Two nodes once ran one command each, since one had {@code key="relay"} in its file, or {@code key=relay # the same
- * everywhere}: quotes and comment were taken for a part of the key.
+ * Other file formats allow {@code key="relay"} or {@code key=relay # the same everywhere}. If the quotes or the comment became part of
+ * the key, two nodes would each run the command.
  */
 class OtherFormsTest {
     @TempDir

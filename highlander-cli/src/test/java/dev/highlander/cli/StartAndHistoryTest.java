@@ -288,7 +288,7 @@ class StartAndHistoryTest {
         ask(url, "history", "--job", "invoices", "--succeeded-within", "1h").has(0, "invoices succeeded at");
     }
 
-    /** A node on Postgres drops texts if a hundred wait, and jobs were once missing without a word. */
+    /** A node on Postgres drops texts if a hundred are waiting. The history must still have every job. */
     @Test
     void the_history_has_more_jobs_than_a_node_can_tell_at_once() throws Exception {
         PostgresServer server = PostgresServer.shared(18);

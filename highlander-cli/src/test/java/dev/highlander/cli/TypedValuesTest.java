@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine.ParseResult;
 
-/** Messages were about something else than what was typed: {@code --lease PT10S} was refused as "10 s". */
+/** A message quotes a value as the user has typed it: the refusal of {@code --lease PT10S} must not say "10 s". */
 class TypedValuesTest {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private final Map<String, String> environment = new HashMap<>();

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A claim that met an error, for want of memory say, was never tried again: its node stood by for good. */
+/** A claim may meet an error, as for lack of memory. Without another try, its node would stand by for ever. */
 class ClaimAfterAnErrorTest {
     @TempDir
     Path directory;

@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /**
- * A thread factory that starts its threads itself, as {@code Thread::startVirtualThread} does, ran a child that was then said
- * not to have been started: so it was started again, and again, and the key of a singleton was released while it ran.
+ * A thread factory may start its threads itself, as {@code Thread::startVirtualThread} does. The child's start then fails, so the
+ * child must not run: it would be started again beside itself, and a singleton's key would be released.
  */
 class StartedByItsFactoryTest {
     private final AtomicInteger runs = new AtomicInteger();

@@ -49,7 +49,7 @@ class LocalMessagesTest {
         assertThat(heard).containsExactly("in time");
     }
 
-    /** A node that was frozen during {@code highlander resume} misses the message. It stayed paused for ever. */
+    /** A node that is frozen during {@code highlander resume} misses the message, but must not stay paused for ever. */
     @Test
     void notes_are_told_again_after_a_freeze() {
         Map<String, String> known = new HashMap<>();

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A process loses its lock on a file when it closes any descriptor of that file. A holder did so once an hour, when it gave
- * the file a new time, and was not told. So another process is asked after all that a holder's process does to lock files.
+ * A process silently loses its lock on a file when it closes any descriptor of that file, as it might when it gives the file a new
+ * time. So another process checks the lock after each thing that a holder's process does to lock files.
  */
 @SuppressWarnings("deprecation") // also covers the released list of holders
 @Tag("thorough")

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * A child that was started may run, whatever its methods do. It was once reported as not started, and started again beside
- * itself, when its {@code ended()} or {@code stuck()} threw.
+ * A started child may run, whatever its methods do. If its {@code ended()} or {@code stuck()} throws, it still counts as started, or
+ * it would be started again beside itself.
  */
 class BrokenChildrenTest {
     private static final Logger LOG = Logger.getLogger("dev.highlander.supervisor");

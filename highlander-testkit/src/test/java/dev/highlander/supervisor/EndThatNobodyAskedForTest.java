@@ -21,8 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A start that failed, or a service that died, has to end without a request from its supervisor. If that hung, it was neither logged
- * nor killed, and the key was kept for ever.
+ * A failed start or a dead service has to end without a request from its supervisor. If that end hangs, it must be logged and killed,
+ * or the key would be kept for ever.
  */
 class EndThatNobodyAskedForTest {
     private static final Logger LOG = Logger.getLogger("dev.highlander.supervisor");

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.testkit.engine.EngineTestKit;
 
-/** A child that was the first to need the common pool failed its test, since a thread of that pool was left behind. */
+/** A child that is the first to need the common pool leaves a thread of that pool behind, which must not fail its test. */
 class CommonPoolTest {
     /** Run by the test below only: its name is no test class's name. */
     @HighlanderTest

@@ -55,7 +55,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Alerts were tested with invented samples only. So one could not fire for a command, and another fired for a planned pause.
+ * Tests the alerts with real scrapes, because invented samples may differ from the metrics of a node.
  *
  * <p>Each test brings real nodes into a situation, and puts their scrapes on a {@link AlertTimeline}. Only the named alerts may fire.
  */

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** {@code --once-per}, {@code --if-free}, {@code --time-limit} and {@code --quiet}, on lock files. */
 class CronTest extends Crontab {
-    /** With {@code --once-per}, each start on a drained machine or behind a hung holder waited for ever, and cron added more. */
+    /** With {@code --once-per}, a start on a drained machine or behind a hung holder must not wait for ever, because cron adds more. */
     @Test
     void a_drained_machine_ends_at_once() throws Exception {
         assertThat(ask("drain", "web-1", "--force").status()).isZero();
@@ -32,7 +32,7 @@ class CronTest extends Crontab {
         assertThat(night.err()).singleElement().asString().contains("web-0", "--once-per", "--time-limit");
     }
 
-    /** A command that hung kept its key for ever, and no machine ran the job again. */
+    /** Otherwise a hung command keeps its key for ever, and no machine runs the job again. */
     @Test
     void a_command_is_stopped_at_its_time_limit_and_has_failed_whatever_its_status() throws Exception {
         Wrapper night = run(124, "--once-per 12h --time-limit 1s --quiet", "trap 'exit 0' TERM; read go");
@@ -56,7 +56,7 @@ class CronTest extends Crontab {
         assertThat(record().history()).extracting(RunRecord::outcome).containsExactly(Outcome.SUCCEEDED, Outcome.LOST);
     }
 
-    /** A process that had waited for the key compared the last success with the present time, so a slow job ran on every machine. */
+    /** If a process compared the last success with the time at the end of its wait, a slow job would run on every machine. */
     @Test
     void a_success_counts_for_all_that_have_waited_for_it() throws Exception {
         Wrapper holder = start("web-0", "--if-free", HANGS + "; exit 3");
@@ -76,7 +76,7 @@ class CronTest extends Crontab {
                 .containsExactly("SKIPPED already succeeded", "SUCCEEDED ", "FAILED exit status 3");
     }
 
-    /** Cron mails whatever a job writes, and every machine wrote some lines every night. */
+    /** Cron mails whatever a job writes. */
     @Test
     void a_healthy_night_is_silent_and_a_failure_is_not() throws Exception {
         assertThat(run(3, "--once-per 12h --quiet", "exit 3").err())
@@ -96,7 +96,7 @@ class CronTest extends Crontab {
         assertThat(skipped.err()).isEmpty();
     }
 
-    /** With a time of a whole period, a run that had begun late took the next night's run away. So did a run by hand. */
+    /** Neither a run that begins late nor a run by hand may take the next night's run away. */
     @Test
     void a_night_has_its_run_after_a_short_day_and_a_late_start() throws Exception {
         Instant tick = Instant.now().minus(Duration.ofHours(23));
@@ -115,7 +115,7 @@ class CronTest extends Crontab {
         assertThat(record().history()).extracting(RunRecord::byHand).containsExactly(false, true, false);
     }
 
-    /** One success under a clock that was ahead blocked the job until that date. */
+    /** A success under a clock that is ahead must not block the job until that date. */
     @Test
     void a_success_in_the_future_does_not_count_and_is_reported_once() throws Exception {
         Instant ahead = Instant.now().plus(Duration.ofDays(400));

@@ -72,7 +72,7 @@ class PostgresCronTest extends Crontab {
         assertThat(withoutTable.toString()).contains("--once-per uses only the ledger", "create table");
     }
 
-    /** The guide's cron line needed a ledger, and its service had none, so a namespace could have only one of them. */
+    /** All nodes of a namespace must agree on the ledger, and the guide's service has none. */
     @Test
     void the_cron_line_works_beside_a_service_without_a_ledger() throws Exception {
         Wrapper service = highlander("run", "--key", "mail-relay", "--", "sh", "-c", HANGS);
@@ -91,7 +91,7 @@ class PostgresCronTest extends Crontab {
         assertThat(alert.status()).as("%s", alert).isZero();
     }
 
-    /** After a healthy night, the ledger showed a failed start for each machine that had left the job out. */
+    /** A machine that leaves the job out must not appear in the ledger with a failed start. */
     @Test
     void a_failure_is_no_success_and_a_skip_is_no_failure() throws Exception {
         run(3, "--ledger --once-per 12h", "exit 3");

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A group that goes while it is looked at, since the command or the guard removes it, is no failure: it was told as one, with
- * a stack trace, and the processes of the others were not found in that look. Directories stand for groups here.
+ * The command or the guard may remove a group while it is being read. That is not a failure, and must not hide the processes of the
+ * other groups. Directories stand for groups here.
  */
 @Tag("thorough")
 class ControlGroupTest {

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /**
- * Linux shows a process as a zombie once its main thread has ended, although other threads run on. Highlander took such a
- * process for dead, and released the key while it ran.
+ * Linux shows a process as a zombie once its main thread has ended, although other threads run on. The key must not be released while
+ * they run.
  */
 @EnabledOnOs(OS.LINUX)
 @Tag("thorough")

@@ -159,8 +159,8 @@ class GuardTest extends Commands {
     }
 
     /**
-     * A run with lock files once killed the running command of another, which had the same key in other lock files: another
-     * user's, or those of another directory of the same name. It took that command for what an earlier holder had left.
+     * The same key may be held in other lock files: another user's, or those of another directory of the same name. Its command must
+     * not be killed as a leftover of an earlier holder.
      */
     @Test
     @Tag("thorough")
@@ -194,8 +194,8 @@ class GuardTest extends Commands {
     }
 
     /**
-     * The scripts of {@code --on-change} inherit the mark by which the portable guard knows the command's processes. They were
-     * once taken for what a short command had left behind, and stopped.
+     * The scripts of {@code --on-change} inherit the mark by which the portable guard knows the command's processes. They must not be
+     * stopped as leftovers of a short command.
      */
     @Test
     @Tag("thorough")

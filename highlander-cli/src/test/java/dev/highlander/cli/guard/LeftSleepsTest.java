@@ -24,8 +24,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A guard once left a {@code sleep} to process 1 at each new deadline. Where highlander was process 1 of a container, these
- * stayed zombies, until there was no process id left and the command was stopped.
+ * A guard's timers must leave no {@code sleep} to process 1. Where highlander is process 1 of a container, each would stay a zombie,
+ * until no process id is left.
  */
 @EnabledOnOs(OS.LINUX)
 @Tag("thorough")

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A guard once named all processes of the machine on one command line. Where these were too many for it, it found none, and
- * took the command for dead. With a small stack 2200 are too many.
+ * The processes of a machine may not fit on one command line: with a small stack, 2200 are too many. A guard must still find those of
+ * its command, or it would take the command for dead.
  */
 @EnabledOnOs(OS.LINUX)
 @Tag("thorough")

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The shell never found the children of a namespace's first process. They wrote until the kernel had ended that process.
- * Ordinary processes stand for the namespace here, since the kernel does not kill the children of those.
+ * The children of a namespace's first process can write until the kernel has ended that process, so the guard must find them. Ordinary
+ * processes stand for the namespace here, since the kernel does not kill the children of those.
  */
 @EnabledOnOs(OS.LINUX)
 class NamespaceChildrenTest {

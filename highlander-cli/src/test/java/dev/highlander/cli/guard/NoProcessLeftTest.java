@@ -15,8 +15,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A shell ends when it can't start a process. So a command that had taken all the processes there may be went on without its
- * guard, also after highlander was killed.
+ * A shell ends when it can't start a process. The guard must survive a command that uses up all processes, or nothing would stop that
+ * command after highlander is killed.
  */
 @EnabledOnOs(OS.LINUX)
 @Tag("thorough")

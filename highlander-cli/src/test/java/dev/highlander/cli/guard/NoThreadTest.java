@@ -24,8 +24,8 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /**
- * A command ran on for up to a lease beside its successor when this machine had no thread left to look after it: its start
- * had failed, as far as highlander knew, so the key was given back, but its process was there.
+ * The machine has no thread left to watch a command whose process has started. A failed start releases the key, so that process must
+ * be dead first, or it would run beside its successor.
  */
 @EnabledOnOs(OS.LINUX)
 class NoThreadTest {
@@ -62,7 +62,7 @@ class NoThreadTest {
         assertThat(started).hasSize(1).noneMatch(one -> MarkedProcesses.lives(one.toHandle()));
     }
 
-    /** Java tells the end of a process by a thread of its pool. Without one, the key was held for ever. */
+    /** Java reports the end of a process on a thread of its pool. The key must not be held for ever if there is no such thread. */
     @Test
     void the_end_of_a_command_is_noticed() throws Exception {
         Guard guard = Guard.NOBODY;

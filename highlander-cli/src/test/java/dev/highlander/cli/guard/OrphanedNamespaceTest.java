@@ -12,9 +12,9 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /**
- * When highlander is killed, the parent of a namespace's first process dies with it, and nothing leads to that process any
- * more. A guard that listens closed its port, by which others took the command for dead, before the namespace was empty.
- * Ordinary processes stand for the namespace here, since the kernel does not end those.
+ * When highlander is killed, the parent of a namespace's first process dies with it, and nothing leads to that process any more. A
+ * guard that listens must keep its port open until the namespace is empty, because a closed port tells others that the command is
+ * dead. Ordinary processes stand for the namespace here, since the kernel does not end those.
  */
 @EnabledOnOs(OS.LINUX)
 @Tag("thorough")

@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Containers of older versions of LXC have an uptime with one decimal. The clock of guards was ten times too slow there, so a
- * frozen highlander's command ran on beside its successor.
+ * Containers of older versions of LXC have an uptime with one decimal. A guard that expects two would have a clock that is ten times
+ * too slow, so a frozen highlander's command would run on beside its successor.
  */
 @EnabledOnOs(OS.LINUX)
 class OtherUptimeTest {
@@ -60,7 +60,7 @@ class OtherUptimeTest {
         }
     }
 
-    /** {@code ProcSubset=pid} of a systemd unit hides it. A node once took the key, and then could not start the command. */
+    /** {@code ProcSubset=pid} of a systemd unit hides the uptime. A node that can't start the command must not take the key. */
     @Test
     void without_an_uptime_there_is_no_guard_and_that_is_known_before_the_key_is_claimed() throws Exception {
         Map<String, String> environment = mounted("mount -t proc -o subset=pid proc /proc");

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.condition.OS;
 
 @EnabledOnOs(OS.LINUX)
 class PidNamespacesTest {
-    /** Two threads may kill. The second one finds no first process, and the key was then released while that ended. */
+    /** Two threads may kill. The second one finds no first process, but the key must be kept until that process has ended. */
     @Test
     void a_second_kill_does_not_forget_the_first_process() throws Exception {
         Machine.assumeMeans(GuardChoice.NAMESPACE);

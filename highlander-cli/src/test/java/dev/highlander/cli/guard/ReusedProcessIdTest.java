@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * When a command had ended, and what it had left behind took its time, highlander once stopped and killed the children of
- * whatever process had been given the command's number meanwhile.
+ * While the leftovers of an ended command are being stopped, another process may get the command's id. The children of that process
+ * must be left alone.
  */
 class ReusedProcessIdTest {
     @Test

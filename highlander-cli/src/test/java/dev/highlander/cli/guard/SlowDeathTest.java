@@ -16,7 +16,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Guards killed a process that they knew only as a child of the command, and ended before it was dead. */
+/** A guard must not end before a killed process is dead, even if it knows that process only as a child of the command. */
 @Tag("thorough")
 @EnabledOnOs(OS.LINUX)
 class SlowDeathTest {

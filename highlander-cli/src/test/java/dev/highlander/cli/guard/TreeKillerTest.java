@@ -52,7 +52,7 @@ class TreeKillerTest {
         await().atMost(Duration.ofMinutes(2)).until(() -> !MarkedProcesses.lives(first));
     }
 
-    /** When the parent of a namespace had ended, the guard could kill the children of who had its number next. */
+    /** When the parent of a namespace has ended, another process may get its id. The guard must not kill the children of that one. */
     @Test
     void who_has_the_number_of_a_dead_parent_is_left_alone() throws Exception {
         Process first = new ProcessBuilder("sleep", "1000").start();

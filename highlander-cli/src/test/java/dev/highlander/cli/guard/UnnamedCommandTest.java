@@ -17,8 +17,8 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /**
- * A wrapper that is killed, or frozen, right after it has started the command, and before it could say which process that
- * is: a child of the command that had put off its environment lived on.
+ * A wrapper may be killed or frozen after it has started the command, but before it has told the guard which process that is. The
+ * guard must still find a child of the command that has cleared its environment.
  */
 @EnabledOnOs(OS.LINUX)
 class UnnamedCommandTest {

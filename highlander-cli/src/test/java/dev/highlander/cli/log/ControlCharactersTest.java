@@ -8,7 +8,7 @@ import ch.qos.logback.classic.spi.LoggingEvent;
 import java.nio.charset.Charset;
 import org.junit.jupiter.api.Test;
 
-/** Messages of the library quote names and paths. Their control characters reached the log raw. */
+/** Messages of the library quote names and paths, which may contain control characters. */
 class ControlCharactersTest {
     @Test
     void a_log_line_and_its_stack_trace_show_them_as_escapes() {

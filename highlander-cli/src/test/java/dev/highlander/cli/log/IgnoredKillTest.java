@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** After a freeze, people were told of a kill that was ignored, and how to change a Java program. */
+/** The library's error about an ignored kill says how to change a Java program, so the command must keep it out of its log. */
 class IgnoredKillTest {
     @TempDir
     private Path directory;

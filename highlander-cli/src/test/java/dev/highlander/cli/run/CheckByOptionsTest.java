@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** HAProxy checks with the method OPTIONS by default. It got 405 from every node, so it sent requests to none. */
+/** HAProxy checks with the method OPTIONS by default. If every node answered 405, it would send requests to none. */
 @NeedsUnix
 class CheckByOptionsTest {
     @ParameterizedTest

@@ -12,12 +12,12 @@ import java.io.PrintStream;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A node that is connected and waits for the longest lease of others was said to be out of reach of its lock service. */
+/** A connected node that waits for the longest lease of others must not report its lock service as unreachable. */
 class FirstWaitTest {
     private static final Problem WAITS = new Problem("FIRST_WAIT", "This node takes no key for 1 min 15 s.", "Wait.");
     private static final Problem DOWN = new Problem("UNREACHABLE", "The database is down.", "Start it.");
 
-    /** systemd once restarted such a node before its wait was over, again and again. */
+    /** Otherwise systemd restarts such a node before its wait is over, again and again. */
     @Test
     void is_no_reason_to_keep_systemd_waiting() {
         ByteArrayOutputStream said = new ByteArrayOutputStream();

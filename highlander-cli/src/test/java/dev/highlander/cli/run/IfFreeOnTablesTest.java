@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * On tables, {@code --if-free} sat out its first wait beside a running holder. It also gave way to a killed holder, whose row no
- * job stayed long enough to delete, so the job never ran again.
+ * On tables, {@code --if-free} must not sit out its first wait beside a running holder. Nor may it give way to a killed holder,
+ * because no job would stay long enough to delete that holder's row.
  */
 @Tag("thorough")
 class IfFreeOnTablesTest {

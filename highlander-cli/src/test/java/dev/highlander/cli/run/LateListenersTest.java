@@ -36,8 +36,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A run began to listen only after it had claimed its key. If its thread paused in between, the command ran, but the log
- * did not say so, {@code /ready} answered 503 for ever, and the script of {@code --on-change} heard "waiting" last.
+ * A run must add its listeners before it claims its key, because its thread may pause in between. Otherwise the log, {@code /ready}
+ * and the script of {@code --on-change} miss the start of the command.
  */
 @NeedsUnix
 class LateListenersTest {

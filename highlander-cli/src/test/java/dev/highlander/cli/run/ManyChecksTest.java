@@ -14,10 +14,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A command that took long to come up was killed by its own check: {@code --ready-when command:...} kept each
- * script that it had run, ten a second, until highlander was out of memory.
- */
+/** {@code --ready-when command:...} runs ten scripts a second. Keeping them would fill the heap while a slow command comes up. */
 @EnabledOnOs(OS.LINUX)
 class ManyChecksTest {
     @TempDir

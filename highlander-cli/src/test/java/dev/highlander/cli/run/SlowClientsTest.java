@@ -15,8 +15,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Clients that began a request and did not end it once kept {@code /health} from everybody else, so an orchestrator took the run
- * for ill. With large headers they filled the heap, and the command died.
+ * Clients that begin a request and never end it must not block {@code /health}, or an orchestrator takes the run for unhealthy. Nor
+ * may their headers fill the heap.
  */
 class SlowClientsTest {
     private final List<Socket> open = new ArrayList<>();

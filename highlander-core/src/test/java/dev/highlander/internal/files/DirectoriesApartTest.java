@@ -11,7 +11,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two processes of one user had different default directories, for instance behind {@code PrivateTmp}, and nothing showed it. */
+/** Two processes of one user may have different default directories, as behind {@code PrivateTmp}. The log must show that. */
 class DirectoriesApartTest {
     private static final String ROOT = "28 1 254:0 / / rw,relatime - ext4 /dev/vda rw";
     private static final String SHARED = "31 28 0:30 / /tmp rw,nosuid,nodev shared:13 - tmpfs tmpfs rw";

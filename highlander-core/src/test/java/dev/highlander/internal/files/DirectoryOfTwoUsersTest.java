@@ -18,7 +18,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A lock file had the umask of its creator, so the second user of a directory waited for ever for a free key. */
+/** If a lock file had the umask of its creator, the second user of a directory would wait for ever for a free key. */
 @Tag("thorough")
 @EnabledOnOs(OS.LINUX)
 class DirectoryOfTwoUsersTest {

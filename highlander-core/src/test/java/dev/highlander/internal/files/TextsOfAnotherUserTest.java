@@ -22,7 +22,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes could not read a pause that root had made with a strict umask, and ran the key without a word. */
+/** Root may store a pause under a strict umask. Nodes of other users must not overlook it and run the key. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no Unix permissions.")
 class TextsOfAnotherUserTest {
     @TempDir

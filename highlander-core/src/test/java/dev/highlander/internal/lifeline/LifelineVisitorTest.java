@@ -81,7 +81,7 @@ class LifelineVisitorTest {
         assertThat(visitor.deadline()).isEqualTo(5 + LifelineVisitor.IDLE_NANOS);
     }
 
-    /** An end of a silent connection, and then a firewall that refuses new ones, looked like the death of a living holder. */
+    /** The end of a silent connection, and then a firewall that refuses new ones, would look like the death of a living holder. */
     @Test
     void between_two_challenges_it_may_be_silent_for_the_longest_lease() {
         send(CHALLENGE, 0);

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /**
- * At the limit of processes, a command ran on after its start had failed, so its key was released and a second copy started. And one
- * whose descendants were still ending never ended itself.
+ * At the limit of processes, no thread can start. A command whose start fails for that reason must not run on, because its key is
+ * released. And a command that waits for its descendants must still end.
  */
 @EnabledOnOs(OS.LINUX)
 class NoThreadForACommandTest {

@@ -8,8 +8,8 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /**
- * The look at a port listened there for a moment, and a process that was being started inherited the socket. A server could then
- * not bind the port, but seemed to be up.
+ * A process that is being started may inherit the socket that probes a port. If that socket listened, a server could not bind the
+ * port, but would seem to be up.
  */
 @EnabledOnOs(OS.LINUX)
 class InheritedSocketTest {

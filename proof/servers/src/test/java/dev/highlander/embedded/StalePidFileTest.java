@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A server that starts after a crash removes the file of the crashed one, which may be being read at that moment. */
 @Tag("thorough")
 class StalePidFileTest {
-    private static final int READS = 20_000; // without the remedy some hundred of them fail
+    private static final int READS = 20_000; // enough to meet the race some hundred times
 
     @Test
     void the_file_of_a_crashed_server_may_vanish_while_its_successor_is_awaited(@TempDir Path path) throws IOException {

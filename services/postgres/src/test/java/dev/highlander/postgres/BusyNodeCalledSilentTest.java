@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 
-/** The status called a healthy node silent: it had answered late, had missed the question, or had left meanwhile. */
+/** The status must not call a healthy node silent because it answers late, misses the question, or leaves meanwhile. */
 @Execution(ExecutionMode.CONCURRENT)
 final class BusyNodeCalledSilentTest {
     private static final Key KEY = Key.of("relay");

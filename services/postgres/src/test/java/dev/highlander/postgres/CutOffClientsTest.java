@@ -121,7 +121,7 @@ final class CutOffClientsTest {
         });
     }
 
-    /** A visitor whose own connection had failed simply got no more answers, and so called healthy nodes silent. */
+    /** A visitor whose own connection has failed gets no more answers, so it would call healthy nodes silent. */
     @Test
     void a_visit_fails_when_the_server_ends_its_session() {
         String terminate =

@@ -238,7 +238,7 @@ class DatabaseUrlTest {
                 .withMessageStartingWith(expected);
     }
 
-    /** They are there for the statements of all programs, and were never read for a JDBC URL. */
+    /** These options are meant for the statements of all programs, and the driver does not read them for a JDBC URL. */
     @Test
     void options_of_the_environment_do_not_contradict_the_session_of_the_locks() {
         String options = "-c statement_timeout=5s endpoint=one -c geqo=off --default-transaction-read-only=on";

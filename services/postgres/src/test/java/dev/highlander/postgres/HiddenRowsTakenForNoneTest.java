@@ -32,7 +32,10 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A role that could not read a table beside the ledger took it for empty. So a paused key ran, and the status hid the pause. */
+/**
+ * A table beside the ledger that a role can't read must not count as empty, or a paused key would run and the status would hide the
+ * pause.
+ */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("thorough")
 final class HiddenRowsTakenForNoneTest {

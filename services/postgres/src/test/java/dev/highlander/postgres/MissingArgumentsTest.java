@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A program whose variable was not set once got {@code Cannot invoke "String.strip()"}. */
+/** An unset variable gives a program a null argument. The exception must name that argument. */
 class MissingArgumentsTest {
     @Test
     void a_missing_url_leads_to_the_variable_that_it_comes_from() {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** A node that could not take a key said that it was ready, because its checks were answered. */
+/** A node that can't take a key must not say that it is ready, even if its checks are answered. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("thorough")
 final class ReadyButTakesNothingTest {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** After a dump was restored into the running server, an old clean row or a missing row let a second copy start at once. */
+/** After a dump is restored into the running server, an old clean row or a missing row must not let a second copy start at once. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("thorough")
 final class RestoredLedgerTest {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** A success in the future once blocked its job until that date. Runs of a job that never succeeded were kept for ever. */
+/** A success in the future must not block its job until that date, and the runs of a job that never succeeds must not pile up. */
 @Execution(ExecutionMode.CONCURRENT)
 final class StoredTimesTrustedTest {
     private static final Key KEY = Key.of("backup");

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** The first end of a command created {@code highlander_runs}, and that stopped the application's logical replication. */
+/**
+ * The tables beside the ledger are created with it, because a table that appears later, as at the first end of a command, stops the
+ * application's logical replication.
+ */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("thorough")
 final class TableMadeAtAHandoverTest {

@@ -10,7 +10,7 @@ import java.util.OptionalInt;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Runs and notes were once written with the role's {@code synchronous_commit}, so a crash of the server could lose them. */
+/** A role may switch {@code synchronous_commit} off. A crash of the server must still lose no runs and no notes. */
 final class WritesThatACrashLosesTest {
     private static final Key KEY = Key.of("report");
     private static final String ID = UUID.randomUUID().toString();

@@ -15,7 +15,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 
-/** Each orderly end reported an unconfirmed heartbeat, so cron sent a mail after each healthy night. */
+/** An orderly end must not report an unconfirmed heartbeat, or cron would send a mail after each healthy night. */
 class FalseAlarmAtTheEndTest {
     @Test
     void a_node_that_closes_has_no_problem() throws InterruptedException {

@@ -81,7 +81,7 @@ class LeaderRolesTest {
         });
     }
 
-    /** An executor of the application's events once let the key go before any listener had heard of it. */
+    /** Even if the application has an executor for its events, the listeners must hear of the end before the key is released. */
     @Test
     void listeners_are_told_at_once_even_if_other_events_wait_for_a_thread() {
         SimpleApplicationEventMulticaster later = new SimpleApplicationEventMulticaster();

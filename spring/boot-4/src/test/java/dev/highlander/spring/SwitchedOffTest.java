@@ -98,10 +98,7 @@ class SwitchedOffTest {
                 .run(context -> assertThat(context).hasNotFailed());
     }
 
-    /**
-     * An instance with {@code HIGHLANDER_ENABLED=0} once ran the singletons of production, because only the text {@code false} switched
-     * them off.
-     */
+    /** An instance with {@code HIGHLANDER_ENABLED=0} must not run the singletons of production. */
     @Test
     void each_word_for_false_switches_it_off() {
         for (String word : List.of("0", "no", "OFF", "false")) {

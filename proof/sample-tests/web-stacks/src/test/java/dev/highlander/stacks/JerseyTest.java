@@ -43,7 +43,6 @@ class JerseyTest {
         check("management.server.port=0", "management.server.address=127.0.0.1");
     }
 
-    /** The page asked for unrestricted access to the endpoint, although that was set. */
     @Test
     void the_hint_names_the_limit_for_all_endpoints() throws Exception {
         String limit = "management.endpoints.access.max-permitted";

@@ -10,7 +10,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.security.config.web.server.ServerHttpSecurity;
 import org.springframework.security.web.server.SecurityWebFilterChain;
 
-/** The endpoint and the page on WebFlux, where the path {@code a/b} was once taken for {@code a/a/b}. */
+/** The endpoint and the page on WebFlux, where the path {@code a/b} must not be taken for {@code a/a/b}. */
 class WebFluxTest {
     @EnableAutoConfiguration
     static class Application {

@@ -25,7 +25,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A child that waited for HikariCP, while that tried out dead connections, once heard no interrupt, and its JVM was halted. */
+/** HikariCP ignores an interrupt while it tries out dead connections. A child that waits for it must still end, or its JVM is halted. */
 class FrozenPoolTest {
     private static final Key KEY = Key.of("relay");
     private static final Duration PATIENCE = Duration.ofMinutes(2);

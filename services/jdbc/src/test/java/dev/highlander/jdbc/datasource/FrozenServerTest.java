@@ -58,8 +58,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * A frozen server once halted the JVM wherever an abort did not end a task's wait. Each test freezes a server under one task for each
- * data source and each place. The table in docs/reference/connections.md shows the results.
+ * An abort must end a task's wait for a frozen server, or the JVM is halted. Each test freezes a server under one task for each data
+ * source and each place. The table in docs/reference/connections.md shows the results.
  */
 @Tag("thorough")
 @EnabledOnOs(OS.LINUX)

@@ -23,7 +23,7 @@ import org.postgresql.core.BaseConnection;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.postgresql.jdbc.PgConnection;
 
-/** Code that worked with a connection outside of a task once failed inside, where the connection is a proxy. */
+/** Inside a task, a connection is a proxy. Code that works with the driver's own connection should work there too. */
 class ProxyShowsInTaskTest {
     private final PGSimpleDataSource driver = new PGSimpleDataSource();
     private final DataSource database = TermDataSource.of(driver);

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** An abort only closes the socket, and Postgres once went on with the statement beside the next term. */
+/** An abort only closes the socket. Unless the statement is cancelled too, Postgres goes on with it beside the next term. */
 @Execution(ExecutionMode.CONCURRENT)
 class StatementOutlivesTermTest {
     private static final Key KEY = Key.of("accounts");

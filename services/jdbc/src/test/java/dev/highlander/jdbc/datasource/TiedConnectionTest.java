@@ -76,7 +76,7 @@ class TiedConnectionTest {
                 .isTrue();
     }
 
-    /** A pool opens connections on the thread that asks it. They once stayed tied to that thread's term. */
+    /** A pool may open connections on the thread that asks it, but they outlive that thread's term. */
     @Test
     void the_connections_that_a_pool_opens_by_another_term_data_source_belong_to_no_term() throws Exception {
         var pool = new org.apache.tomcat.jdbc.pool.DataSource() {};

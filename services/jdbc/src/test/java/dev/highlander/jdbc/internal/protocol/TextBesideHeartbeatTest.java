@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** A text that had its turn together with a heartbeat was lost, or delayed the heartbeat. */
+/** A text that has its turn together with a heartbeat must neither get lost nor delay the heartbeat. */
 final class TextBesideHeartbeatTest {
     private static final long SECOND = 1_000_000_000L;
 

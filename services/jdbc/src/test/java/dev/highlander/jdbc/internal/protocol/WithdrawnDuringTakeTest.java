@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
-/** A standby withdrew its claim while its take was under way. Its unused term hid the one before, and a job lost a tick. */
+/** A standby withdraws its claim while its take is under way. If its unused term hid the one before, a job would lose a tick. */
 final class WithdrawnDuringTakeTest {
     private static final long MILLISECOND = 1_000_000L;
 

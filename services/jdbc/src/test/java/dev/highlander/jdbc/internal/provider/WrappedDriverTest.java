@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.postgresql.PGConnection;
 import org.postgresql.jdbc.PreferQueryMode;
 
-/** A driver in front of another one, as in {@code jdbc:p6spy:mysql:}, once hid the kind of database. */
+/** A driver in front of another one, as in {@code jdbc:p6spy:mysql:}, must not hide the kind of database. */
 class WrappedDriverTest {
     @Test
     void the_wrapped_driver_gets_the_settings_that_locks_need() throws SQLException {

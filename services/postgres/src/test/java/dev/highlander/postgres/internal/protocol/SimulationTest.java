@@ -89,7 +89,7 @@ class SimulationTest {
         }
     }
 
-    /** Found by the soak: nobody has looked at the wall clock then, and the look is overdue when the process resumes. */
+    /** Nobody has read the wall clock by then, so that reading is overdue when the process resumes. */
     @Test
     void a_process_that_is_frozen_right_after_a_suspend_is_still_waking_when_it_resumes() {
         for (long seed : new long[] {1_030_987, 2_051_573}) {
@@ -98,7 +98,7 @@ class SimulationTest {
         }
     }
 
-    /** Found by the soak: a promotion loses the whole ledger, and what is left is moved before a node has made it again. */
+    /** A promotion may lose the whole ledger, and the rest may be moved before a node has created the ledger again. */
     @Test
     void a_ledger_is_there_when_it_is_moved() {
         assertThat(Simulation.run(1_162_087, SimOptions.real()).violation()).isNull();
@@ -157,7 +157,7 @@ class SimulationTest {
         return null;
     }
 
-    /** Simulated processes that died left their singletons on this JVM's list of what is open, and a long soak ran out of heap. */
+    /** If dead simulated processes left their singletons on this JVM's list of open ones, a long soak would run out of heap. */
     @Test
     void no_singleton_of_a_simulated_process_is_open_afterwards() {
         for (long seed = 1; seed <= 20; seed++) {

@@ -53,7 +53,7 @@ final class HalfMessageTest {
                 + nodes.server.url().replaceFirst(".*\\?", "");
     }
 
-    /** What had come with the reply to a statement had the driver read on without waiting, and so without its guard. */
+    /** If a part comes with the reply to a statement, the driver reads on without waiting, and so without its guard. */
     @Test
     void a_wake_up_cuts_no_notification_in_two() throws Exception {
         Connector.Link link = new UrlConnector(

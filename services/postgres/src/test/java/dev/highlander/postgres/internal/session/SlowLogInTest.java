@@ -9,7 +9,7 @@ import java.util.Properties;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The limit for a reply was also the limit for a log-in, so a node never connected where the application did. */
+/** A log-in may take longer than the limit for a reply. A node must still connect wherever the application does. */
 final class SlowLogInTest {
     @Test
     @Tag("thorough")

@@ -90,7 +90,7 @@ final class SimulationTest {
         run(1, count, Set.of(Fault.FORGET, Fault.FAILOVER, Fault.WITHDRAW, Fault.STOP_ON_OUTAGE));
     }
 
-    /** Nodes once believed the lease in an edited run, and ended a living holder after a millisecond. */
+    /** A node that believed the lease in an edited run could end a living holder after a millisecond. */
     @Test
     void an_edit_of_a_run_shortens_no_wait() {
         run(6, 5, Set.of(Fault.EDIT_RUN));

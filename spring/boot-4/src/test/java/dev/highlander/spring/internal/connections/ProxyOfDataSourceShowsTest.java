@@ -26,7 +26,7 @@ import org.springframework.jdbc.datasource.AbstractDataSource;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 
-/** A data source bean once behaved differently behind its proxy. */
+/** A data source bean should behave the same behind its proxy. */
 class ProxyOfDataSourceShowsTest {
     private static final String URL = "jdbc:h2:mem:proxies";
 

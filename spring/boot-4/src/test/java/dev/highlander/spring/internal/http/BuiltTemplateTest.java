@@ -15,7 +15,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.web.client.RestTemplate;
 
-/** A template from Boot's {@code RestTemplateBuilder} once knew no singletons, unless it was a bean. */
+/** A template from Boot's {@code RestTemplateBuilder} reaches singletons even if it is not a bean. */
 class BuiltTemplateTest {
     @AutoClose
     private final Receiver receiver = new Receiver();

@@ -18,8 +18,8 @@ import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.WebClient;
 
 /**
- * A request that was sent again once differed from the first. On Boot 4 it had the headers of the client's interceptors twice. On
- * Boot 3.5 it skipped these interceptors.
+ * A request that is sent again must equal the first. The client's interceptors must neither add their headers twice, which is the
+ * hazard on Boot 4, nor be skipped, which is the hazard on Boot 3.5.
  */
 @Tag("thorough")
 class ChangedRepeatTest {

@@ -11,7 +11,7 @@ import org.springframework.web.service.annotation.PostExchange;
 import org.springframework.web.service.registry.HttpServiceGroup.ClientType;
 import org.springframework.web.service.registry.ImportHttpServices;
 
-/** The clients of {@code @ImportHttpServices} once knew no singletons, because their builders are not beans. */
+/** The clients of {@code @ImportHttpServices} reach singletons, although their builders are not beans. */
 @Tag("thorough")
 class ImportedServicesTest {
     @AutoClose

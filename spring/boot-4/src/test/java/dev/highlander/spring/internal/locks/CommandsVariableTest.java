@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
 /**
- * An application that shared its environment with the {@code highlander} command, in which {@code HIGHLANDER_POSTGRES} is a URL,
- * once did not start, and said that there was no converter.
+ * An application may share its environment with the {@code highlander} command, for which {@code HIGHLANDER_POSTGRES} is a URL. Boot's
+ * own error would only say that there is no converter.
  */
 class CommandsVariableTest {
     @Test

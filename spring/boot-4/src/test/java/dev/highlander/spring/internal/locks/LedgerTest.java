@@ -68,7 +68,7 @@ class LedgerTest {
         }
     }
 
-    /** An application with {@code highlander.postgres.ledger-schema} alone once kept no ledger, and did not say so. */
+    /** {@code highlander.postgres.ledger-schema} alone keeps no ledger, although its user expects one. */
     @Test
     void a_schema_without_a_ledger_is_refused() {
         Fakes.plain()

@@ -179,7 +179,7 @@ class OtherDatabaseTest {
                         .isTrue());
     }
 
-    /** Locks in a database file exclude nobody on another machine. Nothing said so, and each machine ran its own copy. */
+    /** Locks in a database file exclude nobody on another machine, so each machine runs its own copy. */
     @Test
     void locks_in_a_file_are_told_in_the_log() throws Exception {
         for (String file : List.of("jdbc:h2:file:./books", "jdbc:h2:~/books")) {

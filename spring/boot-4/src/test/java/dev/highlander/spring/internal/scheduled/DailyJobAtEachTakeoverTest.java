@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/** A job with a rate of one day once ran whenever an instance got its key. */
+/** By default, a job with a rate of one day must not run whenever an instance gets its key. */
 class DailyJobAtEachTakeoverTest extends ScheduledFixture {
     @Test
     void rates_and_delays_go_on_in_the_next_term() {

@@ -76,7 +76,7 @@ class EndOfRunsTest extends ScheduledFixture {
         });
     }
 
-    /** A run was once interrupted after Spring's timeout of a phase, although its scheduler was set to await it for longer. */
+    /** Spring's timeout of a phase must not interrupt a run that its scheduler is set to await for longer. */
     @Test
     void the_period_of_boots_scheduler_is_the_grace() {
         finishes(application(Billing.class)
@@ -99,7 +99,7 @@ class EndOfRunsTest extends ScheduledFixture {
         finishes(application(Billing.class).withPropertyValues("billing.grace=10m"));
     }
 
-    /** A tick that waited for the scheduler's thread when its instance was stopped once ran nowhere. */
+    /** The tick is waiting for the scheduler's thread when its instance is stopped. */
     @Test
     void the_next_instance_runs_the_tick_that_had_to_wait() {
         application(SameTick.class).run(context -> {

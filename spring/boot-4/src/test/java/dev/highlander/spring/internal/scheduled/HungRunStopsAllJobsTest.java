@@ -15,7 +15,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 
-/** A run that hung once occupied the scheduler's only thread, so the jobs of all other keys stopped in silence. */
+/** A hung run must not occupy the scheduler's only thread, or the jobs of all other keys would stop in silence. */
 class HungRunStopsAllJobsTest extends ScheduledFixture {
     @Test
     void another_key_goes_on_with_the_scheduler_of_boot() {

@@ -193,7 +193,7 @@ class JobsOfMethodsTest extends ScheduledFixture {
                 refused(LimitedLoop.class, "loop", "are for @Scheduled methods"));
     }
 
-    /** An instance whose schedule was switched off by {@code cron = "-"} once kept the key for ever, so the job ran on no instance. */
+    /** If an instance whose schedule is switched off by {@code cron = "-"} held the key, the job would run on no instance. */
     @Test
     void an_instance_that_runs_no_method_of_a_key_does_not_claim_it() {
         application(Nightly.class)

@@ -16,7 +16,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
 
-/** A run through Spring's {@link ScheduledTaskHolder} once took the next tick of a cron schedule away. */
+/** A run through Spring's {@link ScheduledTaskHolder} must not take the next tick of a cron schedule away. */
 class RunByHandTakesTheTickTest extends ScheduledFixture {
     private static ScheduledTask task(ApplicationContext context) {
         ScheduledTaskHolder holder = context.getBean(ScheduledTaskHolder.class);

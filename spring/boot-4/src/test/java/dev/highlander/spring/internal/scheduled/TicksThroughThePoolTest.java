@@ -16,7 +16,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/** Ticks were once recorded through the application's pool, so a change of its schema, or its exhaustion, stopped all cron jobs. */
+/** If ticks were recorded through the application's pool, a change of its schema or its exhaustion would stop all cron jobs. */
 @Tag("thorough")
 class TicksThroughThePoolTest {
     @Test

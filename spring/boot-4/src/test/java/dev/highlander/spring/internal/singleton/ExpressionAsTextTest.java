@@ -20,7 +20,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/** An expression in {@link ClusterSingleton} was once taken as text, so that all regions of an application shared one key. */
+/** An expression in {@link ClusterSingleton} must not silently count as text, or all regions of an application would share one key. */
 class ExpressionAsTextTest {
     private static final String REGION = "#{@environment.getProperty('region')}";
 

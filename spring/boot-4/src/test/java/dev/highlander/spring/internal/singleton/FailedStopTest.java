@@ -28,8 +28,8 @@ import org.springframework.integration.leader.event.OnGrantedEvent;
 import org.springframework.integration.leader.event.OnRevokedEvent;
 
 /**
- * A lifecycle bean whose start or stop failed half-way, and a role of which one listener failed, once went on after their key was
- * released, beside the copy of the next instance.
+ * The start or stop of a lifecycle bean may fail half-way, and so may one listener of a role. Neither bean nor role may go on after
+ * its key is released, beside the copy of the next instance.
  */
 class FailedStopTest {
     private static final Key KEY = Key.of("orders");

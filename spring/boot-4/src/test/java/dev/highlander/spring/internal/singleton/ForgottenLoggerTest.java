@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What locks in tables logged at the end of the JVM was lost, because their logger was missing among those that are kept. */
+/** A logger that is missing from the list loses the lines that it logs at the end of the JVM. */
 @Tag("thorough")
 class ForgottenLoggerTest {
     private static final Pattern LOGGER =

@@ -33,8 +33,8 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
 
 /**
- * A singleton once ran nowhere if Highlander did not see its annotation: behind a proxy, or in a package with a name like Spring's.
- * The {@code @Scheduled} methods of a class behind a proxy ran on every instance.
+ * An annotation may be behind a proxy, or in a package with a name like Spring's. If Highlander overlooked it, the singleton would run
+ * nowhere, or its {@code @Scheduled} methods would run on every instance.
  */
 @Tag("thorough")
 class HiddenAnnotationTest {

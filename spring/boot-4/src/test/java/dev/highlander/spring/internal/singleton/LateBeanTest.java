@@ -11,7 +11,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 
-/** A singleton whose class Spring did not know at the start, because its bean was made later, once ran nowhere without a word. */
+/** A singleton runs nowhere if Spring learns its class only after the start, when the bean is made. The log must say so. */
 class LateBeanTest {
     private static final String WARNING = "does not run on this instance";
 

@@ -13,7 +13,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/** Singletons of a parent or child context without Highlander once ran on every instance, if they were scheduled, or nowhere. */
+/** Singletons of a parent or child context without Highlander would run on every instance if they are scheduled, or else nowhere. */
 class OtherContextsTest {
     @Test
     void a_singleton_of_a_parent_without_highlander_is_refused() {

@@ -18,8 +18,8 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /**
- * A loop in a bean of Spring Cloud's refresh scope once held up the next refresh, and after that each caller of the bean: a refresh
- * waits until all calls of the bean have returned.
+ * A refresh of Spring Cloud waits until all calls of a bean in its scope have returned. So a loop in such a bean holds up the next
+ * refresh, and after that each caller of the bean.
  */
 class RefreshedLoopTest {
     private static ApplicationContextRunner application() {

@@ -114,7 +114,7 @@ class RefusedSingletonsTest {
                 .run(context -> assertThat(context).hasNotFailed());
     }
 
-    /** A final method of a bean with a proxy once ran in the proxy, where all fields are null, and failed for ever. */
+    /** A final method of a bean with a proxy would run in the proxy, where all fields are null, and fail for ever. */
     @Test
     void a_method_that_its_proxy_does_not_hand_on_is_refused() {
         Fakes.granted()
@@ -123,8 +123,8 @@ class RefusedSingletonsTest {
     }
 
     /**
-     * A singleton in a bean of the request scope once failed for ever: there is no request where it runs, and the bean's proxy hid
-     * its scope when the application started.
+     * A singleton in a bean of the request scope would fail for ever, because there is no request where it runs. The bean's proxy
+     * hides that scope when the application starts.
      */
     @Test
     void a_proxy_of_one_bean_for_each_use_is_refused() {

@@ -36,7 +36,7 @@ import org.springframework.context.annotation.Role;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/** Advice that retries once took the interrupt for a failure. The job began again without its key, and then the JVM was halted. */
+/** Advice that retries may take the interrupt for a failure. The job must not begin again without its key, or the JVM is halted. */
 class RetriedAfterLossTest {
     private static final Key KEY = Key.of("import");
     private static final Duration PATIENCE = Duration.ofMinutes(2);

@@ -47,8 +47,8 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.transaction.event.TransactionalEventListener;
 
 /**
- * A singleton whose method Spring calls as well once ran on every instance, and one that was {@code @Async} ran any number of
- * times, since each call returned at once and was followed by the next. Nothing was said about either.
+ * A singleton whose method Spring calls as well would run on every instance. One that is {@code @Async} would run any number of times,
+ * since each call returns at once and is followed by the next.
  */
 class UnguardedCallsTest {
     /** A configuration or a class of a bean, and what its refusal has to say. */
