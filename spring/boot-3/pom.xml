@@ -248,8 +248,8 @@
           <!-- They need Spring Framework 7 or Spring Batch 6. -->
           <testExcludes>
             <testExclude>**/ImportedServicesTest.java</testExclude>
-            <testExclude>**/RetryableAfterLossTest.java</testExclude>
-            <testExclude>**/BatchStaysStartedTest.java</testExclude>
+            <testExclude>**/RetryableAdviceTest.java</testExclude>
+            <testExclude>**/BatchRecipeTest.java</testExclude>
             <testExclude>**/DailyImport.java</testExclude>
           </testExcludes>
         </configuration>
@@ -319,7 +319,7 @@
                 <include>MongoTest</include>
                 <include>**/scheduled/*Test</include>
                 <include>!LeavingShedLockTest</include>
-                <include>!TicksThroughThePoolTest</include>
+                <include>!TickConnectionTest</include>
               </includes>
             </configuration>
           </plugin>

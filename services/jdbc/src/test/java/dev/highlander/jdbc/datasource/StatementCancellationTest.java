@@ -1,0 +1,148 @@
+package dev.highlander.jdbc.datasource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.highlander.Highlander;
+import dev.highlander.Singleton;
+import dev.highlander.TermTask;
+import dev.highlander.WhenStuck;
+import dev.highlander.embedded.PostgresServer;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Loss;
+import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.supervisor.Shutdown;
+import dev.highlander.testkit.FakeLocks;
+import dev.highlander.testkit.FakeLocks.FakeHold;
+import dev.highlander.time.Time;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/** An abort only closes the socket. Unless the statement is cancelled too, Postgres goes on with it beside the next term. */
+@Execution(ExecutionMode.CONCURRENT)
+class StatementCancellationTest {
+    private static final Key KEY = Key.of("accounts");
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    private final PostgresServer server = PostgresServer.shared(18);
+    private final FakeLocks locks = FakeLocks.withLease(Time.system(), Lease.of(Duration.ofSeconds(30)));
+    private final String name = UUID.randomUUID().toString();
+    private final String sleep = "select pg_sleep(600) as \"" + name + "\"";
+    private final CompletableFuture<SQLException> failure = new CompletableFuture<>();
+    private Singleton singleton;
+
+    private enum End {
+        LOST,
+        LOST_IN_AN_ORDERLY_STOP,
+        GRACE_IS_OVER,
+        /** The lease is over before the node notices anything. */
+        PROCESS_WAS_FROZEN
+    }
+
+    @AfterEach
+    void close() throws SQLException {
+        count("pg_terminate_backend(pid)");
+        singleton.close();
+        locks.close();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void it_is_cancelled(End end) throws Exception {
+        FakeHold hold = start(term -> sleepIn(database(new PGSimpleDataSource()).getConnection()));
+
+        switch (end) {
+            case LOST -> hold.lose(Loss.DISCONNECTED);
+            case LOST_IN_AN_ORDERLY_STOP -> {
+                singleton.stepDown(Duration.ofMinutes(5));
+                hold.lose(Loss.DISCONNECTED);
+            }
+            case GRACE_IS_OVER -> singleton.stepDown(Duration.ofMinutes(5));
+            case PROCESS_WAS_FROZEN -> hold.deadBy(Time.system().nanos() - 1);
+        }
+
+        assertCancelled();
+    }
+
+    @Test
+    void it_is_cancelled_on_a_data_source_that_is_called_in_place() throws Exception {
+        @SuppressWarnings("serial")
+        DataSource subclass = database(new PGSimpleDataSource() {});
+        start(term -> sleepIn(subclass.getConnection())).lose(Loss.DISCONNECTED);
+
+        assertCancelled();
+    }
+
+    @Test
+    void it_is_cancelled_when_the_child_ends_and_leaves_it_to_another_thread() throws Exception {
+        CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
+        start(term -> {
+            Connection connection = database(new PGSimpleDataSource()).getConnection();
+            new Thread(() -> sleepIn(connection)).start();
+            mayEnd.join();
+        });
+
+        mayEnd.complete(true);
+
+        assertCancelled();
+    }
+
+    private DataSource database(PGSimpleDataSource source) {
+        source.setUrl(server.url());
+        return TermDataSource.of(source);
+    }
+
+    private void sleepIn(Connection connection) {
+        try (connection) {
+            connection.createStatement().execute(sleep);
+        } catch (SQLException e) {
+            failure.complete(e);
+        }
+    }
+
+    private FakeHold start(TermTask task) {
+        Highlander highlander = Highlander.with(locks).whenStuck(WhenStuck.REPORT);
+        ChildSpec child = highlander.task("accounts", term -> {
+            if (count("*") == 0 && !failure.isDone()) { // not again after a restart
+                task.run(term);
+            }
+        });
+        singleton = highlander.start(KEY, child.shutdown(Shutdown.grace(Duration.ofSeconds(1))));
+        await().atMost(PATIENCE).until(() -> locks.waiting(KEY) == 1);
+        FakeHold hold = locks.grant(KEY);
+        await().atMost(PATIENCE).until(() -> count("*") == 1);
+        return hold;
+    }
+
+    private void assertCancelled() throws Exception {
+        await("the end of the statement").atMost(PATIENCE).until(() -> count("*") == 0);
+        assertThat(failure.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).getSQLState())
+                .as("invites no retry")
+                .isEqualTo("08003");
+    }
+
+    private int count(String what) throws SQLException {
+        try (Connection admin = server.connect("postgres");
+                Statement statement = admin.createStatement();
+                ResultSet rows = statement.executeQuery("select count(" + what
+                        + ") from pg_stat_activity where state = 'active' and query = '" + sleep + "'")) {
+            assertThat(rows.next()).isTrue();
+            return rows.getInt(1);
+        }
+    }
+}
