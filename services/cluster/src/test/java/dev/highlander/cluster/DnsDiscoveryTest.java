@@ -78,7 +78,7 @@ class DnsDiscoveryTest {
         assertThat(names.resolveIps("all", DNSResolver.DNSRecordType.SRV)).hasSize(100);
     }
 
-    /** Debian gives the host's own name the address 127.0.1.1. Nodes that were bound to it never met, and each ran a copy. */
+    /** Debian gives the host's own name the address 127.0.1.1. Nodes that are bound to it never meet, so each would run a copy. */
     @Test
     void names_of_other_machines_do_not_show_that_a_node_with_a_loopback_address_is_alone() throws Exception {
         InetAddress own = InetAddress.getByName("127.0.1.1");

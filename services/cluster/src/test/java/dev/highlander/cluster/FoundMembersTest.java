@@ -14,9 +14,7 @@ import org.jgroups.util.Responses;
 import org.jgroups.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/**
- * A node started to join while all others left. It waited for each of them during ten attempts before it became a member.
- */
+/** All others may leave while a node joins. It must not wait for each of them during ten attempts before it becomes a member. */
 class FoundMembersTest {
     private final AtomicLong now = new AtomicLong();
     private final Address leaver = UUID.randomUUID();

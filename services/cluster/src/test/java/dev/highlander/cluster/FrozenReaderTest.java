@@ -24,8 +24,8 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * A member froze with a thousand keys under way to it. Its coordinator waited until it could write to that member, and so
- * did the view without it.
+ * A member freezes with a thousand keys under way to it. Neither its coordinator nor the next view may wait until that member reads
+ * again.
  */
 @Tag("thorough")
 @Execution(ExecutionMode.CONCURRENT)

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * {@code KUBE_PING} never asked the API server, since a hand-made stack of JGroups fills in its properties after {@code
- * init()}. The API server here is a mock on a loopback address.
+ * A hand-made stack of JGroups fills in its properties after {@code init()}, which is too late for {@code KUBE_PING} to find the API
+ * server. That server is a mock on a loopback address here.
  */
 @Tag("thorough")
 class KubernetesTest {

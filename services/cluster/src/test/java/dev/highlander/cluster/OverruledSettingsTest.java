@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * An application had system properties of JGroups for a channel of its own. They moved a cluster to another address, for
- * which no secret was required.
+ * An application may set system properties of JGroups for a channel of its own. They must not move a cluster to another address, where
+ * it would be reachable without a secret.
  */
 @Tag("thorough")
 class OverruledSettingsTest {

@@ -13,10 +13,7 @@ import org.jgroups.util.TimeScheduler;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Names were looked up on the timer thread. When a name server did not answer, the node sent no heartbeats and noticed no
- * silent members.
- */
+/** A name server may not answer. A lookup on the timer thread would then stop the heartbeats and the detection of silent members. */
 @Tag("thorough")
 class SilentNameServerTest {
     private static final InetAddress HERE = InetAddress.getLoopbackAddress();

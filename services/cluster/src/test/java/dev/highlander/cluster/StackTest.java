@@ -59,7 +59,7 @@ class StackTest {
     }
 
     /**
-     * During a merge, JGroups forgets that a member wants to leave. The others noticed the end of such a node seconds later,
+     * During a merge, JGroups forgets that a member wants to leave. The others would notice the end of such a node only seconds later,
      * like that of a silent one.
      */
     @Test
@@ -85,8 +85,8 @@ class StackTest {
     }
 
     /**
-     * Two members lost their connection while both still saw a third. After the heal, they took 8 to 14 seconds to merge. One of
-     * them waited for the end of a merge that its leader had given up, and refused all others.
+     * Two members may lose their connection while both still see a third. If one then waits for the end of a merge that its leader has
+     * given up, it refuses all other merges for many seconds.
      */
     @Test
     void who_answers_too_late_is_told_that_it_is_over() throws Exception {
@@ -114,7 +114,7 @@ class StackTest {
     }
 
     /**
-     * During a merge, JGroups forgets that a member was reported dead. A process that was killed at such a moment was noticed
+     * During a merge, JGroups forgets that a member was reported dead. A process that is killed at such a moment would be noticed only
      * seconds later, like a silent one.
      */
     @Test

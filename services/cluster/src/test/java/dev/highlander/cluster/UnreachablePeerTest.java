@@ -18,10 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * All messages waited for the connection to an unreachable member. The other members did not hear from each other either,
- * and the cluster fell apart.
- */
+/** Messages to other members must not wait for the connection to an unreachable one, or the cluster falls apart. */
 @Tag("thorough")
 class UnreachablePeerTest {
     private static final InetAddress HERE = InetAddress.getLoopbackAddress();

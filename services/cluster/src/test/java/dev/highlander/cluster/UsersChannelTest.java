@@ -43,8 +43,8 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * A user closed a channel before its locks. The node believed that it was still in the cluster, and without a quorum its
- * child ran on beside the next copy.
+ * Locks on a channel of the user, who may close it before the locks. The node must notice that, or without a quorum its child would
+ * run on beside the next copy.
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("thorough")
@@ -171,7 +171,7 @@ class UsersChannelTest {
         await(() -> one.members() == 2);
     }
 
-    /** The user's receiver got messages of the locks, and only parts of long messages. */
+    /** The user's receiver must get no messages of the locks, and must get its own long messages whole. */
     @Test
     void the_state_that_members_give_each_other_stays_as_it_is() throws Exception {
         byte[] state = new byte[300_000];
@@ -208,7 +208,7 @@ class UsersChannelTest {
         assertThat(Arrays.equals(await(got), state)).isTrue();
     }
 
-    /** The application's messages had used up a member's credits. Sending to that member blocked the registry. */
+    /** The application's messages may use up a member's credits. Sending to that member must not block the registry. */
     @Test
     void a_member_that_is_busy_with_the_applications_messages_holds_up_nobody_else() throws Exception {
         CountDownLatch busy = new CountDownLatch(1);
@@ -267,7 +267,7 @@ class UsersChannelTest {
         }
     }
 
-    /** Each message for closed locks caused a warning in the application's log. */
+    /** Messages for closed locks must not cause warnings in the application's log. */
     @Test
     void what_is_said_to_locks_that_are_closed_is_no_news() throws Exception {
         JChannel below = channel("one");

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** A visitor could not tell which members had not answered, because it knew only the names of those that claim a key. */
+/** A visitor must be able to name the members that have not answered, including those that claim no key. */
 @Tag("thorough")
 @Execution(ExecutionMode.CONCURRENT)
 @SuppressWarnings("deprecation") // tests methods that are deprecated for applications

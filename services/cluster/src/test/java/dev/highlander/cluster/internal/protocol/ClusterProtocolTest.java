@@ -122,7 +122,7 @@ class ClusterProtocolTest {
         assertThat(only(take(1), Action.Granted.class)).hasSize(1);
     }
 
-    /** While a node was frozen, another one took over and was replaced. The two ran copies until they met. */
+    /** While a node is frozen, another one may take over and be replaced. Without a search, both would run copies until they meet. */
     @Test
     void a_node_that_finds_nobody_after_a_freeze_searches_before_it_grants_itself_keys() {
         steps.next(new Event.Claimed(1, KEY));

@@ -10,8 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 /**
- * A node in a crash loop kept two healthy nodes from running anything. Each time it came or went, they restarted the wait
- * for a free key.
+ * A node in a crash loop must not restart the wait for a free key each time it comes or goes, or the healthy nodes would never run
+ * anything.
  */
 class CrashLoopTest extends SteppedCluster {
     private long lastPeer = 10;

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 /**
- * Members install a view at different times. An announcement that came before the view was dropped, and texts then waited for five
- * seconds. A joiner has only the answer time to learn the pauses.
+ * Members install a view at different times. If an announcement that comes before the view were dropped, texts would wait for five
+ * seconds, but a joiner has only the answer time to learn the pauses.
  */
 class FirstTextsOfAJoinerTest extends SteppedCluster {
     private static final ClusterView BOTH = Cast.view(2, A, B);

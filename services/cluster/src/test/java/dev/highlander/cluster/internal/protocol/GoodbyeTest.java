@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** With a quorum, an orderly stop of the coordinator took as long as a crash. */
+/** With a quorum, an orderly stop of the coordinator must not take as long as a crash. */
 class GoodbyeTest {
     private static final Peer D = new Peer(4, 4);
 
@@ -56,7 +56,7 @@ class GoodbyeTest {
         assertThat(named(install(4, view(7, B)), B)).containsExactlyInAnyOrder(B, C);
     }
 
-    /** The exploration found this fault: a member forgot these when it heard again that the old view was open. */
+    /** A member must remember them even if it hears again that the old view is open. */
     @Test
     void those_with_whom_it_was_are_waited_for_instead() {
         steps.at(2, new Event.Heard(A, new Goodbye(view.id(), new PossibleHolders(true, List.of(D, A)))));

@@ -23,8 +23,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * When a grant got lost, nobody had the key. When a revocation got lost, two copies ran. Both lasted until the next view,
- * because the coordinator did not repeat its messages.
+ * The coordinator repeats its messages. Otherwise a lost grant would leave the key unused until the next view, and a lost revocation
+ * would leave two copies running.
  */
 class LostMessagesTest {
     private final ClusterView view = view(5, A, B);

@@ -19,8 +19,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * On a user's channel, a member may close its locks and open new ones. The others took such a member for gone. With a
- * quorum, they granted its key to another node while its child still ran, and ignored its claims for hours.
+ * On a user's channel, a member may close its locks and open new ones. If the others took it for gone, they would ignore its claims,
+ * and grant its key to another node while its child still runs, even with a quorum.
  */
 class OpenedAgainTest {
     private final ClusterSettings settings = Cast.TWO_OF_THREE;

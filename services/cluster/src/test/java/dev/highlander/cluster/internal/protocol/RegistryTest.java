@@ -361,7 +361,7 @@ class RegistryTest {
                     },
                     (key, terms) -> {
                         throw new LinkageError(
-                                "thrown on purpose by a resolver"); // An error ended all work of the registry.
+                                "thrown on purpose by a resolver"); // An error must not end all work of the registry.
                     },
                     (key, terms) -> new Contender(
                             "nobody", new UUID(0, 0), 1, terms.get(0).since()))) {

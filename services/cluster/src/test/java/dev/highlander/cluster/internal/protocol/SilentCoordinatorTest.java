@@ -16,8 +16,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * The first member of a user's channel had no locks, or its process was stuck. No key was granted, and all nodes said that
- * they were ready.
+ * No key is granted if the first member of a user's channel has no locks, or if its process is stuck. The other nodes must not say
+ * that they are ready then.
  */
 class SilentCoordinatorTest {
     private final ClusterView view = view(5, A, B);

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The wait for a free key began anew if a member's report missed a short view. A takeover took up to two settles. */
+/** A member's report may miss a short view. If the wait for a free key began anew then, a takeover would take up to two settles. */
 class TwoViewsInARowTest extends SteppedCluster {
     private static final Peer D = new Peer(4, 4);
 
