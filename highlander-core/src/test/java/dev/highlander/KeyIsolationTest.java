@@ -86,7 +86,7 @@ class KeyIsolationTest {
     }
 
     @Test
-    void by_an_interrupt_that_waits_for_a_file_system() throws Exception {
+    void no_stop_is_held_up_by_an_interrupt_that_waits_for_a_file_system() throws Exception {
         DeadFile file = new DeadFile();
         Singleton first = highlander.start(ChildSpec.task("reads", file::read));
         Claimant claimant = locks.nextClaim();
@@ -101,7 +101,7 @@ class KeyIsolationTest {
     }
 
     @Test
-    void by_a_thread_factory_that_blocks() throws Exception {
+    void no_stop_is_held_up_by_a_thread_factory_that_blocks() throws Exception {
         Singleton first = highlander.start(
                 ChildSpec.task("late", () -> new CountDownLatch(1).await()).threads(work -> {
                     stickUntilLetGo();
@@ -115,7 +115,7 @@ class KeyIsolationTest {
     }
 
     @Test
-    void by_what_depends_on_the_end_of_a_singleton() throws Exception {
+    void no_stop_is_held_up_by_what_depends_on_the_end_of_a_singleton() throws Exception {
         Singleton first = highlander.start(ChildSpec.task("done", () -> {}).restart(Restart.NEVER));
         var unused = first.closed().thenRun(this::stickUntilLetGo);
         locks.grantTo(locks.nextClaim());

@@ -51,7 +51,7 @@ class LocalClaimRetryTest {
     }
 
     @Test
-    void is_tried_again() throws Exception {
+    void a_claim_is_tried_again_after_an_error() throws Exception {
         CountDownLatch startable = new CountDownLatch(1);
         Claimant claimant = new Claimant() {
             @Override

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Messages of the library quote names and paths, which may contain control characters. */
 class LogEncoderTest {
     @Test
-    void a_log_line_and_its_stack_trace_show_them_as_escapes() {
+    void a_log_line_and_its_stack_trace_show_control_characters_as_escapes() {
         String name = "web-1\r\033[2J";
         LoggingEvent event = new LoggingEvent(
                 "", new LoggerContext().getLogger("any"), Level.ERROR, name + "\nb", new Error("a\033[2J"), null);

@@ -50,7 +50,7 @@ class LogSetupTest {
     }
 
     @Test
-    void the_line_of_the_library_is_known() {
+    void the_error_about_an_ignored_kill_is_recognized() {
         List<ILoggingEvent> errors = new CopyOnWriteArrayList<>();
         AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
             @Override

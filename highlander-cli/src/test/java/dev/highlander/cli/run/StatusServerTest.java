@@ -48,7 +48,7 @@ class StatusServerTest {
     }
 
     @Test
-    void a_quick_client_is_answered_meanwhile() throws Exception {
+    void a_quick_client_is_answered_beside_slow_ones() throws Exception {
         for (int i = 0; i < 100; i++) {
             ask("GET /health HTTP/1.1\r\nHost:");
         }

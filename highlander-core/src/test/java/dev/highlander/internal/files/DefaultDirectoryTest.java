@@ -21,7 +21,7 @@ class DefaultDirectoryTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void are_named_in_the_log(@TempDir Path parent) {
+    void the_directory_is_named_in_the_log(@TempDir Path parent) {
         List<String> lines = new ArrayList<>();
         String before = System.getProperty("java.io.tmpdir");
         Logger log = Logger.getLogger("dev.highlander.lock");
@@ -40,7 +40,7 @@ class DefaultDirectoryTest {
     }
 
     @Test
-    void are_recognized_by_the_mounts_of_a_service() {
+    void a_private_directory_is_recognized_by_the_mounts_of_a_service() {
         assertThat(LockDirectory.whyApart(TMP, List.of(ROOT, PRIVATE)))
                 .get()
                 .asString()

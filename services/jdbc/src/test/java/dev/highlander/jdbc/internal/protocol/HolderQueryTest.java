@@ -35,7 +35,7 @@ final class HolderQueryTest {
     }
 
     @Test
-    void is_asked_again() {
+    void an_undone_query_is_sent_again() {
         on(new Event.Ask(new Request.Ask(7, "key")));
         while (asked < 2 && now < Lease.DEFAULT.nanos()) {
             now = protocol.wakeAt();

@@ -21,7 +21,7 @@ class ShutdownLoggingTest {
             Pattern.compile("(?:System\\.getLogger|LastingLog\\.named)\\(\"(dev\\.highlander[^\"]*)\"\\)");
 
     @Test
-    void is_found_in_the_sources() throws IOException {
+    void each_logger_in_the_sources_is_listed() throws IOException {
         Set<String> used = new TreeSet<>();
         for (String module : List.of(
                 "highlander-core",

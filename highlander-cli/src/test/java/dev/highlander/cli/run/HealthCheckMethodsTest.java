@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** HAProxy checks with the method OPTIONS by default. If every node answered 405, it would send requests to none. */
 @NeedsUnix
-class CheckByOptionsTest {
+class HealthCheckMethodsTest {
     @ParameterizedTest
     @CsvSource({"/ready, 503", "/health, 200", "/, 200", "/state, 200", "/metrics, 200", "/other, 404"})
     void a_standby_gives_each_method_of_a_check_the_same_status(String path, int status, @TempDir Path directory)

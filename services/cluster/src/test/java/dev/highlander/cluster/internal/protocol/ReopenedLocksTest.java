@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * On a user's channel, a member may close its locks and open new ones. If the others took it for gone, they would ignore its claims,
  * and grant its key to another node while its child still runs, even with a quorum.
  */
-class OpenedAgainTest {
+class ReopenedLocksTest {
     private final ClusterSettings settings = Cast.TWO_OF_THREE;
     private final ClusterView view = view(5, A, B, C);
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
  * it would be reachable without a secret.
  */
 @Tag("thorough")
-class OverruledSettingsTest {
+class SystemPropertiesTest {
     private static final Map<String, String> THEIRS = Map.of(
             "jgroups.bind_addr", "127.0.0.9",
             "jgroups.bind_port", "1",
