@@ -12,10 +12,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -307,5 +311,28 @@ class LocalRunTest extends Commands {
         node.awaitErr("stopping sh");
         done("resume", "job");
         node.awaitOutCount("up", 2);
+    }
+
+    /**
+     * A run must end with its command even if nobody reads its standard error, as when a log shipper hangs. Otherwise no service manager
+     * restarts it, and the node no longer stands by.
+     */
+    @ParameterizedTest
+    @EnabledOnOs(OS.LINUX)
+    @Tag("thorough")
+    @ValueSource(strings = {"--verbose", "--log=text"})
+    void a_run_ends_although_its_standard_error_is_full(String option) throws IOException, InterruptedException {
+        // Fills the pipe to the last byte, and waits for nobody.
+        String fill = "exec 3>&2; dd if=/dev/zero of=/proc/self/fd/3 bs=1 oflag=nonblock 2>/dev/null; exit 3";
+        List<String> args =
+                new ArrayList<>(List.of("run", "--local", "--directory", directory.toString(), "--key", "job", option));
+        args.addAll(List.of("--", "sh", "-c", fill));
+        Process run = Wrapper.builder(args.toArray(String[]::new)).start();
+        try {
+            assertThat(run.waitFor(120, TimeUnit.SECONDS)).isTrue();
+            assertThat(run.exitValue()).isEqualTo(3);
+        } finally {
+            run.toHandle().destroyForcibly();
+        }
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Lease;
+import dev.highlander.spi.Lifelines;
 import dev.highlander.spi.Listen;
 import dev.highlander.testlog.LogOfFailures;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -234,5 +236,40 @@ class LifelinesTest {
         assertThatThrownBy(() -> Listen.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContainingAll("\"" + text + "\"", "auto:7000");
+    }
+
+    /** Ends when the second of two has answered; the first one has an address of IPv6. */
+    static final class Asks {
+        private Asks() {}
+
+        public static void main(String[] args) throws Exception {
+            Lifelines lifelines =
+                    new Watching("asks", Listen.parse("127.0.0.1:0"), Lease.of(Duration.ofMinutes(5))).lifelines;
+            lifelines.watch(new LinkedHashSet<>(List.of(RunId.random().hex() + " [::1]:1", lifelines.announcement())));
+            Await.until(() -> lifelines.answering() > 0);
+            System.exit(0);
+        }
+    }
+
+    /** One node announces an address of a kind that another one's JVM does not know: it still asks all others. */
+    @Test
+    @Tag("thorough")
+    void an_address_that_cannot_be_dialled_does_not_block_the_others() throws Exception {
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-Djava.net.preferIPv4Stack=true",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Asks.class.getName())
+                .redirectError(LogOfFailures.ofChild())
+                .start();
+        try {
+            assertThat(process.waitFor(Await.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
+            assertThat(process.exitValue()).isZero();
+        } finally {
+            process.destroyForcibly();
+        }
     }
 }

@@ -8,9 +8,16 @@ import java.net.UnknownHostException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import org.jgroups.JChannel;
 import org.jgroups.protocols.dns.DNSResolver;
+import org.jgroups.util.TimeScheduler;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Java caches the answers of name servers. A cluster must not rely on them. */
@@ -96,5 +103,48 @@ class DnsDiscoveryTest {
         assertThat(DnsDiscovery.FreshLookup.spelled("10.relay-1.svc", 5)).isEqualTo("10.relay-1.SvC");
         assertThat(IntStream.range(0, 256).mapToObj(number -> DnsDiscovery.FreshLookup.spelled(NAME, number)))
                 .doesNotHaveDuplicates();
+    }
+
+    private static void awaitQuietly(CountDownLatch latch) {
+        try {
+            latch.await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** A name server may not answer. A lookup on the timer thread would then stop the heartbeats and the detection of silent members. */
+    @Test
+    @Tag("thorough")
+    void timers_go_on_while_a_name_is_looked_up() throws Exception {
+        CountDownLatch asked = new CountDownLatch(1);
+        CountDownLatch answers = new CountDownLatch(1);
+        AtomicBoolean silent = new AtomicBoolean();
+        int port = FreePorts.one();
+        List<HostPort> names = List.of(new HostPort("nodes", port));
+        DnsDiscovery dns = new DnsDiscovery(
+                names,
+                name -> {
+                    if (silent.get()) {
+                        asked.countDown();
+                        awaitQuietly(answers);
+                    }
+                    return new InetAddress[] {here};
+                },
+                found -> {});
+        try (JChannel channel =
+                Stack.channel("node", Stack.tcp(here, port, 0, dns.discovery()), null, Loopback.FAST, problem -> {})) {
+            channel.connect("names-" + UUID.randomUUID());
+            silent.set(true);
+            assertThat(asked.await(120, TimeUnit.SECONDS)).isTrue();
+            CountDownLatch due = new CountDownLatch(1);
+            TimeScheduler timer = channel.getProtocolStack().getTransport().getTimer();
+
+            var unused = timer.schedule(due::countDown, 1, TimeUnit.MILLISECONDS, false);
+
+            assertThat(due.await(120, TimeUnit.SECONDS)).isTrue();
+        } finally {
+            answers.countDown();
+        }
     }
 }
