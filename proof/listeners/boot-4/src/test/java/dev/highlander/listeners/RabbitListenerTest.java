@@ -3,8 +3,10 @@ package dev.highlander.listeners;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.spring.ClusterSingleton;
+import dev.highlander.testkit.FakeLocks;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -15,6 +17,7 @@ import org.springframework.amqp.core.AmqpAdmin;
 import org.springframework.amqp.rabbit.annotation.Queue;
 import org.springframework.amqp.rabbit.annotation.RabbitListener;
 import org.springframework.amqp.rabbit.listener.RabbitListenerEndpointRegistry;
+import org.springframework.amqp.rabbit.listener.SimpleMessageListenerContainer;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.context.Lifecycle;
 
@@ -75,6 +78,19 @@ class RabbitListenerTest extends ListenerContract {
         instance.context.getBean(AmqpAdmin.class).deleteQueue(queue);
 
         soon().until(() -> !instance.failures.isEmpty());
+    }
+
+    @Test
+    void a_short_shutdown_timeout_interrupts_the_handler() {
+        Instance instance = start(List.of(Orders.class));
+        ((SimpleMessageListenerContainer) container(instance)).setShutdownTimeout(100);
+        instance.handler.holds = 0;
+        FakeLocks.FakeHold hold = instance.grant();
+        Handler.pass(instance.handler.isHolding);
+
+        instance.singleton().stepDown(Duration.ofHours(1));
+
+        soon().atMost(Duration.ofMinutes(1)).until(hold::isReleased); // before the handler gives up by itself
     }
 
     @Test

@@ -1,5 +1,7 @@
 package dev.highlander.spring.internal.messaging;
 
+import static org.springframework.amqp.rabbit.listener.AbstractMessageListenerContainer.DEFAULT_SHUTDOWN_TIMEOUT;
+
 import dev.highlander.spring.internal.Fields;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -58,11 +60,14 @@ public final class RabbitContainer extends ListenerContainer {
         container.start();
     }
 
-    /** Lifts the timeout only for this stop, because a handler that stops its own container would otherwise wait for itself. */
+    /**
+     * Lifts the timeout only for this stop, because a handler that stops its own container would otherwise wait for itself. A timeout below
+     * the default stays, because the application then relies on the interrupt to end a handler before the JVM halts.
+     */
     @Override
     void stopAndWait() {
         long timeoutMillis = Fields.<Long>require(container, "shutdownTimeout");
-        container.setShutdownTimeout(Integer.MAX_VALUE);
+        container.setShutdownTimeout(timeoutMillis < DEFAULT_SHUTDOWN_TIMEOUT ? timeoutMillis : Integer.MAX_VALUE);
         container.stop();
         container.setShutdownTimeout(timeoutMillis);
         await(this::haveConsumersEnded);
