@@ -82,6 +82,16 @@ abstract class ListenerContract {
     }
 
     @Test
+    void an_application_may_generate_the_names_of_its_beans() {
+        Instance instance = start(new SpringApplicationBuilder(Application.class, singleton())
+                .beanNameGenerator((bean, all) -> "own." + bean.getBeanClassName()));
+
+        instance.grant();
+
+        soon().until(() -> instance.handler.handled.size() == BACKLOG);
+    }
+
+    @Test
     void the_key_leaves_after_the_message_in_hand_and_the_successor_gets_the_rest() {
         assertHandover(singleton(), 4);
     }
@@ -160,9 +170,13 @@ abstract class ListenerContract {
     }
 
     final Instance start(List<Class<?>> beans, String... properties) {
+        return start(
+                new SpringApplicationBuilder(Application.class).sources(beans.toArray(Class<?>[]::new)), properties);
+    }
+
+    private Instance start(SpringApplicationBuilder application, String... properties) {
         Instance instance = new Instance();
-        instance.context = new SpringApplicationBuilder(Application.class)
-                .sources(beans.toArray(Class<?>[]::new))
+        instance.context = application
                 .properties(broker().properties().toArray(String[]::new))
                 .properties("queue=" + queue, "highlander.when-stuck=report", "spring.main.banner-mode=off")
                 .properties(properties)

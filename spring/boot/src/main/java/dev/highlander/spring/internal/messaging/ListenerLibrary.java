@@ -78,8 +78,7 @@ public enum ListenerLibrary {
                 || "org.springframework.jms.annotation.JmsBootstrapConfiguration"
                         .equals(springs.getFactoryBeanName())) {
             RootBeanDefinition ours = new RootBeanDefinition(subclass);
-            ours.getConstructorArgumentValues()
-                    .addIndexedArgumentValue(0, new RuntimeBeanReference(Receivers.class.getName()));
+            ours.getConstructorArgumentValues().addIndexedArgumentValue(0, new RuntimeBeanReference(Receivers.class));
             ours.setPropertyValues(springs.getPropertyValues());
             ours.setRole(springs.getRole());
             definitions.removeBeanDefinition(registryBean);
