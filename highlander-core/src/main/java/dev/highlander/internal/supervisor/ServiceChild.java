@@ -30,7 +30,7 @@ public final class ServiceChild<S> implements Child {
     private final CompletableFuture<StopFailedException> stopFailure = new CompletableFuture<>();
     private volatile @Nullable Consumer<@Nullable Throwable> whenDying;
     private volatile @Nullable Thread stopper;
-    private volatile boolean killed;
+    private volatile @Nullable StopReason killedFor;
 
     private ServiceChild(String id, Service<S> service, S started, ThreadFactory threads) {
         this.threads = threads;
@@ -84,8 +84,18 @@ public final class ServiceChild<S> implements Child {
 
     /** Whether the current thread runs a stop whose grace is over. If that stop throws, its key is kept. */
     public static boolean isInKilledStop() {
+        return reasonOfKill() != null;
+    }
+
+    /** Why the stop on the current thread was killed, or null. If the kill interrupts this thread, it has done so by then. */
+    public static @Nullable StopReason reasonOfKill() {
         ServiceChild<?> child = STOPS.get();
-        return child != null && child.killed;
+        if (child == null) {
+            return null;
+        }
+        synchronized (child) {
+            return child.killedFor;
+        }
     }
 
     public boolean isComponent() {
@@ -126,7 +136,7 @@ public final class ServiceChild<S> implements Child {
         exit.cause().filter(cause -> !cause.equals(failure)).ifPresent(cause -> cause.addSuppressed(failure));
         if (isComponent()) {
             stopFailure.complete(StopFailedException.threw(id, failure));
-        } else if (killed) {
+        } else if (killedFor != null) {
             stopFailure.complete(StopFailedException.interrupted(id, failure));
         } else {
             ended.complete(exit.isFailure() ? exit : exit.because(failure));
@@ -136,7 +146,7 @@ public final class ServiceChild<S> implements Child {
     @Override
     public synchronized void kill(StopReason why) {
         stop(why, Exit.stopped());
-        killed = true;
+        killedFor = why;
         if (stopper != null && !isComponent()) {
             stopper.interrupt();
         }

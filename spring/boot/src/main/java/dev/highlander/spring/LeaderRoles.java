@@ -38,7 +38,7 @@ import org.springframework.util.ErrorHandler;
  * after all listeners of the revocation have returned, so these listeners must stop the work that they started. If a listener
  * of either event fails, all listeners still get the {@link OnRevokedEvent}.
  *
- * <p>If the role is a bean and has polling endpoints, it is revoked only after their polls have ended. It then has the graces of a
+ * <p>If the role is a bean and has polling endpoints, it is revoked after their polls or its grace have ended. It then has the graces of a
  * {@linkplain ChildSpec#component(String, java.util.concurrent.Callable) component}, so <b>a takeover after a crash takes about a minute.</b>
  *
  * <p>After {@link Context#yield()}, the instance leaves the role to others for half a lease, or for {@code highlander.stand-aside} if
@@ -92,7 +92,10 @@ public final class LeaderRoles {
 
         @Override
         public void stop(Context started, StopReason why) {
-            pollers.beforeRevocation(role);
+            pollers.revoke(role, this::revoke);
+        }
+
+        private void revoke() {
             isRevoked = true;
             List<Throwable> failures = new ArrayList<>();
             tell(new OnRevokedEvent(LeaderRoles.this, this, role), failure -> {

@@ -8,12 +8,14 @@ import dev.highlander.Singleton;
 import dev.highlander.State;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
+import dev.highlander.lock.Loss;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.Fakes;
 import dev.highlander.spring.LeaderRoles;
 import dev.highlander.spring.Log;
 import dev.highlander.spring.Refusals;
 import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.supervisor.Shutdown;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
 import java.io.IOException;
@@ -22,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Pipe;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -32,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
 import org.springframework.integration.annotation.InboundChannelAdapter;
 import org.springframework.integration.annotation.Poller;
@@ -42,6 +46,7 @@ import org.springframework.integration.dsl.IntegrationFlowBuilder;
 import org.springframework.integration.dsl.SourcePollingChannelAdapterSpec;
 import org.springframework.integration.endpoint.MessageProducerSupport;
 import org.springframework.integration.endpoint.SourcePollingChannelAdapter;
+import org.springframework.integration.leader.event.OnRevokedEvent;
 import org.springframework.messaging.support.GenericMessage;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
@@ -90,6 +95,47 @@ class InboundFlowTest {
 
             locks.grant(ORDERS);
             soon().until(() -> rows.handled.size() >= 6);
+        });
+    }
+
+    @Test
+    void a_poll_is_interrupted_before_a_lost_key_would_halt_the_jvm() {
+        assertInterruptedAfterLoss(Polling.class);
+    }
+
+    @Test
+    void so_is_the_poll_of_a_role() {
+        assertInterruptedAfterLoss(InRole.class);
+    }
+
+    private void assertInterruptedAfterLoss(Class<?> flow) {
+        application(flow).run(context -> {
+            soon().until(() -> locks.waiting(ORDERS) == 1);
+            FakeLocks.FakeHold hold = locks.grant(ORDERS);
+            soon().until(() -> rows.isBusy);
+
+            hold.deadBy(Time.system().nanos());
+            hold.lose(Loss.DISCONNECTED);
+
+            soon().until(hold::isReleased);
+            assertThat(rows.handled).isEmpty();
+        });
+    }
+
+    @Test
+    void a_role_is_revoked_after_its_grace_but_keeps_its_key_until_the_poll_has_ended() {
+        locks.automatic();
+        application(InRoleWithLongPoll.class).run(context -> {
+            InRoleWithLongPoll role = context.getBean(InRoleWithLongPoll.class);
+            soon().until(() -> rows.isBusy);
+            FakeLocks.FakeHold hold = locks.holds().get(0);
+
+            singleton(context).stepDown(Duration.ofHours(1));
+
+            soon().until(() -> role.isRevoked);
+            soon().during(Duration.ofMillis(500)).failFast(hold::isReleased).until(() -> true);
+            role.pollEnds.complete(0);
+            soon().until(hold::isReleased);
         });
     }
 
@@ -333,6 +379,31 @@ class InboundFlowTest {
         @Bean
         IntegrationFlow orders(Rows rows) {
             return rows.handling(rows.polled(adapter -> adapter.role("orders").autoStartup(false)));
+        }
+    }
+
+    static class InRoleWithLongPoll {
+        final CompletableFuture<Integer> pollEnds = new CompletableFuture<>();
+        volatile boolean isRevoked;
+
+        @Bean
+        ChildSpec leader(LeaderRoles roles) {
+            return roles.role("orders").shutdown(Shutdown.grace(Duration.ofMillis(100)));
+        }
+
+        @Bean
+        IntegrationFlow orders(Rows rows) {
+            return rows.polled(adapter -> adapter.role("orders").autoStartup(false))
+                    .handle(batch -> {
+                        rows.isBusy = true;
+                        pollEnds.join();
+                    })
+                    .get();
+        }
+
+        @EventListener(OnRevokedEvent.class)
+        void revoked() {
+            isRevoked = true;
         }
     }
 }

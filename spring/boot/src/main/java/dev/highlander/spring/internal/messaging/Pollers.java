@@ -1,11 +1,14 @@
 package dev.highlander.spring.internal.messaging;
 
+import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.spring.internal.Fields;
+import dev.highlander.supervisor.StopReason;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.aopalliance.aop.Advice;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -91,13 +94,24 @@ final class Pollers {
         polls.open();
     }
 
-    /** Lets no further poll begin, and waits for those in progress. */
+    /**
+     * Lets no further poll begin, and waits for those in progress. If the key is lost and the time to stop is over, it interrupts them,
+     * because the JVM would otherwise halt.
+     */
     void pauseAndWait() {
+        pauseAndWaitUnless(() -> ServiceChild.reasonOfKill() == StopReason.LOST);
+        polls.threads().stream().distinct().forEach(Thread::interrupt);
+        Receiver.await(() -> polls.threads().isEmpty());
+    }
+
+    /** Lets no further poll begin, and waits until those in progress have ended or {@code givesUp} is true. */
+    void pauseAndWaitUnless(BooleanSupplier givesUp) {
         polls.close();
         long began = System.nanoTime();
-        while (!polls.threads().isEmpty()) {
+        BooleanSupplier isOver = () -> polls.threads().isEmpty() || givesUp.getAsBoolean();
+        while (!isOver.getAsBoolean()) {
             long deadline = System.nanoTime() + RECEIVE_TIMEOUT.toNanos();
-            Receiver.await(() -> polls.threads().isEmpty() || System.nanoTime() - deadline > 0);
+            Receiver.await(() -> isOver.getAsBoolean() || System.nanoTime() - deadline > 0);
             polls.threads().stream().distinct().filter(Pollers::waitsForMessage).forEach(Thread::interrupt);
             if (System.nanoTime() - began > IO_TIMEOUT.toNanos()
                     && polls.threads().stream().allMatch(Pollers::isReceiving)) {

@@ -1,5 +1,6 @@
 package dev.highlander.spring.internal.messaging;
 
+import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.spring.internal.Fields;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Start;
@@ -40,12 +41,22 @@ public final class PollingRoles {
         return !endpoints.isEmpty();
     }
 
-    /** Waits for the polls of {@code role}, and lets no further one begin. */
-    public void beforeRevocation(String role) {
+    /**
+     * Runs {@code revocation} once the polls of {@code role} have ended. A poll may itself wait for the revocation, so that comes at the end
+     * of the grace at the latest. In any case, this returns only after the polls.
+     */
+    public void revoke(String role, Runnable revocation) {
         Pollers adopted = pollers.get(role);
-        if (adopted != null) {
+        if (adopted == null) {
+            revocation.run();
+            return;
+        }
+        adopted.pauseAndWaitUnless(ServiceChild::isInKilledStop);
+        Thread.interrupted(); // a poll that has outlasted the grace must not make the listeners fail
+        try {
+            revocation.run();
+        } finally {
             adopted.pauseAndWait();
-            Thread.interrupted(); // a poll that has outlasted the grace must not make the listeners fail
         }
     }
 
