@@ -156,8 +156,9 @@ final class Stage {
     }
 
     final class Puppet implements Child {
-        final List<String> asked = new ArrayList<>();
+        final List<String> asked = new CopyOnWriteArrayList<>();
         private final long startedAt = time.nanos();
+        private final Thread starter = Thread.currentThread();
         private final CompletableFuture<Exit> ended = new CompletableFuture<>();
 
         @Override
@@ -185,7 +186,11 @@ final class Stage {
             return (time.nanos() - startedAt) / 1_000_000;
         }
 
+        /** Waits for a start on another thread, because that reports the child as running before it listens for the end. */
         void end(Exit exit) {
+            if (!starter.equals(Thread.currentThread())) {
+                time.runUntil(() -> !starter.isAlive());
+            }
             ended.complete(exit);
             time.runUntilIdle();
         }

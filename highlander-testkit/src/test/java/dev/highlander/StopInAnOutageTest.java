@@ -9,7 +9,6 @@ import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Lease;
-import dev.highlander.lock.Loss;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Shutdown;
 import dev.highlander.supervisor.StopReason;
@@ -63,6 +62,11 @@ class StopInAnOutageTest {
         shelf.isAway = true;
         locks.cutOff();
         otherLocks.cutOff();
+    }
+
+    /** Another node takes the key. Otherwise the next term could begin before the test has seen this one end. */
+    private void revoke(Singleton singleton) {
+        locks.giveToOther(singleton.key(), "successor");
     }
 
     private void loseTheKey(Singleton singleton) {
@@ -192,7 +196,7 @@ class StopInAnOutageTest {
         export.beginToClose();
         time.runUntilIdle();
 
-        locks.lose(loop.key(), Loss.REVOKED);
+        revoke(loop);
         time.advance(ofMillis(500));
         loopEnds.countDown();
         time.runUntil(() -> !loop.state().hasChild());
@@ -210,7 +214,7 @@ class StopInAnOutageTest {
         export.beginToClose();
         time.runUntilIdle();
 
-        locks.lose(outer.key(), Loss.REVOKED);
+        revoke(outer);
         while (export.term().filter(Term::isHeld).isPresent() && halts.prepared.isEmpty()) {
             time.advance(ofMillis(100));
         }
@@ -229,7 +233,7 @@ class StopInAnOutageTest {
         export.beginToClose();
         time.runUntilIdle();
 
-        locks.lose(loop.key(), Loss.REVOKED);
+        revoke(loop);
         time.advance(ofMillis(100));
         loopEnds.countDown();
         time.runUntil(() -> !loop.state().hasChild());
@@ -249,7 +253,7 @@ class StopInAnOutageTest {
         CompletableFuture.runAsync(export::beginToClose).join();
         time.runUntilIdle();
 
-        locks.lose(tree.key(), Loss.REVOKED);
+        revoke(tree);
         time.advance(ofMillis(500));
         loopEnds.countDown();
         time.runUntil(() -> !tree.state().hasChild());
