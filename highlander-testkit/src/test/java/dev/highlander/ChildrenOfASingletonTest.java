@@ -340,7 +340,7 @@ class ChildrenOfASingletonTest {
         stage.time.runUntil(() -> heard.contains("starts"));
         var closing = stage.closing(singleton);
         stage.until(singleton, State.STOPPING);
-        stage.time.runUntil(() -> !isAlive("late-stop")); // it has found nothing to stop
+        stage.time.runUntil(() -> !Stage.isAlive("late-stop")); // it has found nothing to stop
         assertThat(stage.hold().isReleased()).isFalse();
 
         mayStart.countDown();
@@ -367,11 +367,6 @@ class ChildrenOfASingletonTest {
         stage.time.runUntilIdle();
         assertThat(stage.heard.get(stage.heard.size() - 1).cause().orElseThrow())
                 .hasMessage("close failed");
-    }
-
-    private static boolean isAlive(String thread) {
-        return Thread.getAllStackTraces().keySet().stream()
-                .anyMatch(any -> any.getName().equals(thread));
     }
 
     private String next() throws InterruptedException {

@@ -63,6 +63,7 @@ class HungJobTest {
 
     private Singleton startAndReachFirstTick(JobSpec first, JobSpec... more) {
         Singleton singleton = highlander.start(highlander.jobs("shop", first, more));
+        time.runUntil(singleton::isRunning);
         time.runUntil(() -> locks.jobRecords().readAll().size() == more.length + 1);
         time.advance(ofMinutes(1));
         time.runUntil(() -> begun.get() == 1);

@@ -90,6 +90,11 @@ class NightsBackupTest {
         time.runUntil(fails::hasQueuedThreads);
     }
 
+    private void loseKey() {
+        locks.lose(KEY, Loss.DISCONNECTED);
+        time.runUntil(() -> locks.waiting(KEY) == 1);
+    }
+
     private void failInAnOutage() {
         locks.cutOff();
         fails.release();
@@ -122,7 +127,7 @@ class NightsBackupTest {
     void an_outage_is_reported_when_a_tick_is_due_and_the_missed_ticks_after_its_end() {
         hold(job -> job);
         locks.cutOff();
-        locks.lose(KEY, Loss.DISCONNECTED);
+        loseKey();
 
         assertThat(toldAfter(ofMinutes(119))).isEmpty();
         assertThat(toldAfter(ofMinutes(2))).containsExactly("OUTAGE");
@@ -155,7 +160,7 @@ class NightsBackupTest {
     @Test
     void a_tick_that_no_node_takes_is_reported_after_ten_minutes() {
         hold(job -> job);
-        locks.lose(KEY, Loss.DISCONNECTED);
+        loseKey();
 
         assertThat(toldAfter(ofMinutes(129))).isEmpty();
         assertThat(toldAfter(ofMinutes(2))).containsExactly("OVERDUE");
@@ -229,7 +234,7 @@ class NightsBackupTest {
     @Test
     void a_tick_that_is_unknown_because_its_record_is_lost_is_reported() {
         hold(job -> job);
-        locks.lose(KEY, Loss.DISCONNECTED);
+        loseKey();
         time.advance(ofMinutes(121));
         locks.jobRecords().readAll().forEach((id, text) -> locks.jobRecords().replace(id, text, ""));
 

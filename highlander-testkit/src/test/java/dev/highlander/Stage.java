@@ -235,6 +235,11 @@ final class Stage {
         return Exit.failed(cause);
     }
 
+    static boolean isAlive(String thread) {
+        return Thread.getAllStackTraces().keySet().stream()
+                .anyMatch(any -> any.getName().equals(thread));
+    }
+
     /** Blocks until it is interrupted. */
     static void loop() throws InterruptedException {
         new CountDownLatch(1).await();

@@ -174,6 +174,7 @@ class StopInAnOutageTest {
     private OpenSingleton succeedInAnOutage() {
         Singleton export = node.start(job.shutdown(Shutdown.forEver()));
         cutOffDuringTheRun();
+        time.runUntil(() -> !Stage.isAlive("export-start")); // its last step is to listen for the end
         time.advance(ofSeconds(10));
         done.countDown();
         time.runUntil(() -> export.jobs().get(0).running().isEmpty());
