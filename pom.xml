@@ -244,12 +244,52 @@
     </pluginManagement>
 
     <plugins>
+      <!-- Each module reads @GuardedBy as a source, and ships no class for it. It gets a copy, because IDEs can't share a source folder. -->
+      <plugin>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>guarded-by</id>
+            <phase>generate-sources</phase>
+            <goals><goal>copy-resources</goal></goals>
+            <configuration>
+              <resources>
+                <resource><directory>${maven.multiModuleProjectDirectory}/.mvn/checks/java</directory></resource>
+              </resources>
+              <outputDirectory>${project.build.directory}/generated-sources/checks</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-compile</id>
+            <configuration>
+              <excludes><exclude>javax/**</exclude></excludes>
+              <implicit>none</implicit>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
       <!-- As a source and not as a module, so that "-pl highlander-core" needs no other module. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
         <version>3.6.1</version>
         <executions>
+          <execution>
+            <id>guarded-by</id>
+            <goals><goal>add-source</goal></goals>
+            <configuration>
+              <sources>
+                <source>${project.build.directory}/generated-sources/checks</source>
+              </sources>
+            </configuration>
+          </execution>
           <execution>
             <id>test-log</id>
             <goals><goal>add-test-source</goal></goals>
@@ -364,7 +404,7 @@
             <artifactId>maven-javadoc-plugin</artifactId>
             <version>3.12.0</version>
             <configuration>
-              <excludePackageNames>*.internal:*.internal.*:dev.highlander.cli:dev.highlander.cli.*</excludePackageNames>
+              <excludePackageNames>*.internal:*.internal.*:dev.highlander.cli:dev.highlander.cli.*:javax.*</excludePackageNames>
               <doclint>all,-missing</doclint>
               <failOnWarnings>true</failOnWarnings>
               <notimestamp>true</notimestamp>

@@ -127,6 +127,7 @@
             <includes>
               <include>src/*/java/**/*.java</include>
               <!-- These belong to no module, so the root checks them. -->
+              <include>.mvn/checks/java/**/*.java</include>
               <include>proof/test-log/java/**/*.java</include>
               <include>samples/*/src/*/java/**/*.java</include>
             </includes>

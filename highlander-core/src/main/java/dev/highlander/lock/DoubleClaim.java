@@ -5,6 +5,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,7 +81,9 @@ final class DoubleClaim implements Claim, Claimant {
         private final Hold first;
         private final CompletableFuture<Claim> claim = new CompletableFuture<>();
         private volatile @Nullable Hold second; // once this is set, the claimant is notified
-        private boolean released; // guarded by this
+
+        @GuardedBy("this")
+        private boolean released;
 
         // Only the service's thread uses these.
         private int startable;

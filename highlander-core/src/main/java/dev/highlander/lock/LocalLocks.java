@@ -36,6 +36,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,13 +98,21 @@ public final class LocalLocks implements Locks {
     /** Held by whichever thread does this service's work: the service's own thread, or the thread that closes the service. */
     private final ReentrantLock work = new ReentrantLock();
 
-    // Guarded by work.
+    @GuardedBy("work")
     private final Set<LocalHold> holds = new LinkedHashSet<>();
+
+    @GuardedBy("work")
     private final Map<LocalHold, Problem> problems = new LinkedHashMap<>();
+
+    @GuardedBy("work")
     private long touchedAt;
+
+    @GuardedBy("work")
     private @Nullable Problem deniedMessages;
 
-    private final Set<LocalClaim> claims = new LinkedHashSet<>(); // guarded by itself
+    @GuardedBy("itself")
+    private final Set<LocalClaim> claims = new LinkedHashSet<>();
+
     private volatile boolean closed; // set under the lock of the claims
 
     private LocalLocks(Path directory, Namespace namespace, Node node, Time time) {
@@ -418,6 +427,7 @@ public final class LocalLocks implements Locks {
         }
     }
 
+    @GuardedBy("work")
     private void endIfNothingIsHeld() {
         // The flag "closed" is set earlier than the condition, and listeners still need the thread to hear of that.
         if (holds.isEmpty() && condition().phase() == Condition.Phase.CLOSED) {
@@ -429,6 +439,7 @@ public final class LocalLocks implements Locks {
         conditions.become(next, agenda::execute);
     }
 
+    @GuardedBy("work")
     private void problem(LocalHold place, @Nullable Problem problem) {
         if (problem == null ? problems.remove(place) == null : problem.equals(problems.put(place, problem))) {
             return;
@@ -439,6 +450,7 @@ public final class LocalLocks implements Locks {
         showProblems();
     }
 
+    @SuppressWarnings("GuardedBy") // the check does not follow a call through runNow
     private void showProblems() {
         Optional<Problem> refusal = notes.problem()
                 .filter(unread -> notes.isAwaited())
@@ -461,6 +473,7 @@ public final class LocalLocks implements Locks {
     }
 
     /** Ends the holds whose files are gone. Touches the other files, so that the system does not delete them as old. */
+    @SuppressWarnings("GuardedBy") // the check does not follow a call through runNow
     private void watch() {
         boolean touch = time.nanos() - touchedAt > TOUCH_AFTER_NANOS;
         if (touch) {
@@ -472,6 +485,7 @@ public final class LocalLocks implements Locks {
         watchMessages();
     }
 
+    @GuardedBy("work")
     private void watchMessages() {
         Problem denied = messages.problem().orElse(null);
         if (denied != null && deniedMessages == null) {
@@ -495,8 +509,12 @@ public final class LocalLocks implements Locks {
         private final Key key;
         private final Claimant claimant;
         private final LockFile file;
-        private boolean withdrawn; // guarded by this
-        private @Nullable LocalHold place; // guarded by this
+
+        @GuardedBy("this")
+        private boolean withdrawn;
+
+        @GuardedBy("this")
+        private @Nullable LocalHold place;
 
         LocalClaim(Key key, Claimant claimant) {
             this.key = key;
@@ -529,6 +547,7 @@ public final class LocalLocks implements Locks {
             run(this::withdrawNow);
         }
 
+        @SuppressWarnings("GuardedBy") // the check does not follow a call through runNow
         void withdrawNow() {
             LocalHold present;
             synchronized (this) {
@@ -549,7 +568,9 @@ public final class LocalLocks implements Locks {
     private final class LocalHold extends ServiceHold implements DoubleClaim.Numbered, LockFile.Waiter {
         private final LocalClaim claim;
         private volatile long grantedAt;
-        private boolean lost; // guarded by work
+
+        @GuardedBy("work")
+        private boolean lost;
 
         LocalHold(LocalClaim claim) {
             super(claim.key, claim.claimant);
@@ -561,6 +582,7 @@ public final class LocalLocks implements Locks {
             run(this::attempt);
         }
 
+        @SuppressWarnings("GuardedBy") // the check does not follow a call through runNow
         private void attempt() {
             if (holds.contains(this) || !claim.file.isTurnOf(this)) {
                 return;
@@ -586,11 +608,13 @@ public final class LocalLocks implements Locks {
             }
         }
 
+        @GuardedBy("work")
         private void failed(Problem problem) {
             agenda.at(time.nanos() + RETRY_NANOS, () -> runNow(this::attempt));
             problem(this, problem);
         }
 
+        @GuardedBy("work")
         private void granted(LockRecord term) {
             holds.add(this);
             if (!claim.grants(this)) {
@@ -603,6 +627,7 @@ public final class LocalLocks implements Locks {
             tellStartable(term.token(), previous);
         }
 
+        @GuardedBy("work")
         void watch(boolean touch) {
             if (lost || isReleased()) {
                 return;
@@ -658,6 +683,7 @@ public final class LocalLocks implements Locks {
             run(this::unlockIfReleased);
         }
 
+        @SuppressWarnings("GuardedBy") // the check does not follow a call through runNow
         private void unlockIfReleased() {
             if (!isReleased() || !holds.contains(this)) {
                 return;

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,13 +75,25 @@ public final class ChildRun {
     private final Listener listener;
     private final StartPermit permit;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private Time.@Nullable Fork starter;
+
+    @GuardedBy("this")
     private @Nullable Thread starting;
+
+    @GuardedBy("this")
     private final List<Child> announced = new ArrayList<>();
+
+    @GuardedBy("this")
     private @Nullable Child child;
+
+    @GuardedBy("this")
     private boolean calledOff;
+
+    @GuardedBy("this")
     private @Nullable Consumer<Child> asked;
+
+    @GuardedBy("this")
     private boolean over;
 
     /** Makes a run, which {@link #start} begins. Nothing is checked before its start. */
@@ -314,11 +327,11 @@ public final class ChildRun {
         }
     }
 
-    private void end(Exit exit) {
-        tell(() -> {
+    private synchronized void end(Exit exit) {
+        if (!over) {
             over = true;
             listener.ended(exit);
-        });
+        }
     }
 
     /**

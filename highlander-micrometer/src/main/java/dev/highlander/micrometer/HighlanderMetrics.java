@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import javax.annotation.concurrent.GuardedBy;
 
 /**
  * The metrics of one node: the states of its singletons, and how well its leases are kept.
@@ -76,8 +77,13 @@ import java.util.concurrent.TimeUnit;
  */
 public final class HighlanderMetrics implements SingletonListener, AutoCloseable {
     private final Time time;
-    private final Map<Key, KeyMeters> keys = new HashMap<>(); // guarded by itself
-    private final Map<Key, Transitions> transitions = new HashMap<>(); // guarded by keys
+
+    @GuardedBy("itself")
+    private final Map<Key, KeyMeters> keys = new HashMap<>();
+
+    @GuardedBy("keys")
+    private final Map<Key, Transitions> transitions = new HashMap<>();
+
     private final Timer checks;
     private final DistributionSummary used;
     private final Meters ofNode;
@@ -153,6 +159,7 @@ public final class HighlanderMetrics implements SingletonListener, AutoCloseable
         }
     }
 
+    @GuardedBy("keys")
     private Transitions transitionsOf(Key key) {
         return transitions.computeIfAbsent(key, any -> new Transitions(ofNode.part("key", key.toString())));
     }

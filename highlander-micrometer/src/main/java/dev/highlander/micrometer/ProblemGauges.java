@@ -7,6 +7,7 @@ import dev.highlander.lock.Subscription;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import javax.annotation.concurrent.GuardedBy;
 
 /** A gauge for each problem code that the lock service has reported. Any lock service may have codes of its own. */
 final class ProblemGauges {
@@ -15,7 +16,7 @@ final class ProblemGauges {
     private final Set<String> codes = ConcurrentHashMap.newKeySet();
     private final Subscription subscription;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private boolean closed;
 
     ProblemGauges(Meters meters, Locks locks) {

@@ -27,6 +27,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.annotation.concurrent.GuardedBy;
 import org.junit.jupiter.api.Test;
 
 /** The part of {@link LocksContract} that safety relies on: a key has one holder at a time, and its tokens rise. */
@@ -475,8 +476,12 @@ abstract class ExclusionContract extends MessagesContract {
         private final ExecutorService workers;
         private final Random random;
         private final AtomicInteger terms = new AtomicInteger();
-        private Optional<Claim> claim = Optional.empty(); // guarded by this
-        private boolean left; // guarded by this
+
+        @GuardedBy("this")
+        private Optional<Claim> claim = Optional.empty();
+
+        @GuardedBy("this")
+        private boolean left;
 
         Taker(Locks locks, Key key, Uniqueness uniqueness, ExecutorService workers, long seed) {
             this.locks = locks;

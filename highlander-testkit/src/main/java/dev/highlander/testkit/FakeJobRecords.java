@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import javax.annotation.concurrent.GuardedBy;
 
 /** The records of jobs of a {@link FakeLocks}, in memory. */
 final class FakeJobRecords implements JobRecords {
@@ -18,7 +19,10 @@ final class FakeJobRecords implements JobRecords {
             "Call FakeLocks.storeJobRecords(true) to store them.");
 
     private final BooleanSupplier isCutOff;
-    private final Map<String, String> texts = new HashMap<>(); // guarded by itself
+
+    @GuardedBy("itself")
+    private final Map<String, String> texts = new HashMap<>();
+
     private volatile boolean isOn = true;
 
     FakeJobRecords(BooleanSupplier isCutOff) {
@@ -43,7 +47,9 @@ final class FakeJobRecords implements JobRecords {
         requirePresent();
         Map<String, String> found = new HashMap<>();
         synchronized (texts) {
-            ids.stream().filter(texts::containsKey).forEach(id -> found.put(id, texts.getOrDefault(id, "")));
+            for (String id : ids) {
+                Optional.ofNullable(texts.get(id)).ifPresent(text -> found.put(id, text));
+            }
         }
         return found;
     }

@@ -35,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,16 +60,34 @@ public final class FakeLocks implements Locks {
     /** Held from an automatic grant until its claimant knows of it. Until then, the claimant can't release the hold. */
     private final Object granting = new Object();
 
-    // Guarded by this.
+    @GuardedBy("this")
     private final List<FakeClaim> claims = new ArrayList<>();
+
+    @GuardedBy("this")
     private final List<FakeHold> holds = new ArrayList<>();
+
+    @GuardedBy("this")
     private long token;
+
+    @GuardedBy("this")
     private int claimed;
+
+    @GuardedBy("this")
     private Consumer<Key> onWithdraw = key -> {};
+
+    @GuardedBy("this")
     private final Map<Key, String> others = new HashMap<>();
+
+    @GuardedBy("this")
     private final Map<Key, Long> lastStarted = new HashMap<>();
+
+    @GuardedBy("this")
     private @Nullable Agenda agenda;
+
+    @GuardedBy("this")
     private @Nullable Agenda messages;
+
+    @GuardedBy("this")
     private boolean cutOff;
 
     private FakeLocks(Time time, Optional<Lease> lease, Node node) {
@@ -222,6 +241,7 @@ public final class FakeLocks implements Locks {
         jobRecords.switchOn(store);
     }
 
+    @GuardedBy("this")
     private Optional<FakeHold> held(Key key) {
         return holds.stream()
                 .filter(hold -> hold.key().normal().equals(key.normal()) && !hold.isReleased())
@@ -268,7 +288,8 @@ public final class FakeLocks implements Locks {
         return hold;
     }
 
-    /** Makes a hold for the claim that has waited longest. The caller holds the lock on this. */
+    /** Makes a hold for the claim that has waited longest. */
+    @GuardedBy("this")
     private @Nullable FakeHold take(Key key, long settle) {
         for (FakeClaim next : claims) {
             if (next.key.normal().equals(key.normal())) {
@@ -427,11 +448,21 @@ public final class FakeLocks implements Locks {
     private final class FakeClaim implements Claim {
         private final Key key;
         private final Claimant claimant;
-        private boolean withdrawn; // guarded by the locks
+
+        @GuardedBy("FakeLocks.this")
+        private boolean withdrawn;
 
         FakeClaim(Key key, Claimant claimant) {
             this.key = key;
             this.claimant = claimant;
+        }
+
+        void queueAgain() {
+            synchronized (FakeLocks.this) {
+                if (!withdrawn) {
+                    claims.add(this);
+                }
+            }
         }
 
         @Override
@@ -454,12 +485,22 @@ public final class FakeLocks implements Locks {
         private final long number;
         private final long startNotBefore;
 
-        // Guarded by the locks.
+        @GuardedBy("FakeLocks.this")
         private Sent sent;
+
+        @GuardedBy("FakeLocks.this")
         private @Nullable Long fixedDeadBy;
+
+        @GuardedBy("FakeLocks.this")
         private OptionalLong previous = OptionalLong.empty();
+
+        @GuardedBy("FakeLocks.this")
         private boolean startable;
+
+        @GuardedBy("FakeLocks.this")
         private boolean lost;
+
+        @GuardedBy("FakeLocks.this")
         private boolean released;
 
         private FakeHold(FakeClaim claim, long number, long settle) {
@@ -570,9 +611,7 @@ public final class FakeLocks implements Locks {
                     return;
                 }
                 released = true;
-                if (!claim.withdrawn) {
-                    claims.add(claim);
-                }
+                claim.queueAgain();
             }
             grantWhatIsWanted();
         }

@@ -10,6 +10,7 @@ import java.util.PriorityQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,17 +33,35 @@ public final class ManualTime implements Time, AutoCloseable {
     /** Held by the thread that does the work, so that only one piece runs at a time. */
     private final ReentrantLock turning = new ReentrantLock();
 
-    // Guarded by this.
+    @GuardedBy("this")
     private boolean closed;
+
+    @GuardedBy("this")
     private @Nullable Throwable failure;
+
+    @GuardedBy("this")
     private final ArrayDeque<Todo> work = new ArrayDeque<>();
+
+    @GuardedBy("this")
     private final PriorityQueue<Due> timers =
             new PriorityQueue<>(Comparator.comparingLong((Due due) -> due.at).thenComparingLong(due -> due.order));
+
+    @GuardedBy("this")
     private long nanos = 1_000_000_000L;
+
+    @GuardedBy("this")
     private long leap;
+
+    @GuardedBy("this")
     private long steps;
+
+    @GuardedBy("this")
     private long order;
+
+    @GuardedBy("this")
     private @Nullable Thread runner;
+
+    @GuardedBy("this")
     private @Nullable ManualAgenda current;
 
     private ManualTime(@Nullable ThreadFactory threads) {
@@ -179,6 +198,7 @@ public final class ManualTime implements Time, AutoCloseable {
         return !closed;
     }
 
+    @GuardedBy("this")
     private boolean isTimerDue() {
         Due due = timers.peek();
         return due != null && due.at <= nanos;
@@ -340,7 +360,9 @@ public final class ManualTime implements Time, AutoCloseable {
 
     private final class ManualAgenda implements Agenda {
         private final String name;
-        private boolean closed; // guarded by the time
+
+        @GuardedBy("ManualTime.this")
+        private boolean closed;
 
         ManualAgenda(String name) {
             this.name = name;

@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,13 +54,25 @@ public final class Agent {
     /** The latest file that was not refused. Only the thread of reloads uses it. */
     private JobFile accepted;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private final SameMachineKeys sharedKeys;
+
+    @GuardedBy("this")
     private final Map<Key, Slot> slots = new LinkedHashMap<>();
+
+    @GuardedBy("this")
     private final Map<Key, String> unfit = new LinkedHashMap<>();
+
+    @GuardedBy("this")
     private Map<Key, JobDefinition> applied = Map.of();
+
+    @GuardedBy("this")
     private List<String> fileErrors = List.of();
+
+    @GuardedBy("this")
     private boolean isFirstFile = true;
+
+    @GuardedBy("this")
     private boolean ending;
 
     /**
@@ -190,6 +203,7 @@ public final class Agent {
         publisher.jobsChanged();
     }
 
+    @GuardedBy("this")
     private void followSharedKeys() {
         if (ending) {
             return;
@@ -205,6 +219,7 @@ public final class Agent {
                 isFirstFile ? Mobility.OPENS : Mobility.STAYS);
     }
 
+    @GuardedBy("this")
     private void replace(Key key, Host.@Nullable Setup next) {
         Slot slot = slots.get(key);
         if (slot == null || slot.hasEnded) {
@@ -225,6 +240,7 @@ public final class Agent {
         }
     }
 
+    @GuardedBy("this")
     private void start(Key key, Host.Setup setup) {
         AgentJob job = new AgentJob(setup, parts, notices, publisher::listingChanged);
         Slot slot = new Slot(

@@ -23,6 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the outcomes and suspicions of one job into mails and runs of {@code on-failure}. */
@@ -39,9 +40,10 @@ final class JobNotices {
     private final ZoneId zone;
     private final SilentFailures silent;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private @Nullable RunOutput present;
     /** The runs that may still need a notice: at most one of a tick, and one by hand, which may come before that tick's retry. */
+    @GuardedBy("this")
     private final Map<Try, CompletableFuture<RunOutput.Copy>> outputs = new HashMap<>();
 
     private record Try(Instant tick, int attempt, boolean byHand) {}

@@ -20,6 +20,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import javax.annotation.concurrent.GuardedBy;
 
 /**
  * Runs sendmail and the scripts of {@code on-failure} for all jobs, on threads of its own, and remembers which have failed. It leaves
@@ -37,16 +38,19 @@ final class NoticeSender {
     private final BiConsumer<Key, String> log;
     private final Runnable whenChanged;
 
-    // Guarded by this.
     /** Each setting has its own threads, so that a hung sendmail holds up no script. */
+    @GuardedBy("this")
     private final Map<String, Executor> threads = new HashMap<>();
 
     /** The channels that are sending, each with its further notices. */
+    @GuardedBy("this")
     private final Map<Channel, Queue<Start>> waiting = new HashMap<>();
 
+    @GuardedBy("this")
     private final Set<Channel> failing = new LinkedHashSet<>();
 
     /** The latest episode that each recipient was told of, by topic and recipient. */
+    @GuardedBy("this")
     private final Map<List<?>, Object> episodes = new HashMap<>();
 
     /** The notices of one channel keep their order. */
@@ -90,8 +94,12 @@ final class NoticeSender {
 
     /** Returns the recipients whom no job has told of this episode yet, and counts them as told. */
     synchronized List<String> untold(List<String> recipients, Object topic, Object episode) {
-        List<String> untold = new ArrayList<>(recipients);
-        untold.removeIf(recipient -> episode.equals(episodes.put(List.of(topic, recipient), episode)));
+        List<String> untold = new ArrayList<>();
+        for (String recipient : recipients) {
+            if (!episode.equals(episodes.put(List.of(topic, recipient), episode))) {
+                untold.add(recipient);
+            }
+        }
         return untold;
     }
 

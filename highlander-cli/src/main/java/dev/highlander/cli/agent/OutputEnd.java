@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import javax.annotation.concurrent.GuardedBy;
 
 /** The end of the output of one start, in memory. */
 final class OutputEnd extends OutputStream {
@@ -17,8 +18,10 @@ final class OutputEnd extends OutputStream {
     private final IntSupplier limit;
     private final Consumer<OutputEnd> whenChanged;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private byte[] end = new byte[0];
+
+    @GuardedBy("this")
     private int size;
 
     /** {@code limit} is the number of bytes to keep. It may change. */

@@ -23,6 +23,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import javax.annotation.concurrent.GuardedBy;
 
 /**
  * Keeps the end of the output of each job's last start and last failure: in files of this machine, and in the lock service if that has a
@@ -39,12 +40,14 @@ final class OutputKeeper {
 
     private volatile int limit = KEPT_BYTES;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private Set<Key> optedOut = Set.of();
     /** A process of an earlier start may still write, but only the latest start counts. */
+    @GuardedBy("this")
     private final Map<Key, OutputEnd> latest = new HashMap<>();
 
     /** The keys whose latest start has failed. */
+    @GuardedBy("this")
     private final Set<Key> failed = new HashSet<>();
 
     OutputKeeper(OutputFolder folder, Locks locks, Narrator narrator) {

@@ -11,6 +11,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import javax.annotation.concurrent.GuardedBy;
 
 /** Writes the lines of all jobs to the agent's standard output. It has its own thread, so that a stuck reader blocks no job. */
 public final class OutputLog {
@@ -27,8 +28,10 @@ public final class OutputLog {
     private final AtomicLong dropped = new AtomicLong();
     private final ExecutorService thread = Executors.newSingleThreadExecutor(Daemons.factory("highlander-output"));
 
-    // Guarded by this.
+    @GuardedBy("this")
     private CompletableFuture<?> emptied = CompletableFuture.completedFuture(null);
+
+    @GuardedBy("this")
     private CompletableFuture<?> patience = emptied;
 
     public OutputLog(PrintStream out, LogFormat format) {

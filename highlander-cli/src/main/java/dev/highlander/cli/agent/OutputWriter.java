@@ -18,6 +18,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,15 +41,26 @@ final class OutputWriter {
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(Daemons.factory("highlander-keep-output"));
 
-    // Guarded by this.
     /** The output that each key should get; empty to remove it. */
+    @GuardedBy("this")
     private final Map<Key, Optional<OutputEnd>> changed = new LinkedHashMap<>();
 
+    @GuardedBy("this")
     private final Map<Key, CompletableFuture<Void>> flushes = new LinkedHashMap<>();
+
+    @GuardedBy("this")
     private List<Key> retained = List.of();
+
+    @GuardedBy("this")
     private boolean isRetainDue;
+
+    @GuardedBy("this")
     private boolean isRoundPlanned;
+
+    @GuardedBy("this")
     private long nextRound = System.nanoTime();
+
+    @GuardedBy("this")
     private @Nullable String problem;
 
     /**

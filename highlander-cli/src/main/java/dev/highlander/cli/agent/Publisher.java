@@ -22,6 +22,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import javax.annotation.concurrent.GuardedBy;
 
 /**
  * Lets other machines know the jobs of this agent. It answers {@code highlander status}, marks the records of removed jobs, and stores the
@@ -54,7 +55,7 @@ final class Publisher {
 
     private volatile Optional<Listing> prepared = Optional.empty();
 
-    // Guarded by marking.
+    @GuardedBy("marking")
     private boolean hasComplained;
 
     Publisher(

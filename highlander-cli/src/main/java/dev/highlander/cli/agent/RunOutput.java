@@ -5,6 +5,7 @@ import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import javax.annotation.concurrent.GuardedBy;
 
 /** Passes on the output of one run, and copies its end for the notices. */
 final class RunOutput extends OutputStream {
@@ -14,7 +15,7 @@ final class RunOutput extends OutputStream {
     private final OutputStream next;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-    // Guarded by this.
+    @GuardedBy("this")
     private Copy copy = Copy.EMPTY;
 
     /** The last bytes of an output, and the number of those before them. */

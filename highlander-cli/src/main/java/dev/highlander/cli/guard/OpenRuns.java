@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import javax.annotation.concurrent.GuardedBy;
 
 /**
  * Numbers the runs under a {@link SharedGuard}, and tells it which of them may have processes. So a copy of the variables of a
@@ -19,11 +20,19 @@ final class OpenRuns {
 
     private final Guard guard;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private final Set<Long> open = new HashSet<>();
+
+    @GuardedBy("this")
     private long latest;
+
+    @GuardedBy("this")
     private long announced;
+
+    @GuardedBy("this")
     private boolean hasUntoldEnds;
+
+    @GuardedBy("this")
     private long quietUntil = System.nanoTime();
 
     OpenRuns(Guard guard) {
@@ -58,6 +67,7 @@ final class OpenRuns {
         }
     }
 
+    @GuardedBy("this")
     private void tell() {
         announced = latest + IN_ADVANCE;
         Stream<Long> coming = LongStream.rangeClosed(latest + 1, announced).boxed();

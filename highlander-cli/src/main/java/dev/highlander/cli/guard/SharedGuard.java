@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +31,7 @@ final class SharedGuard {
     private final Set<Share> shares = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private boolean hasFailed;
 
     SharedGuard(Guard guard, NestedEnclosures enclosures, Duration margin) {
@@ -123,9 +124,13 @@ final class SharedGuard {
         private volatile NestedEnclosures.@Nullable Nested enclosure;
         private volatile Subscription freeing = () -> {};
 
-        // Guarded by this.
+        @GuardedBy("this")
         private @Nullable Term term;
+
+        @GuardedBy("this")
         private Duration lastLeft = Duration.ZERO;
+
+        @GuardedBy("this")
         private long lastLookNanos;
 
         /** A term that has ended has no time left, but its command may use the rest of the last lease to stop. */

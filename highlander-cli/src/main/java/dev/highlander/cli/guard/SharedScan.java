@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import javax.annotation.concurrent.GuardedBy;
 
 /**
  * Searches {@code /proc} once for all commands that ask at the same time. After a lost lease, hundreds of them stop within the same
@@ -17,8 +18,10 @@ final class SharedScan {
     /** Fair, or a caller that needs a new search would overtake those that the last one has served. */
     private final Lock turn = new ReentrantLock(true);
 
-    // Guarded by turn.
+    @GuardedBy("turn")
     private long finished;
+
+    @GuardedBy("turn")
     private List<MarkedProcesses.Carrier> carriers = List.of();
 
     /** The processes with this cookie or this mark, by a search that began after this call. An empty mark matches nothing. */

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +26,10 @@ public final class KeptConnection<C> {
     private final Predicate<C> works;
     private final Consumer<C> closer;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private final Set<Object> keepers = new HashSet<>();
+
+    @GuardedBy("this")
     private @Nullable Use idle;
 
     public interface Opener<C, E extends Exception> {

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
+import javax.annotation.concurrent.GuardedBy;
 
 /**
  * Carries the messages of one {@link LocalLocks} through a {@link MessageFolder}. Reads and writes files on the thread
@@ -38,10 +39,16 @@ public final class LocalMessages {
     private final Queue<String> waiting = new ConcurrentLinkedQueue<>();
     private final MessageBoard board = new MessageBoard(this::sendSoon, this::readSoon, ANSWER_TIME);
 
-    // Guarded by this.
+    @GuardedBy("this")
     private boolean reads;
+
+    @GuardedBy("this")
     private boolean closed;
+
+    @GuardedBy("this")
     private long chatUntil;
+
+    @GuardedBy("this")
     private long lookedAt;
 
     /**
@@ -106,6 +113,7 @@ public final class LocalMessages {
         readLater();
     }
 
+    @GuardedBy("this")
     private void readLater() {
         long pause = time.nanos() < chatUntil ? POLL_NANOS : QUIET_POLL_NANOS;
         agenda.at(time.nanos() + pause, () -> read().forEach(board::arrived));

@@ -30,6 +30,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,16 +53,28 @@ public final class LockFile {
 
     private final Path path;
 
-    // The queue, guarded by itself.
+    @GuardedBy("queue")
     private final ArrayDeque<Waiter> queue = new ArrayDeque<>();
+
+    @GuardedBy("queue")
     private @Nullable Waiter turn;
 
-    // The file, guarded by this.
+    @GuardedBy("this")
     private @Nullable FileChannel channel;
+
+    @GuardedBy("this")
     private boolean isReadOnly;
+
+    @GuardedBy("this")
     private @Nullable Object identity;
+
+    @GuardedBy("this")
     private @Nullable FileLock lock;
+
+    @GuardedBy("this")
     private @Nullable LockRecord held;
+
+    @GuardedBy("this")
     private OptionalLong previousToken = OptionalLong.empty();
 
     /** A claim in the queue. */
@@ -264,6 +277,7 @@ public final class LockFile {
         }
     }
 
+    @GuardedBy("this")
     private @Nullable FileChannel open(boolean toLock) throws IOException {
         // A holder keeps its channel. If it opened a file that has replaced its own, it would never notice the loss.
         if (lock != null || (isThere() && !(toLock && isReadOnly))) {

@@ -17,13 +17,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import javax.annotation.concurrent.GuardedBy;
 
 /** Judges a node. It is healthy if it runs its singletons or could, so a standby is healthy too. Any thread may ask. */
 public class NodeHealth implements AutoCloseable {
     private final Locks locks;
     private final Duration patience;
     private final Subscription subscription;
-    private Reachability reachability; // guarded by this
+
+    @GuardedBy("this")
+    private Reachability reachability;
 
     /** {@code patience} is how long the lock service may be unreachable. */
     @SuppressWarnings("this-escape") // the listener waits for the monitor

@@ -24,6 +24,7 @@ import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,16 +56,23 @@ public final class JobStorage {
 
     private long looks;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private final Deque<Runnable> urgent = new ArrayDeque<>();
+
+    @GuardedBy("this")
     private final Deque<Runnable> other = new ArrayDeque<>();
+
+    @GuardedBy("this")
     private final Deque<Runnable> repeats = new ArrayDeque<>();
     /** The number of tasks that have passed the oldest repetition. It is limited, or an overload would keep a job failing. */
+    @GuardedBy("this")
     private int passedRepeats;
 
+    @GuardedBy("this")
     private boolean working;
 
     /** The lead of urgent work over the other work that waits. It is limited, or outcomes would never be stored in an overload. */
+    @GuardedBy("this")
     private int lead;
 
     private volatile boolean stored;
@@ -230,7 +238,10 @@ public final class JobStorage {
             if (givesUp.getAsBoolean()) {
                 failing--;
             } else {
-                submit(repeats, task(work, succeeded, () -> repeatLater(work, failed, givesUp, then)));
+                synchronized (this) {
+                    repeats.add(task(work, succeeded, () -> repeatLater(work, failed, givesUp, then)));
+                }
+                startWork();
             }
         });
     }
@@ -261,12 +272,8 @@ public final class JobStorage {
     }
 
     void submit(boolean isUrgent, Runnable task) {
-        submit(isUrgent ? urgent : other, task);
-    }
-
-    private void submit(Deque<Runnable> lane, Runnable task) {
         synchronized (this) {
-            lane.add(task);
+            (isUrgent ? urgent : other).add(task);
         }
         startWork();
     }

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,13 +56,16 @@ final class JobsChild implements Child {
     private final CompletableFuture<Exit> ended = new CompletableFuture<>();
     private final AtomicBoolean finished = new AtomicBoolean();
 
-    // Guarded by this.
+    @GuardedBy("this")
     private final Set<RunThread> runs = new HashSet<>();
     /** The background work of runs, and whether an orderly stop has reached it. */
+    @GuardedBy("this")
     private final IdentityHashMap<Child, Boolean> background = new IdentityHashMap<>();
 
+    @GuardedBy("this")
     private @Nullable StopReason stopping;
     /** Set once no run may start any more. */
+    @GuardedBy("this")
     private @Nullable Exit exit;
 
     // Used on the agenda.
@@ -173,9 +177,12 @@ final class JobsChild implements Child {
         if (stopping == null || exit != null || !runs.isEmpty()) {
             return List.of();
         }
-        return background().stream()
-                .filter(work -> background.replace(work, false, true))
+        List<Child> unstopped = background.entrySet().stream()
+                .filter(work -> !work.getValue())
+                .map(Map.Entry::getKey)
                 .toList();
+        background.replaceAll((work, isStopped) -> true);
+        return unstopped;
     }
 
     private synchronized List<Child> background() {

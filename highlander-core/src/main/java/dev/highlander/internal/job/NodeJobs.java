@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,8 +46,10 @@ public final class NodeJobs {
     private final Locks locks;
     private volatile List<OpenJob> open = List.of();
 
-    // Guarded by this.
+    @GuardedBy("this")
     private final Map<String, List<OpenJob>> byId = new HashMap<>();
+
+    @GuardedBy("this")
     private @Nullable Watch watch;
 
     public NodeJobs(Locks locks) {
@@ -89,6 +92,7 @@ public final class NodeJobs {
         }
     }
 
+    @GuardedBy("this")
     private void listOpen() {
         open = byId.values().stream().flatMap(List::stream).toList();
     }

@@ -17,6 +17,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,9 +35,13 @@ public final class RunTerm implements Term, Reserver.Source {
     private volatile boolean killed;
     private volatile boolean ended;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private final Set<Hook> hooks = new LinkedHashSet<>();
+
+    @GuardedBy("this")
     private @Nullable StopReason stopping;
+
+    @GuardedBy("this")
     private boolean hasCalledHooks;
 
     private final class Hook implements Subscription {

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a job's task, on a thread of its own. */
@@ -35,9 +36,13 @@ final class RunThread implements Run, CommandRun {
     /** Each of these tells an operator who has stopped this run that it has ended. */
     final List<Runnable> stopAnswers = new CopyOnWriteArrayList<>();
 
-    // Guarded by this.
+    @GuardedBy("this")
     private volatile @Nullable Thread thread;
+
+    @GuardedBy("this")
     private @Nullable String interrupted;
+
+    @GuardedBy("this")
     private boolean returned;
 
     /** Gets the end of a run, on any thread. */
@@ -173,6 +178,7 @@ final class RunThread implements Run, CommandRun {
     }
 
     /** Takes no lock, because an interrupt can block while it holds this one, and a thread dump must not wait for that. */
+    @SuppressWarnings("GuardedBy") // the field is volatile
     boolean owns(Thread other) {
         return other == thread || adopted.contains(other);
     }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,9 +25,13 @@ public final class LocationRunner {
     private final Locks locks;
     private final Supplier<List<Locatable>> singletons;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private final Map<Key, List<OpenLocator>> locators = new HashMap<>();
+
+    @GuardedBy("this")
     private boolean hasSingletons;
+
+    @GuardedBy("this")
     private @Nullable Subscription messages;
 
     private volatile @Nullable Work work;
@@ -84,6 +89,7 @@ public final class LocationRunner {
         return List.copyOf(locators.getOrDefault(key, List.of()));
     }
 
+    @GuardedBy("this")
     private void listenIfNeeded() {
         boolean needed = hasSingletons || !locators.isEmpty();
         if (needed && messages == null) {

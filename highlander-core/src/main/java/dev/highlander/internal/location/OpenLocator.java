@@ -12,6 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import javax.annotation.concurrent.GuardedBy;
 
 /** A {@link Locator}, which {@link LocationRunner} keeps up to date. */
 final class OpenLocator implements Locator {
@@ -19,8 +20,10 @@ final class OpenLocator implements Locator {
     private final LocationRunner runner;
     private final Listeners<Location> listeners = new Listeners<>();
 
-    // Guarded by this.
+    @GuardedBy("this")
     private Location location;
+
+    @GuardedBy("this")
     private boolean closed;
 
     OpenLocator(Key key, LocationRunner runner) {

@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import javax.annotation.concurrent.GuardedBy;
 
 /**
  * Says how this node relates to its keys, and leaves a key to others for a {@link MoveMachine}. No request can start a child or keep a key.
@@ -40,7 +41,9 @@ public final class MoveHandler {
 
     private final Locks locks;
     private final Supplier<List<LocalSingleton>> singletons;
-    private Subscription subscription = () -> {}; // guarded by this
+
+    @GuardedBy("this")
+    private Subscription subscription = () -> {};
 
     /** {@code singletons} returns the singletons that are open now. */
     public MoveHandler(Locks locks, Supplier<List<LocalSingleton>> singletons) {

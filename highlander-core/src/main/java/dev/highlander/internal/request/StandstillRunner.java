@@ -38,9 +38,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongFunction;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,14 +73,28 @@ public final class StandstillRunner {
     /** Counts the reads that have reached the machine. */
     private final AtomicLong reads = new AtomicLong();
 
-    // Guarded by this.
+    @GuardedBy("this")
     private final StandstillMachine machine;
+
+    @GuardedBy("this")
     private final List<Runnable> starts = new ArrayList<>();
+
+    @GuardedBy("this")
     private final List<Subscription> subscriptions = new ArrayList<>();
+
+    @GuardedBy("this")
     private @Nullable Agenda decisions;
+
+    @GuardedBy("this")
     private Agenda.Timer timer = () -> {};
+
+    @GuardedBy("this")
     private boolean reached;
+
+    @GuardedBy("this")
     private final PauseCopy copy = new PauseCopy();
+
+    @GuardedBy("this")
     private @Nullable PauseCopier copier;
 
     /** {@code singletons} returns the singletons that are open now. */
@@ -114,7 +129,7 @@ public final class StandstillRunner {
         if (copier == null) {
             copier = new PauseCopier(store, locks.time(), this::needsComparison);
             if (decisions != null) {
-                decisions.execute(() -> step(machine::tick));
+                decisions.execute(() -> step(StandstillMachine::tick));
             }
         }
     }
@@ -125,11 +140,13 @@ public final class StandstillRunner {
                 || !copy.isOnlyForStart(machine.remembered(), locks.time().nanos());
     }
 
+    @GuardedBy("this")
     private boolean isInformed(long now) {
         return machine.isInformed(now) && (copier == null || !copy.delaysStart(now));
     }
 
     /** Returns the work on the copy of the pauses that is due. */
+    @GuardedBy("this")
     private Runnable copying(long now) {
         PauseCopier present = copier;
         if (present == null || (!reached && starts.isEmpty()) || !copy.begins(machine.remembered(), now)) {
@@ -137,11 +154,12 @@ public final class StandstillRunner {
         }
         List<SharedRecord> requests = machine.remembered();
         return () -> present.compare(
-                requests,
-                (result, stored) -> step(later -> {
-                    copy.ended(result, later);
-                    return machine.restore(stored, later);
-                }));
+                requests, (result, stored) -> step((machine, later) -> compared(result, stored, later)));
+    }
+
+    private synchronized List<Action> compared(PauseCopy.Result result, List<SharedRecord> stored, long now) {
+        copy.ended(result, now);
+        return machine.restore(stored, now);
     }
 
     /** Called when the last singleton has closed. A node that remembers requests goes on hearing, or it would miss their end. */
@@ -176,34 +194,36 @@ public final class StandstillRunner {
         if (informed) {
             start.run();
         } else {
-            step(now -> machine.hasConnected() ? machine.tick(now) : machine.connected(now));
+            step((machine, now) -> machine.hasConnected() ? machine.tick(now) : machine.connected(now));
         }
     }
 
     private void become(Condition condition) {
-        step(now -> {
-            boolean connects = condition.isReached() && !reached;
-            reached = condition.isReached();
-            return connects ? machine.connected(now) : List.of();
-        });
+        step((machine, now) -> connectionChanged(condition, now));
+    }
+
+    private synchronized List<Action> connectionChanged(Condition condition, long now) {
+        boolean connects = condition.isReached() && !reached;
+        reached = condition.isReached();
+        return connects ? machine.connected(now) : List.of();
     }
 
     private void read(Map<String, String> notes) {
         reads.incrementAndGet();
-        step(now -> machine.read(StoredRequests.recordsIn(notes), now));
+        step((machine, now) -> machine.read(StoredRequests.recordsIn(notes), now));
     }
 
     private void load(Notes notes, long number) {
         long before = reads.get();
         notes.load().whenComplete((found, failure) -> {
             if (failure != null) {
-                step(now -> machine.failed(number, StoredRequests.describe(failure), now));
+                step((machine, now) -> machine.failed(number, StoredRequests.describe(failure), now));
                 return;
             }
             if (reads.get() == before) {
                 found.ifPresent(this::read); // a service of a third party need not tell its listeners
             }
-            step(now -> machine.loaded(number, found.isPresent(), now));
+            step((machine, now) -> machine.loaded(number, found.isPresent(), now));
         });
     }
 
@@ -211,7 +231,7 @@ public final class StandstillRunner {
         if (StandstillMachine.ignores(text)) {
             return;
         }
-        step(now -> machine.hear(text, now));
+        step((machine, now) -> machine.hear(text, now));
         for (StandstillMessage each : StandstillMessage.parse(text)) {
             if (each instanceof Change change && !lastHeard.contains(change)) {
                 lastHeard = Stream.concat(Stream.of(change), lastHeard.stream())
@@ -229,7 +249,8 @@ public final class StandstillRunner {
         }
     }
 
-    private void step(LongFunction<List<Action>> event) {
+    /** Gives the machine and the time to {@code event}, under the lock. */
+    private void step(BiFunction<StandstillMachine, Long, List<Action>> event) {
         List<Action> actions;
         List<Runnable> due = List.of();
         KnownStandstills before;
@@ -239,13 +260,15 @@ public final class StandstillRunner {
         Agenda agenda;
         synchronized (this) {
             long now = locks.time().nanos();
-            actions = event.apply(now);
+            actions = event.apply(machine, now);
             before = known;
             after = machine.standstills();
             known = after;
-            before.byId().keySet().stream()
-                    .filter(each -> !after.byId().containsKey(each))
-                    .forEach(each -> enders.put(each, machine.ender(each)));
+            for (String each : before.byId().keySet()) {
+                if (!after.byId().containsKey(each)) {
+                    enders.put(each, machine.ender(each));
+                }
+            }
             copying = copying(now);
             if (isInformed(now)) {
                 due = List.copyOf(starts);
@@ -255,7 +278,7 @@ public final class StandstillRunner {
             timer.cancel();
             long wakeAt = Math.min(machine.wakeAt(now), copy.wakeAt(now));
             if (agenda != null && wakeAt != Long.MAX_VALUE) {
-                timer = agenda.at(wakeAt, () -> step(machine::tick));
+                timer = agenda.at(wakeAt, () -> step(StandstillMachine::tick));
             }
         }
         if (after.differsFrom(before)) {

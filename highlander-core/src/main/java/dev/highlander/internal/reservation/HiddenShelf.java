@@ -8,6 +8,7 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Loss;
 import java.util.Optional;
 import java.util.function.Function;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HiddenShelf {
     private final Function<ReservationShelf, NodeReservations> opener;
-    private @Nullable NodeReservations found; // guarded by this
+
+    @GuardedBy("this")
+    private @Nullable NodeReservations found;
 
     public HiddenShelf(Function<ReservationShelf, NodeReservations> opener) {
         this.opener = opener;

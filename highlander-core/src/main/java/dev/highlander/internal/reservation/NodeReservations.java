@@ -30,6 +30,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -221,8 +222,10 @@ public final class NodeReservations implements AutoCloseable {
         private final int most;
         private final Function<List<Q>, A> request;
 
-        // Guarded by this.
+        @GuardedBy("this")
         private final List<Call<Q, A>> waiting = new ArrayList<>();
+
+        @GuardedBy("this")
         private boolean isWorking;
 
         Lane(int most, Function<List<Q>, A> request) {

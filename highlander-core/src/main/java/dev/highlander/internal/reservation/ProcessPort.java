@@ -10,6 +10,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,9 +29,13 @@ class ProcessPort {
 
     private final Path proc;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private @Nullable SocketChannel socket;
+
+    @GuardedBy("this")
     private String fingerprint = "";
+
+    @GuardedBy("this")
     private int users;
 
     ProcessPort() {
@@ -68,6 +73,7 @@ class ProcessPort {
         }
     }
 
+    @GuardedBy("this")
     private void close() {
         try {
             if (socket != null) {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,11 +32,14 @@ public final class KeyCollisionWatch {
     private final Namespace namespace;
     private final Conditions conditions;
     private final System.Logger log;
-    // Guarded by this.
+
+    @GuardedBy("this")
     private final IdentityHashMap<Claim, Key> claims = new IdentityHashMap<>();
     /** The claimed keys by their hashes; null after a change. Many nodes may ask at once, and there may be thousands of keys. */
+    @GuardedBy("this")
     private @Nullable Map<String, Key> hashed;
 
+    @GuardedBy("this")
     private boolean hasNews;
     // Used on the thread of the lock service's listeners.
     private Optional<Problem> shown = Optional.empty();

@@ -5,6 +5,7 @@ import dev.highlander.time.Time;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
+import javax.annotation.concurrent.GuardedBy;
 
 /**
  * Starts, stops and kills children. These tasks are urgent, but foreign code can block them. A thread factory may
@@ -21,10 +22,16 @@ final class ChildExecutor implements Executor {
     private final String name;
     private final Agenda watch;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private final Queue<Runnable> waiting = new ArrayDeque<>();
+
+    @GuardedBy("this")
     private Agenda worker;
+
+    @GuardedBy("this")
     private long begun;
+
+    @GuardedBy("this")
     private boolean watched;
 
     /** A worker whose thread has not begun yet is not blocked, and another new thread would be no quicker. */
@@ -75,6 +82,7 @@ final class ChildExecutor implements Executor {
         lookAgain(begun);
     }
 
+    @GuardedBy("this")
     private void replaceWorker() {
         Agenda next;
         try {

@@ -9,6 +9,7 @@ import dev.highlander.supervisor.RestartWindow;
 import dev.highlander.time.DurationText;
 import java.time.Duration;
 import java.util.function.DoubleSupplier;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,9 +34,13 @@ public final class RestartPolicy implements Restarts {
     private final @Nullable Backoff backoff;
     private final DoubleSupplier random;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private @Nullable RestartWindow restarts; // created at the first restart: most keys never have one
+
+    @GuardedBy("this")
     private int inARow;
+
+    @GuardedBy("this")
     private boolean stoodAside;
 
     private RestartPolicy(Restart when, Intensity intensity, @Nullable Backoff backoff, DoubleSupplier random) {
@@ -85,12 +90,14 @@ public final class RestartPolicy implements Restarts {
         }
     }
 
+    @GuardedBy("this")
     private boolean isOneTooMany(long now) {
         RestartWindow present = restarts == null ? new RestartWindow(intensity.most, intensity.windowNanos) : restarts;
         restarts = present;
         return present.isOneTooMany(now);
     }
 
+    @GuardedBy("this")
     private Next underASupervisor(long now) {
         if (!isOneTooMany(now)) {
             return intensity.inPlace ? new Next.InPlace() : new Next.Over(false);
@@ -103,6 +110,7 @@ public final class RestartPolicy implements Restarts {
         return new Next.Aside(intensity.standAsideNanos);
     }
 
+    @GuardedBy("this")
     private Next forEver(Backoff waits, long now) {
         boolean tooMany = isOneTooMany(now);
         if (intensity.inPlace && !tooMany) {

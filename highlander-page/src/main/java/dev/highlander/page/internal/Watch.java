@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,11 +36,19 @@ final class Watch implements AutoCloseable {
     private final Site site;
     private final Pace pace;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private CompletableFuture<Shot> latest = new CompletableFuture<>();
+
+    @GuardedBy("this")
     private @Nullable Thread thread;
+
+    @GuardedBy("this")
     private long askedAt;
+
+    @GuardedBy("this")
     private boolean isHurried;
+
+    @GuardedBy("this")
     private boolean isClosed;
 
     /** A picture, and the JSON of its overview. All viewers share these bytes. */

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.HashMap;
 import java.util.Map;
+import javax.annotation.concurrent.GuardedBy;
 import javax.crypto.SecretKey;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
@@ -14,7 +15,9 @@ final class ClusterSecret {
     private static final int ITERATIONS = 200_000;
 
     private final String text;
-    private final Map<String, SecretKey> keys = new HashMap<>(); // guarded by this
+
+    @GuardedBy("this")
+    private final Map<String, SecretKey> keys = new HashMap<>();
 
     ClusterSecret(String text) {
         this.text = text;

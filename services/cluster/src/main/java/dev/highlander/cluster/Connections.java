@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import javax.annotation.concurrent.GuardedBy;
 import org.jgroups.Address;
 import org.jgroups.Event;
 import org.jgroups.PhysicalAddress;
@@ -58,7 +59,8 @@ final class Connections extends TCP {
     private @Nullable ClusterSession session;
 
     /** The queue of each member to which a thread is sending. Only that thread uses the connection. */
-    private final Map<Address, Queue<byte[]>> waiting = new HashMap<>(); // guarded by itself
+    @GuardedBy("itself")
+    private final Map<Address, Queue<byte[]>> waiting = new HashMap<>();
 
     private volatile Collection<Address> present = List.of();
 

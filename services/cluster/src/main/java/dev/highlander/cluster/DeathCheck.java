@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import javax.annotation.concurrent.GuardedBy;
 import org.jgroups.Address;
 import org.jgroups.Event;
 import org.jgroups.View;
@@ -43,7 +44,8 @@ final class DeathCheck extends Protocol {
         NONE
     }
 
-    private Set<Address> members = Set.of(); // guarded by this
+    @GuardedBy("this")
+    private Set<Address> members = Set.of();
 
     @Override
     public Object down(Event event) {

@@ -8,6 +8,7 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import javax.annotation.concurrent.GuardedBy;
 import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
@@ -40,12 +41,20 @@ final class Seal extends Protocol {
     private final byte[] cluster;
     private final Consumer<Problem> alarm;
     // A cipher takes longer to make than to use, so each direction keeps one.
-    private final Cipher closing = cipher(); // guarded by itself
-    private final Cipher opening = cipher(); // guarded by itself
+    @GuardedBy("itself")
+    private final Cipher closing = cipher();
+
+    @GuardedBy("itself")
+    private final Cipher opening = cipher();
 
     private final SecureRandom random = new SecureRandom();
-    private byte[] prefix = new byte[8]; // guarded by this
-    private int counter; // guarded by this
+
+    @GuardedBy("this")
+    private byte[] prefix = new byte[8];
+
+    @GuardedBy("this")
+    private int counter;
+
     private final ReplayWindow heard = new ReplayWindow();
     private final AtomicLong nextAlarm = new AtomicLong(System.nanoTime());
 

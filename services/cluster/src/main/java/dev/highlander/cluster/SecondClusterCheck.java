@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import javax.annotation.concurrent.GuardedBy;
 import org.jgroups.Address;
 import org.jgroups.Event;
 import org.jgroups.Message;
@@ -30,7 +31,10 @@ final class SecondClusterCheck extends Protocol {
     private final long patienceNanos;
     private final LongSupplier nanos;
     private final Consumer<Problem> alarm;
-    private final Map<Address, Heard> heard = new HashMap<>(); // guarded by itself
+
+    @GuardedBy("itself")
+    private final Map<Address, Heard> heard = new HashMap<>();
+
     private volatile Set<Address> members = Set.of();
 
     SecondClusterCheck(Timings timings, LongSupplier nanos, Consumer<Problem> alarm) {

@@ -28,6 +28,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 
@@ -48,6 +49,8 @@ public final class PostgresMessages {
 
     private volatile @Nullable SQLException failure;
     private volatile boolean over;
+
+    @GuardedBy("turn")
     private long sentAt = System.nanoTime();
 
     /**
@@ -178,6 +181,7 @@ public final class PostgresMessages {
         }
     }
 
+    @GuardedBy("turn")
     private void send() throws SQLException {
         List<String> texts = new ArrayList<>();
         for (String next = waiting.poll(); next != null; next = waiting.poll()) {

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,8 +37,10 @@ final class DetachedCall<T> implements Runnable {
     /** The result belongs to the caller if the worker completes this first, and otherwise to {@link #late}. */
     private final CompletableFuture<T> answer = new CompletableFuture<>();
 
-    // Guarded by this.
+    @GuardedBy("this")
     private @Nullable Thread worker;
+
+    @GuardedBy("this")
     private boolean interrupted;
 
     private DetachedCall(Work<T> work, Consumer<T> late) {

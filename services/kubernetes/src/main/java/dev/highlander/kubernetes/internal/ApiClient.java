@@ -24,6 +24,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import javax.annotation.concurrent.GuardedBy;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -49,16 +50,28 @@ public final class ApiClient implements AutoCloseable {
     private final Duration limit;
     private volatile Duration presentLimit;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private final Deque<Future<?>> abandoned = new ArrayDeque<>();
+
+    @GuardedBy("this")
     private @Nullable HttpClient client;
+
+    @GuardedBy("this")
     private Optional<String> token = Optional.empty();
+
+    @GuardedBy("this")
     private Optional<String> authorities = Optional.empty();
+
+    @GuardedBy("this")
     private Optional<SSLContext> tls = Optional.empty();
+
+    @GuardedBy("this")
     private long readAt = System.nanoTime();
     /** Counts the answers of the present client. */
+    @GuardedBy("this")
     private long answers;
 
+    @GuardedBy("this")
     private boolean isClosed;
 
     /** Does not connect. {@code limit} is the time for one answer. */
@@ -209,6 +222,7 @@ public final class ApiClient implements AutoCloseable {
         return new Link(Objects.requireNonNull(client), token, answers);
     }
 
+    @GuardedBy("this")
     private void readFiles() {
         token = access.token();
         Optional<String> present = access.authorities();
@@ -264,6 +278,7 @@ public final class ApiClient implements AutoCloseable {
     }
 
     /** Lets open requests end. Before Java 21, only the garbage collector can end a client's thread and its idle connections. */
+    @GuardedBy("this")
     private void retire() {
         try {
             if (client != null) {

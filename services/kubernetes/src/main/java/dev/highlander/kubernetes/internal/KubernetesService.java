@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /** The Leases of one namespace of Kubernetes, as a lock service. */
@@ -34,7 +35,8 @@ final class KubernetesService extends StoreService {
     /** The names of other electors' Leases, by the normal form of their keys. */
     private final Map<String, String> shared;
 
-    private @Nullable ApiClient clientOfVisits; // guarded by this
+    @GuardedBy("this")
+    private @Nullable ApiClient clientOfVisits;
 
     private KubernetesService(
             Namespace namespace, Listen listen, Access access, Map<String, String> shared, ServiceUrl url) {

@@ -15,7 +15,9 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.Protocol.Command;
 import redis.clients.jedis.exceptions.JedisDataException;
@@ -48,11 +50,19 @@ final class Primary implements AutoCloseable {
     private volatile boolean isClosed;
     private volatile @Nullable Link hints;
 
-    // Guarded by the turn.
+    @GuardedBy("turn")
     private @Nullable Link current;
+
+    @GuardedBy("turn")
     private String proved = "";
+
+    @GuardedBy("turn")
     private int nextSentinel;
+
+    @GuardedBy("turn")
     private long hurriesUntil = Long.MIN_VALUE;
+
+    @GuardedBy("turn")
     private long lastLoginTook;
 
     Primary(RedisUrl url, Duration limit, Time time) {
@@ -73,23 +83,23 @@ final class Primary implements AutoCloseable {
         return ask(shelf, request, arguments, deadline());
     }
 
+    @SuppressWarnings("GuardedBy") // the check does not follow a call through inTurn
     Reply ask(String shelf, String request, List<String> arguments, long deadline) {
-        return inTurn(deadline, () -> {
-            Link link = connected(deadline);
-            return within(link, deadline, () -> {
-                for (String due : warnings.toInspect(shelf)) {
-                    warnings.inspected(due, runProved(link, due, "inspect", List.of(), deadline));
-                }
-                Reply reply = runProved(link, shelf, request, arguments, deadline);
-                if (!shelf.equals(Store.LOCKS)) {
-                    warnings.lastLoss(shelf, reply.text(2));
-                }
-                if (reply.is("written")) {
-                    awaitMajority(link, deadline);
-                }
-                return reply;
-            });
-        });
+        return inTurn(
+                deadline,
+                link -> within(link, deadline, () -> {
+                    for (String due : warnings.toInspect(shelf)) {
+                        warnings.inspected(due, runProved(link, due, "inspect", List.of(), deadline));
+                    }
+                    Reply reply = runProved(link, shelf, request, arguments, deadline);
+                    if (!shelf.equals(Store.LOCKS)) {
+                        warnings.lastLoss(shelf, reply.text(2));
+                    }
+                    if (reply.is("written")) {
+                        awaitMajority(link, deadline);
+                    }
+                    return reply;
+                }));
     }
 
     /**
@@ -98,22 +108,22 @@ final class Primary implements AutoCloseable {
      */
     Object aboutOutput(Command command, byte[]... arguments) {
         long deadline = deadline();
-        Object answer = inTurn(deadline, () -> {
-            Link link = connected(deadline);
-            return within(link, deadline, () -> {
-                try {
-                    return link.call(command, arguments);
-                } catch (JedisDataException refused) {
-                    return refused;
-                }
-            });
-        });
+        Object answer = inTurn(
+                deadline,
+                link -> within(link, deadline, () -> {
+                    try {
+                        return link.call(command, arguments);
+                    } catch (JedisDataException refused) {
+                        return refused;
+                    }
+                }));
         if (answer instanceof JedisDataException refused) {
             throw problems.ofOutput(String.valueOf(refused.getMessage()), command == Command.GET);
         }
         return answer;
     }
 
+    @GuardedBy("turn")
     private Reply runProved(Link link, String shelf, String request, List<String> arguments, long deadline) {
         Reply reply = run(link, shelf, request, arguments);
         while (reply.is("unproved")) { // the request was not carried out
@@ -125,6 +135,7 @@ final class Primary implements AutoCloseable {
         return reply;
     }
 
+    @GuardedBy("turn")
     private Reply run(Link link, String shelf, String request, List<String> arguments) {
         List<String> words = new ArrayList<>(List.of(Script.SHA1, "2", PREFIX + Store.LOCKS, PREFIX + shelf));
         String random = UUID.randomUUID().toString().replace("-", "");
@@ -161,8 +172,7 @@ final class Primary implements AutoCloseable {
 
     /** Opens a second connection that hears of each write to the locks. It ends with the connection for requests. */
     Link subscribe(long deadline) {
-        return inTurn(deadline, () -> {
-            Link requests = connected(deadline);
+        return inTurn(deadline, requests -> {
             Link link = link(requests.address, requests.position);
             hints = link;
             try {
@@ -178,6 +188,7 @@ final class Primary implements AutoCloseable {
         });
     }
 
+    @GuardedBy("turn")
     private Link connected(long deadline) {
         if (current != null && !current.closed.isDone()) {
             return current;
@@ -191,22 +202,24 @@ final class Primary implements AutoCloseable {
         var unused = link.closed.thenRun(() -> Optional.ofNullable(hints).ifPresent(Link::close));
         long began = time.nanos();
         long end = endOfLogin(deadline);
-        return within(link, end, () -> {
+        within(link, end, () -> {
             link.connect(url.tls, url.login(), end - began);
             if (url.database != 0) {
                 link.call(Command.SELECT, List.of(Integer.toString(url.database)));
             } else if (end < deadline) {
                 link.call(Command.TIME, List.of()); // a server that hangs still accepts connections
             }
-            lastLoginTook = time.nanos() - began;
             return link;
         });
+        lastLoginTook = time.nanos() - began;
+        return link;
     }
 
     /**
      * Just after a working connection was lost, a login that hangs is given up early, after 0.05 leases. Otherwise one attempt at
      * a dead primary would use up the time in which a holder can take its keys back from the new one.
      */
+    @GuardedBy("turn")
     private long endOfLogin(long deadline) {
         long now = time.nanos();
         return now < hurriesUntil
@@ -215,6 +228,7 @@ final class Primary implements AutoCloseable {
     }
 
     /** Begins with another Sentinel each time, also among those of one name, because one that is cut off goes on naming the old primary. */
+    @GuardedBy("turn")
     private Address askSentinels(String master, long deadline) {
         int count = url.addresses.size();
         StoreException refusal = null;
@@ -267,7 +281,7 @@ final class Primary implements AutoCloseable {
     }
 
     /** Waits only half of the time, because a request that is sent too late would close the connection for all others. */
-    private <T> T inTurn(long deadline, Supplier<T> work) {
+    private <T> T inTurn(long deadline, Function<Link, T> work) {
         try {
             if (!turn.tryLock((deadline - time.nanos()) / 2, TimeUnit.NANOSECONDS)) {
                 throw problems.late();
@@ -277,7 +291,7 @@ final class Primary implements AutoCloseable {
             throw problems.late();
         }
         try {
-            return work.get();
+            return work.apply(connected(deadline));
         } finally {
             turn.unlock();
         }

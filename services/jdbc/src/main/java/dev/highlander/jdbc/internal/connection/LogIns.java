@@ -6,6 +6,7 @@ import dev.highlander.time.Time;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,10 +18,16 @@ public final class LogIns {
     private final Connector connector;
     private final String node;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private CompletableFuture<Connection> latest = new CompletableFuture<>();
+
+    @GuardedBy("this")
     private @Nullable Connection spare;
+
+    @GuardedBy("this")
     private Time.@Nullable Fork loggingIn;
+
+    @GuardedBy("this")
     private boolean closed;
 
     public LogIns(Time time, Connector connector, String node) {

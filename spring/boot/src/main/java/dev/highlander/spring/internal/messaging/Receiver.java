@@ -5,6 +5,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import javax.annotation.concurrent.GuardedBy;
 import org.springframework.context.Lifecycle;
 
 /** A listener container or a flow. Its stop returns only when no handler is in progress. */
@@ -12,7 +13,9 @@ public abstract class Receiver implements ManagedComponent {
     static final System.Logger LOG = System.getLogger("dev.highlander.spring");
 
     private final Lifecycle source;
-    private boolean isStarted; // guarded by this
+
+    @GuardedBy("this")
+    private boolean isStarted;
 
     Receiver(Lifecycle source) {
         this.source = source;

@@ -5,6 +5,7 @@ import dev.highlander.job.Run;
 import dev.highlander.lock.Subscription;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,8 +23,10 @@ final class ScheduledCall implements Runnable {
     private final Thread owner = Thread.currentThread();
     private volatile @Nullable Throwable failure;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private @Nullable Thread caller;
+
+    @GuardedBy("this")
     private boolean over;
 
     ScheduledCall(Run run, Term term, Runnable method) {

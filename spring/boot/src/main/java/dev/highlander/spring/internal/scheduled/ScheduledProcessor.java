@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
@@ -31,8 +32,10 @@ public final class ScheduledProcessor extends ScheduledAnnotationBeanPostProcess
     private final Set<ScheduledJobs> singletons = new CopyOnWriteArraySet<>();
     private @Nullable ConfigurableListableBeanFactory beans;
 
-    // Written under the lock of waiting.
+    @GuardedBy("itself")
     private final List<Runnable> waiting = new ArrayList<>();
+
+    /** Written under the lock of {@link #waiting}. */
     private volatile @Nullable Schedulers schedulers;
 
     ScheduledProcessor() {

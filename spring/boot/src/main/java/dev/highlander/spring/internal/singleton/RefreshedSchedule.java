@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringValueResolver;
 
@@ -26,8 +27,10 @@ final class RefreshedSchedule {
     private final StringValueResolver placeholders;
     private final Supplier<Optional<SingletonBean>> definition;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private List<String> schedules;
+
+    @GuardedBy("this")
     private @Nullable SingletonBean latest; // stays while the schedules are off, to remember the key
 
     /** {@code definition} reads the present configuration, and is empty if all schedules are off. It has returned {@code first}. */
@@ -89,6 +92,7 @@ final class RefreshedSchedule {
         }
     }
 
+    @GuardedBy("this")
     private void refuseChangeTo(Key key) {
         if (latest != null && !latest.key().equals(key)) {
             throw SingletonProblems.refreshedKey(origin, latest.key().toString(), key.toString());

@@ -24,6 +24,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.DisposableBean;
@@ -86,12 +87,22 @@ public final class SingletonsLifecycle
     private volatile List<RefreshedSchedule> refreshed = List.of();
     private volatile boolean hasHeardClose;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private List<SingletonBean> defined = List.of();
+
+    @GuardedBy("this")
     private final List<Singleton> open = new ArrayList<>();
+
+    @GuardedBy("this")
     private boolean running;
+
+    @GuardedBy("this")
     private boolean keepsAlive;
+
+    @GuardedBy("this")
     private boolean ownsJobs; // false once they are closed, or if the Highlander is that of a parent context
+
+    @GuardedBy("this")
     private CountDownLatch stopped = new CountDownLatch(1);
 
     /**
@@ -184,8 +195,7 @@ public final class SingletonsLifecycle
         synchronized (this) {
             List<SingletonBean> all = new ArrayList<>(defined);
             old.ifPresent(all::remove);
-            outdated =
-                    old.filter(defined::contains).stream().flatMap(this::opened).toList();
+            outdated = old.filter(defined::contains).map(this::opened).orElse(List.of());
             next.ifPresent(singleton -> {
                 all.add(singleton);
                 SingletonBeans.refuseDuplicates(all);
@@ -203,8 +213,8 @@ public final class SingletonsLifecycle
         }
     }
 
-    private Stream<Singleton> opened(SingletonBean singleton) {
-        return open.stream().filter(each -> each.key().equals(singleton.key()));
+    private synchronized List<Singleton> opened(SingletonBean singleton) {
+        return open.stream().filter(each -> each.key().equals(singleton.key())).toList();
     }
 
     /** Called when Spring makes a bean with {@link ClusterSingleton}. */
@@ -244,20 +254,24 @@ public final class SingletonsLifecycle
         }
     }
 
+    @GuardedBy("this")
     private void openMissing() {
         if (!defined.isEmpty() && !keepsAlive) {
             keepsAlive = true;
             keepAlive(stopped);
         }
-        missing().stream()
-                .filter(each -> each.scheduled() == null)
-                .forEach(singleton -> open.add(singleton.start(health)));
+        for (SingletonBean each : missing()) {
+            if (each.scheduled() == null) {
+                open.add(each.start(health));
+            }
+        }
         CountDownLatch thisStart = stopped;
         missing().stream().findFirst().ifPresent(any -> any.whenConfigured(() -> startScheduled(thisStart)));
     }
 
+    @GuardedBy("this")
     private List<SingletonBean> missing() {
-        return defined.stream().filter(each -> opened(each).findAny().isEmpty()).toList();
+        return defined.stream().filter(each -> opened(each).isEmpty()).toList();
     }
 
     /** Completes all scheduled singletons before it starts one, so that no job runs in an application that fails to start. */
