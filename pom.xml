@@ -60,7 +60,11 @@
     <highlander.soak.events>0</highlander.soak.events>
     <test.options></test.options>
     <!-- A database or a process may write a last file while JUnit deletes its folder. That is no failure of the test. -->
-    <junit.parameters>junit.jupiter.tempdir.deletion.strategy.default=org.junit.jupiter.api.io.TempDirDeletionStrategy$IgnoreFailures</junit.parameters>
+    <junit.parameters>
+      junit.jupiter.tempdir.deletion.strategy.default=org.junit.jupiter.api.io.TempDirDeletionStrategy$IgnoreFailures
+      junit.jupiter.extensions.autodetection.enabled=true
+      junit.jupiter.extensions.autodetection.include=dev.highlander.testlog.FailOnWrongThread
+    </junit.parameters>
     <!-- A test's JVM ends before the C2 compiler pays off. -->
     <argLine>
       -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dtest.log=${test.log} ${test.options}
@@ -198,6 +202,11 @@
 
   <!-- For proof/test-log. -->
   <dependencies>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>

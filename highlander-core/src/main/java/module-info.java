@@ -101,7 +101,8 @@ module dev.highlander.core {
             dev.highlander.page,
             dev.highlander.postgres,
             dev.highlander.redis,
-            dev.highlander.spring;
+            dev.highlander.spring,
+            dev.highlander.store;
     exports dev.highlander.internal.verdict to
             dev.highlander.page;
     exports dev.highlander.time;

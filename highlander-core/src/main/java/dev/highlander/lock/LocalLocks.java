@@ -8,6 +8,7 @@ import dev.highlander.internal.files.LockFile;
 import dev.highlander.internal.files.LockFiles;
 import dev.highlander.internal.files.LockRecord;
 import dev.highlander.internal.files.MessageFolder;
+import dev.highlander.internal.thread.WrongThread;
 import dev.highlander.lock.Bounds.Mishap;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.spi.Closing;
@@ -452,6 +453,7 @@ public final class LocalLocks implements Locks {
 
     @SuppressWarnings("GuardedBy") // the check does not follow a call through runNow
     private void showProblems() {
+        assert work.isHeldByCurrentThread() : WrongThread.record();
         Optional<Problem> refusal = notes.problem()
                 .filter(unread -> notes.isAwaited())
                 .or(() -> problems.values().stream().findFirst());
@@ -475,6 +477,7 @@ public final class LocalLocks implements Locks {
     /** Ends the holds whose files are gone. Touches the other files, so that the system does not delete them as old. */
     @SuppressWarnings("GuardedBy") // the check does not follow a call through runNow
     private void watch() {
+        assert work.isHeldByCurrentThread() : WrongThread.record();
         boolean touch = time.nanos() - touchedAt > TOUCH_AFTER_NANOS;
         if (touch) {
             touchedAt = time.nanos();
@@ -549,6 +552,7 @@ public final class LocalLocks implements Locks {
 
         @SuppressWarnings("GuardedBy") // the check does not follow a call through runNow
         void withdrawNow() {
+            assert work.isHeldByCurrentThread() : WrongThread.record();
             LocalHold present;
             synchronized (this) {
                 withdrawn = true;
@@ -584,6 +588,7 @@ public final class LocalLocks implements Locks {
 
         @SuppressWarnings("GuardedBy") // the check does not follow a call through runNow
         private void attempt() {
+            assert work.isHeldByCurrentThread() : WrongThread.record();
             if (holds.contains(this) || !claim.file.isTurnOf(this)) {
                 return;
             }
@@ -685,6 +690,7 @@ public final class LocalLocks implements Locks {
 
         @SuppressWarnings("GuardedBy") // the check does not follow a call through runNow
         private void unlockIfReleased() {
+            assert work.isHeldByCurrentThread() : WrongThread.record();
             if (!isReleased() || !holds.contains(this)) {
                 return;
             }

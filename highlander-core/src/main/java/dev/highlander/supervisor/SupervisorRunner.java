@@ -1,6 +1,7 @@
 package dev.highlander.supervisor;
 
 import dev.highlander.internal.supervisor.StartPermit;
+import dev.highlander.internal.thread.WrongThread;
 import dev.highlander.supervisor.ChildState.Traits;
 import dev.highlander.supervisor.SupervisorMachine.Action;
 import dev.highlander.supervisor.SupervisorMachine.Event;
@@ -230,6 +231,7 @@ final class SupervisorRunner implements Child {
     }
 
     private void handle(Event event) {
+        assert decisions.isCurrent() : WrongThread.record();
         try {
             List<Action> actions = machine.on(event, time.nanos());
             children = machine.children();

@@ -13,6 +13,7 @@ import dev.highlander.internal.job.schedule.JobQueue;
 import dev.highlander.internal.job.schedule.ResumePoint.Found;
 import dev.highlander.internal.job.schedule.Turn;
 import dev.highlander.internal.reservation.Reserver;
+import dev.highlander.internal.thread.WrongThread;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.supervisor.Child;
@@ -77,6 +78,7 @@ final class JobRunner {
 
     /** Passes an event to the machine, and lets the group act. */
     private void on(Runnable event) {
+        assert agenda.isCurrent() : WrongThread.record();
         if (finished) {
             return;
         }
@@ -108,6 +110,7 @@ final class JobRunner {
 
     /** Lets the machine act. Returns the turn that the next job of the group finds. */
     Turn step(Turn turn) {
+        assert agenda.isCurrent() : WrongThread.record();
         long now = now(); // read first, so that the key was still held at this time
         boolean isConfirmed = showHold();
         if (child.isOver()) {

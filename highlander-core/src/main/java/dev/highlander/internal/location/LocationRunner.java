@@ -4,6 +4,7 @@ import dev.highlander.Locator;
 import dev.highlander.internal.location.LocationMachine.Action;
 import dev.highlander.internal.location.LocationMachine.Event;
 import dev.highlander.internal.shared.MessageCodec;
+import dev.highlander.internal.thread.WrongThread;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Subscription;
@@ -183,6 +184,7 @@ public final class LocationRunner {
         }
 
         void on(Event event) {
+            assert agenda.isCurrent() : WrongThread.record();
             try {
                 machine.on(event, locks.time().nanos()).forEach(this::carryOut);
             } finally {

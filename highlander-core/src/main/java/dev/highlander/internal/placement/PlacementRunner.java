@@ -3,6 +3,7 @@ package dev.highlander.internal.placement;
 import dev.highlander.internal.placement.PlacementMachine.Action;
 import dev.highlander.internal.placement.PlacementMachine.Part;
 import dev.highlander.internal.shared.MessageCodec;
+import dev.highlander.internal.thread.WrongThread;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
@@ -91,6 +92,7 @@ public final class PlacementRunner {
      * queued run first, so that one run covers all their changes.
      */
     public void lookNext() {
+        assert decisions.isCurrent() : WrongThread.record();
         if (locks.time().nanos() < restsUntil) {
             lookBy(restsUntil);
         } else if (!looksNext) {
@@ -104,6 +106,7 @@ public final class PlacementRunner {
     }
 
     private void lookBy(long at) {
+        assert decisions.isCurrent() : WrongThread.record();
         if (at < lookAt) {
             Agenda.Timer before = timer;
             if (before != null) {
@@ -153,6 +156,7 @@ public final class PlacementRunner {
     }
 
     private void carryOut(List<Action> actions, List<Placeable> open) {
+        assert decisions.isCurrent() : WrongThread.record();
         List<PlacementMessage> said = new ArrayList<>();
         Map<Key, Boolean> deferred = new HashMap<>();
         Set<Key> given = new HashSet<>();

@@ -3,6 +3,7 @@ package dev.highlander.internal.reservation;
 import dev.highlander.internal.reservation.ReservationAction.Answers;
 import dev.highlander.internal.reservation.ReservationMachine.Deadline;
 import dev.highlander.internal.reservation.ReservationMachine.Reserving;
+import dev.highlander.internal.thread.WrongThread;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Listeners;
@@ -219,6 +220,7 @@ public final class ReservedHold implements Hold, Reserver {
 
     /** Whether the term has begun, and has neither lost its unreserved lock nor begun to shut down. */
     boolean mayReserve() {
+        assert decisions.isCurrent() : WrongThread.record();
         return firstText != null;
     }
 
@@ -237,6 +239,7 @@ public final class ReservedHold implements Hold, Reserver {
     }
 
     public void shutsDown() {
+        assert decisions.isCurrent() : WrongThread.record();
         shutsDown = true;
         firstText = null;
         tell(ReservationMachine::shutsDown);
@@ -247,6 +250,7 @@ public final class ReservedHold implements Hold, Reserver {
      * after 0.3 leases if that comes first. Without this wait, a process that exits would leave its key reserved.
      */
     public boolean awaitsFreeing(Runnable then) {
+        assert decisions.isCurrent() : WrongThread.record();
         if (machine == null || machine.isFreed()) {
             return false;
         }
@@ -395,6 +399,7 @@ public final class ReservedHold implements Hold, Reserver {
     }
 
     private void on(Runnable event) {
+        assert decisions.isCurrent() : WrongThread.record();
         // Keep this order. A suspend between these readings then makes the deadline seem closer, which is safe.
         long leap = time.leap();
         long ofLock = Time.plus(lock.deadBy(), leap);

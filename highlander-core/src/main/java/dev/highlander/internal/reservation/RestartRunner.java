@@ -1,5 +1,6 @@
 package dev.highlander.internal.reservation;
 
+import dev.highlander.internal.thread.WrongThread;
 import dev.highlander.lock.Key;
 import dev.highlander.time.Agenda;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,7 @@ public final class RestartRunner {
     }
 
     private void on(Runnable event) {
+        assert node.decisions.isCurrent() : WrongThread.record();
         if (!node.restarts.contains(this)) {
             return;
         }

@@ -1,6 +1,7 @@
 package dev.highlander.internal.singleton;
 
 import dev.highlander.Term;
+import dev.highlander.internal.thread.WrongThread;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
 import dev.highlander.spi.PodLabel;
@@ -102,6 +103,7 @@ final class LabelKeeper {
     /** Abandons the present attempt, and cancels the next one. A request that is under way goes on. */
     @SuppressWarnings("NonAtomicVolatileUpdate") // only the decisions thread writes
     void cancel() {
+        assert decisions.isCurrent() : WrongThread.record();
         attempts++;
         if (next != null) {
             next.cancel();

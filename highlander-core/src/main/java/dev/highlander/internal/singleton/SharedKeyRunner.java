@@ -9,6 +9,7 @@ import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.internal.singleton.WindDown.Phase;
 import dev.highlander.internal.singleton.WindDown.Plan;
 import dev.highlander.internal.singleton.WindDown.Request;
+import dev.highlander.internal.thread.WrongThread;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.time.Agenda;
@@ -177,6 +178,7 @@ final class SharedKeyRunner extends Role {
     }
 
     private void step() {
+        assert runner.decisions().isCurrent() : WrongThread.record();
         timer.cancel();
         stepWindDown();
         stepLastHolder();

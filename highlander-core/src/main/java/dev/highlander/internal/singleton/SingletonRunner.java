@@ -21,6 +21,7 @@ import dev.highlander.internal.singleton.SingletonMachine.Event;
 import dev.highlander.internal.singleton.StopRules.CleanUp;
 import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.internal.supervisor.StopFailedException;
+import dev.highlander.internal.thread.WrongThread;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
@@ -172,8 +173,9 @@ public final class SingletonRunner implements Child {
         finishRelease();
     }
 
-    /** Whether the hold is lost, or lasts only by a reservation. Call this on the decisions thread. */
+    /** Whether the hold is lost, or lasts only by a reservation. */
     boolean hasLostLock() {
+        assert decisions.isCurrent() : WrongThread.record();
         return machine.isLost() || reservation().kind() == ReservationStatus.Kind.WITHOUT_LOCK;
     }
 
@@ -243,8 +245,8 @@ public final class SingletonRunner implements Child {
         return stuckAtClose;
     }
 
-    /** Call this on the decisions thread. */
     boolean isClosing() {
+        assert decisions.isCurrent() : WrongThread.record();
         return closing;
     }
 
@@ -314,8 +316,8 @@ public final class SingletonRunner implements Child {
         decisions.execute(() -> handle(event));
     }
 
-    /** Call this on the decisions thread. */
     void handle(Event event) {
+        assert decisions.isCurrent() : WrongThread.record();
         try {
             ChildUnderTerm present = child;
             long progressedAt =
@@ -447,6 +449,7 @@ public final class SingletonRunner implements Child {
     }
 
     void tryToPerform(Action action) {
+        assert decisions.isCurrent() : WrongThread.record();
         try {
             perform(action);
         } catch (Throwable t) {

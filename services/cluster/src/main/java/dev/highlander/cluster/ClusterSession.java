@@ -11,6 +11,7 @@ import dev.highlander.cluster.internal.protocol.Mailbox;
 import dev.highlander.cluster.internal.protocol.MemberStatus;
 import dev.highlander.cluster.internal.protocol.Peer;
 import dev.highlander.cluster.internal.protocol.Problems;
+import dev.highlander.internal.thread.WrongThread;
 import dev.highlander.lock.Check;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
@@ -269,6 +270,7 @@ final class ClusterSession {
 
     /** Queues an event. Queued events are handled as one batch, so that a thousand claims need only one message. */
     private void add(Event event) {
+        assert work.isCurrent() : WrongThread.record();
         events.add(event);
         if (events.size() == 1) {
             work.execute(this::step);

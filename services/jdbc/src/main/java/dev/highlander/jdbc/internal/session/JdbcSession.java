@@ -1,5 +1,6 @@
 package dev.highlander.jdbc.internal.session;
 
+import dev.highlander.internal.thread.WrongThread;
 import dev.highlander.jdbc.internal.connection.Connector;
 import dev.highlander.jdbc.internal.connection.LogIns;
 import dev.highlander.jdbc.internal.connection.PublicUrl;
@@ -300,6 +301,7 @@ public final class JdbcSession {
     // Called on the work thread.
 
     private void handle(Event event) {
+        assert work.isCurrent() : WrongThread.record();
         if (ended) {
             return;
         }

@@ -5,6 +5,7 @@ import dev.highlander.internal.lifeline.AnnouncementFormat;
 import dev.highlander.internal.lifeline.RunId;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.internal.thread.Untraced;
+import dev.highlander.internal.thread.WrongThread;
 import dev.highlander.lock.Check;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
@@ -238,11 +239,13 @@ public final class PostgresSession implements Runnable {
     private final class Deaths implements Lifelines.Watcher {
         @Override
         public void dead(String announcement) {
+            assert isCurrent() : WrongThread.record();
             runner.certified(AnnouncementFormat.parseAll(announcement).get(0).run());
         }
 
         @Override
         public void hungUp(String run) {
+            assert isCurrent() : WrongThread.record();
             runner.hungUp(RunId.parse(run));
         }
 

@@ -1,5 +1,6 @@
 package dev.highlander.store.internal.session;
 
+import dev.highlander.internal.thread.WrongThread;
 import dev.highlander.lock.Check;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
@@ -166,6 +167,7 @@ final class StoreSession {
 
     /** One step serves all events that are queued, because a step looks at every key. */
     private void handle(Runnable event) {
+        assert work.isCurrent() : WrongThread.record();
         if (ended) {
             return;
         }
