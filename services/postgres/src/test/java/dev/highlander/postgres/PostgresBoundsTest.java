@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The numbers that {@code explain} prints, and the README has as multiples of the lease. */
+/** The numbers that {@code explain} prints. */
 final class PostgresBoundsTest {
     private static PostgresBounds bounds(String lease) {
         return new PostgresBounds(Lease.of(Duration.parse("PT" + lease)));
