@@ -91,7 +91,7 @@
                 <param>dev.highlander.internal.shared.Gossip</param>
                 <param>dev.highlander.internal.shared.Stamp</param>
                 <param>dev.highlander.internal.lifeline.Certificate*</param>
-                <param>dev.highlander.internal.lifeline.KnownRuns*</param>
+                <param>dev.highlander.internal.lifeline.KnownProcesses*</param>
                 <param>dev.highlander.internal.lifeline.Watchlist</param>
                 <param>dev.highlander.internal.lifeline.AnnouncementFormat</param>
                 <param>dev.highlander.supervisor.ChildState*</param>

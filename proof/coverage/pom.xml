@@ -114,7 +114,7 @@
                 <include>dev/highlander/internal/job/schedule/*.class</include>
                 <include>dev/highlander/internal/lifeline/AnnouncementFormat*.class</include>
                 <include>dev/highlander/internal/lifeline/Certificate*.class</include>
-                <include>dev/highlander/internal/lifeline/KnownRuns*.class</include>
+                <include>dev/highlander/internal/lifeline/KnownProcesses*.class</include>
                 <include>dev/highlander/internal/lifeline/Watchlist.class</include>
                 <include>dev/highlander/internal/request/StandstillRecords.class</include>
                 <include>dev/highlander/internal/reservation/Reservation.class</include>

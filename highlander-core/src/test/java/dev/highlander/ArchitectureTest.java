@@ -75,7 +75,7 @@ class ArchitectureTest {
             + "internal\\.singleton\\.(SingletonMachine|StopRules|ProgressWatch|HaltReprieve|LeaseDisturbances|WindDown|LastHolder)"
             + "|internal\\.\\w+\\.((Location|Move|Placement|Request|Standstill)Machine|StandstillRecords|PauseCopy|RollCall|NodeNames|Balance|Mobility|FailingKeys|Failures)"
             + "|internal\\.shared\\.Gossip"
-            + "|internal\\.reservation\\.(Reservation(Machine|Wait|Action|Status)?|TallyMachine|WaitTally|RestartMachine)"
+            + "|internal\\.reservation\\.(Reservation(Machine|Wait|Action|Status)?|TallyMachine|WaitTally|ReclaimMachine)"
             + "|internal\\.job\\.\\w+\\.(Job(Machine|Term|Record|Action|Queue)|Outlast|ResumePoint|Backlog|Turn|ByHand|Ticks|Entries|FailedRuns|Notices?|Suspicions?|RunId|Stall|Acknowledgement|BackgroundWork)"
             + "|supervisor\\.(SupervisorMachine|ChildStates?|RestartWindow|Refusals)"
             + ")(\\$.*)?";
@@ -266,7 +266,7 @@ class ArchitectureTest {
         noClasses()
                 .that()
                 .haveNameMatching(
-                        LIFELINE + "\\.(Certificates|CertificateRules|KnownRuns|Watchlist|Reachability)(\\$.*)?")
+                        LIFELINE + "\\.(Certificates|CertificateRules|KnownProcesses|Watchlist|Reachability)(\\$.*)?")
                 .should()
                 .dependOnClassesThat(resideInAnyPackage("java.io..", "java.nio..", "java.util.concurrent..", TIME)
                         .or(equivalentTo(Thread.class))

@@ -15,8 +15,8 @@ import dev.highlander.cli.jobfile.JobFile;
 import dev.highlander.cli.jobfile.NextTicks;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.page.PageOptions;
+import dev.highlander.cli.place.LockServiceClient;
 import dev.highlander.cli.place.NodeOptions;
-import dev.highlander.cli.place.Place;
 import dev.highlander.cli.run.HttpOptions;
 import dev.highlander.cli.run.Program;
 import dev.highlander.lock.Lease;
@@ -64,7 +64,7 @@ import picocli.CommandLine.Parameters;
             "  highlander agent --check - <jobs.yaml",
             "  highlander agent --locks postgres://user@db.example/app --http 9100 jobs.yaml",
         })
-final class AgentCommand extends PlaceCommand {
+final class AgentCommand extends LockServiceCommand {
     @Parameters(arity = "0..1", paramLabel = "FILE", description = "The job file, or the crontab to import.")
     private @Nullable Path file;
 
@@ -175,8 +175,8 @@ final class AgentCommand extends PlaceCommand {
 
     private int run(Path path, JobFile jobs, Account account) throws InterruptedException {
         where.refuseLedger(how);
-        Place place = where.place(environment, how, Listen.OFF, guards::ignore);
-        Optional<Duration> outage = outlast.checked(place.lease(how));
+        LockServiceClient client = where.place(environment, how, Listen.OFF, guards::ignore);
+        Optional<Duration> outage = outlast.checked(client.lease(how));
         Narrator narrator = new Narrator(
                 err, false, logging.format(), Map.of("node", how.node().name()), quiet);
         if (!http.isGiven()) {
@@ -185,11 +185,11 @@ final class AgentCommand extends PlaceCommand {
         Optional<AgentProcess.Port> port = http.isGiven()
                 ? Optional.of(new AgentProcess.Port(page.access(), Objects.requireNonNull(http.open(narrator))))
                 : Optional.empty();
-        guards.start(environment, place.lease(how), narrator);
+        guards.start(environment, client.lease(how), narrator);
         AgentProcess process = new AgentProcess(
                 path,
                 account,
-                new AgentProcess.Connection(place, where.namespace(), how),
+                new AgentProcess.Connection(client, where.namespace(), how),
                 guards,
                 narrator,
                 new OutputLog(out, logging.format()),

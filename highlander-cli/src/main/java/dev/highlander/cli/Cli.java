@@ -113,7 +113,7 @@ final class Cli {
         commands.forEach((name, command) -> {
             if (names.contains(name)) {
                 Object made = command.get();
-                if (made instanceof PlaceCommand asking) {
+                if (made instanceof LockServiceCommand asking) {
                     asking.use(environment, out, err);
                 }
                 root.addSubcommand(made);

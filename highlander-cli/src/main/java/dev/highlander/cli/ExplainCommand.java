@@ -3,8 +3,8 @@ package dev.highlander.cli;
 import dev.highlander.cli.guard.GuardOptions;
 import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
+import dev.highlander.cli.place.LockServiceClient;
 import dev.highlander.cli.place.NodeOptions;
-import dev.highlander.cli.place.Place;
 import dev.highlander.cli.report.ExplainReport;
 import dev.highlander.cli.run.ChildOptions;
 import dev.highlander.cli.run.HttpOptions;
@@ -53,7 +53,7 @@ import picocli.CommandLine.Option;
             "  highlander explain --lease 5s --takeover-within 15s --stop-within 30s --json",
             "  highlander explain --connect",
         })
-final class ExplainCommand extends PlaceCommand {
+final class ExplainCommand extends LockServiceCommand {
     private static final int QUESTIONS = 5;
     /** A key that no node claims, for measuring a round trip. */
     private static final Key PROBE = Key.of("highlander explain");
@@ -113,22 +113,22 @@ final class ExplainCommand extends PlaceCommand {
         logging.configure();
         where.refuseLedger(how);
         boolean isGiven = where.isGiven(environment) || connect;
-        Place place = isGiven
+        LockServiceClient client = isGiven
                 ? where.place(environment, how, Listen.OFF, this::noteWithoutListening)
                 : where.anyPostgres(how);
-        if (place.isPeerToPeer() && connect) {
+        if (client.isPeerToPeer() && connect) {
             throw FailedException.usage(
                     "--connect can't be used with a peer cluster, because this process would join it and count for its quorum. Leave it out.");
         }
-        ofRun.job.check(child, place.isPeerToPeer());
+        ofRun.job.check(child, client.isPeerToPeer());
         Node node = how.node();
-        Lease lease = place.lease(how);
+        Lease lease = client.lease(how);
         Optional<Duration> outage = outlast.checked(lease);
-        String name = isGiven ? place.toString() : "Postgres (no URL given)";
-        ExplainReport explanation = report(name, place, node, Optional.empty());
+        String name = isGiven ? client.toString() : "Postgres (no URL given)";
+        ExplainReport explanation = report(name, client, node, Optional.empty());
         refuse(explanation);
         if (connect) {
-            explanation = ask(place, node, lease);
+            explanation = ask(client, node, lease);
             refuse(explanation);
         }
         out.println(json ? explanation.json() : explanation.text(outage));
@@ -146,9 +146,9 @@ final class ExplainCommand extends PlaceCommand {
         return Listen.OFF;
     }
 
-    private ExplainReport report(String name, Place place, Node node, Optional<Locks> connected) {
+    private ExplainReport report(String name, LockServiceClient client, Node node, Optional<Locks> connected) {
         ExplainReport.Stop stop = guard.explained(child, where, listenInUrl);
-        Explanation texts = place.explain(place.lease(how), stop.forLockService(), connected);
+        Explanation texts = client.explain(client.lease(how), stop.forLockService(), connected);
         return new ExplainReport(name, where.namespace().name(), node.name(), stop, texts, null);
     }
 
@@ -159,15 +159,15 @@ final class ExplainCommand extends PlaceCommand {
         }
     }
 
-    private ExplainReport ask(Place place, Node node, Lease lease) throws InterruptedException {
-        try (Locks locks = place.open(node, lease)) {
+    private ExplainReport ask(LockServiceClient client, Node node, Lease lease) throws InterruptedException {
+        try (Locks locks = client.open(node, lease)) {
             Condition condition = Visitors.firstCondition(locks);
             if (!condition.isReached()) {
                 String problem = condition.problem().map(Problem::toString).orElse("The lock service does not answer.");
                 throw new FailedException(
                         condition.phase() == Phase.REFUSED ? ExitStatus.REFUSED : ExitStatus.UNAVAILABLE, problem);
             }
-            return report(place.toString(), place, node, Optional.of(locks))
+            return report(client.toString(), client, node, Optional.of(locks))
                     .with(new ExplainReport.Finding("The lock service accepts this node.", roundTrip(locks)));
         }
     }

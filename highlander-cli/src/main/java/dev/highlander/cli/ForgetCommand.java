@@ -6,7 +6,7 @@ import dev.highlander.cli.agent.OutputFolder;
 import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.input.Settings;
-import dev.highlander.cli.place.Place;
+import dev.highlander.cli.place.LockServiceClient;
 import dev.highlander.internal.job.record.LastOutput;
 import dev.highlander.internal.job.request.ForgetNode;
 import dev.highlander.lock.Key;
@@ -85,8 +85,8 @@ final class ForgetCommand extends RequestCommand implements Settings.Aware {
         if (key != null || settings.origin("job") == Settings.Origin.COMMAND_LINE) {
             throw FailedException.usage("--node retires a whole node. Leave out the key and --job.");
         }
-        Place place = place();
-        return print(place.ask(access -> ForgetNode.request(retired.name(), access, asker())), place, false);
+        LockServiceClient client = place();
+        return print(client.ask(access -> ForgetNode.request(retired.name(), access, asker())), client, false);
     }
 
     private int forgetKey() {
@@ -110,12 +110,12 @@ final class ForgetCommand extends RequestCommand implements Settings.Aware {
         if (kept.isEmpty()) {
             return;
         }
-        Place place = place();
-        if (place.history()
+        LockServiceClient client = place();
+        if (client.history()
                         .only(Optional.of(forgotten), Optional.empty())
                         .jobs()
                         .isEmpty()
-                && place.held(forgotten, gap -> tell("WARN", gap))
+                && client.held(forgotten, gap -> tell("WARN", gap))
                         .filter(entry -> entry.state() != KeyDirectory.State.SILENT)
                         .isEmpty()) {
             kept.forEach(folder::remove);

@@ -3,7 +3,7 @@ package dev.highlander.cli;
 import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.place.Ledger;
-import dev.highlander.cli.place.Place;
+import dev.highlander.cli.place.LockServiceClient;
 import dev.highlander.cli.report.HistoryText;
 import dev.highlander.cli.report.JobsText.Check;
 import dev.highlander.internal.job.request.History;
@@ -44,7 +44,7 @@ import picocli.CommandLine.Parameters;
             "  highlander history --limit 1000 --json",
             "  highlander history backup --succeeded-within 26h",
         })
-final class HistoryCommand extends PlaceCommand {
+final class HistoryCommand extends LockServiceCommand {
     @Parameters(arity = "0..1", paramLabel = "KEY", description = "Show this key only.")
     private @Nullable Key key;
 
@@ -83,12 +83,12 @@ final class HistoryCommand extends PlaceCommand {
         if (limit < 1) {
             throw FailedException.usage("--limit " + limit + " would show nothing. Give 1 or more.");
         }
-        Place place = place();
-        return within == null ? show(place) : check(place, within);
+        LockServiceClient client = place();
+        return within == null ? show(client) : check(client, within);
     }
 
-    private History read(Place place) {
-        History all = place.history();
+    private History read(LockServiceClient client) {
+        History all = client.history();
         History history = all.only(Optional.ofNullable(key), Optional.ofNullable(job));
         suggestion = all.similar(Optional.ofNullable(key), Optional.ofNullable(job));
         history.gaps().forEach(gap -> tell("WARN", "The history of jobs is incomplete. " + gap));
@@ -96,12 +96,12 @@ final class HistoryCommand extends PlaceCommand {
     }
 
     /** Terms and jobs are kept apart, and a role may read only one of them. Either is still shown if the other fails. */
-    private int show(Place place) {
+    private int show(LockServiceClient client) {
         History history;
         try {
-            history = read(place);
+            history = read(client);
         } catch (FailedException e) {
-            List<HistoryText.Row> terms = terms(place.ledger().orElseThrow(() -> e));
+            List<HistoryText.Row> terms = terms(client.ledger().orElseThrow(() -> e));
             String gap = "The jobs can't be read. " + e.getMessage();
             tell("WARN", gap);
             print(Optional.of(terms), List.of(), List.of(gap));
@@ -109,7 +109,7 @@ final class HistoryCommand extends PlaceCommand {
         }
         Optional<List<HistoryText.Row>> terms = Optional.empty();
         try {
-            terms = place.ledger().map(this::terms);
+            terms = client.ledger().map(this::terms);
         } catch (FailedException e) {
             boolean isAbsent = Ledger.isAbsent(e);
             if (history.jobs().isEmpty() && (!isAbsent || !history.stored())) {
@@ -119,7 +119,7 @@ final class HistoryCommand extends PlaceCommand {
                 tell("WARN", "The history of which node held which key can't be read. " + e.getMessage());
             }
         }
-        print(terms, place.withCheckedRuns(history.jobs(), gap -> tell("WARN", gap)), history.gaps());
+        print(terms, client.withCheckedRuns(history.jobs(), gap -> tell("WARN", gap)), history.gaps());
         tellIfUnstored(history);
         if (!history.gaps().isEmpty()
                 && !history.stored()
@@ -128,7 +128,7 @@ final class HistoryCommand extends PlaceCommand {
             return ExitStatus.UNAVAILABLE; // a job without a schedule is only a name, whose record was not read
         }
         if (history.jobs().isEmpty() && terms.isEmpty() && !json) {
-            tell("INFO", noJob(place));
+            tell("INFO", noJob(client));
         }
         return ExitStatus.OK;
     }
@@ -148,8 +148,8 @@ final class HistoryCommand extends PlaceCommand {
         history.unasked().ifPresent(why -> tell("INFO", "Only the jobs of running nodes are shown. " + why));
     }
 
-    private int check(Place place, Duration recently) {
-        History history = read(place);
+    private int check(LockServiceClient client, Duration recently) {
+        History history = read(client);
         Instant now = Instant.now();
         List<Check> checks = history.jobs().stream()
                 .map(each -> Check.of(each, recently, now))
@@ -161,13 +161,13 @@ final class HistoryCommand extends PlaceCommand {
         }
         if (checks.isEmpty()) {
             tellIfUnstored(history);
-            tell("ERROR", noJob(place));
+            tell("ERROR", noJob(client));
         }
         return !checks.isEmpty() && checks.stream().allMatch(Check::passed) ? ExitStatus.OK : ExitStatus.NOT_HELD;
     }
 
-    private String noJob(Place place) {
+    private String noJob(LockServiceClient client) {
         return "No job" + (job == null ? "" : " called " + job) + (key == null ? "" : " with the key " + key)
-                + " is known in the namespace " + where.namespace().name() + "." + suggestion + " Asked: " + place;
+                + " is known in the namespace " + where.namespace().name() + "." + suggestion + " Asked: " + client;
     }
 }

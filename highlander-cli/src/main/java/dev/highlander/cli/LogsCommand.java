@@ -6,7 +6,7 @@ import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.input.PrintableText;
 import dev.highlander.cli.log.Terminal;
-import dev.highlander.cli.place.Place;
+import dev.highlander.cli.place.LockServiceClient;
 import dev.highlander.cli.report.Looks;
 import dev.highlander.internal.job.record.FailedRuns;
 import dev.highlander.internal.job.record.LastOutput;
@@ -48,7 +48,7 @@ import picocli.CommandLine.Parameters;
             "70:a bug in highlander",
         },
         footer = {"  highlander logs backup", "  highlander logs backup --failed"})
-final class LogsCommand extends PlaceCommand {
+final class LogsCommand extends LockServiceCommand {
     @Parameters(arity = "0..1", paramLabel = "KEY", description = "The key of the job.")
     private @Nullable Key key;
 
@@ -86,12 +86,12 @@ final class LogsCommand extends PlaceCommand {
         if (wanted == null) {
             throw FailedException.usage("The key is missing. Give the key of a job.");
         }
-        Place place = place();
+        LockServiceClient client = place();
         OutputFolder folder = outputs.folderOf(wanted, where.namespace(), environment);
         Key kept = failed ? LastOutput.placeOfFailure(wanted) : wanted;
         List<FailedException> failures = new ArrayList<>();
-        Optional<LastOutput> stored = tried(() -> place.output(kept), failures);
-        Optional<Start> latest = tried(() -> latest(place, wanted), failures);
+        Optional<LastOutput> stored = tried(() -> client.output(kept), failures);
+        Optional<Start> latest = tried(() -> latest(client, wanted), failures);
         boolean mayBeOutdated = latest.isEmpty() && !failures.isEmpty();
         Optional<LastOutput> local = tried(() -> LastOutput.read(folder, kept), failures);
         // A file may be from another lock service, whose tokens are greater.
@@ -102,7 +102,7 @@ final class LogsCommand extends PlaceCommand {
                                 latest.filter(start -> start.isOfTermOf(output)).isPresent())
                         .thenComparingLong(LastOutput::token)
                         .thenComparing(LastOutput::saved))
-                .or(() -> latest.filter(any -> failed).flatMap(run -> latestOutputOf(run, wanted, place, folder)));
+                .or(() -> latest.filter(any -> failed).flatMap(run -> latestOutputOf(run, wanted, client, folder)));
         failures.stream()
                 .map(failure -> String.valueOf(failure.getMessage()))
                 .distinct()
@@ -121,7 +121,8 @@ final class LogsCommand extends PlaceCommand {
                 tell(
                         "ERROR",
                         (failed ? "No failure of " : "No run of ") + wanted + " is known, and " + folder.directory()
-                                + " has no output of it. 'highlander status' lists the jobs." + similar(place, wanted));
+                                + " has no output of it. 'highlander status' lists the jobs."
+                                + similar(client, wanted));
             }
             return failures.isEmpty() ? ExitStatus.NOT_HELD : failures.get(0).status();
         }
@@ -133,15 +134,17 @@ final class LogsCommand extends PlaceCommand {
     }
 
     /** An agent of 0.4.0 keeps no copy for a failure, but the job's latest output may still be that of the failed run. */
-    private static Optional<LastOutput> latestOutputOf(Start run, Key key, Place place, OutputFolder folder) {
-        return Stream.of(ifAvailable(() -> place.output(key)), ifAvailable(() -> LastOutput.read(folder, key)))
+    private static Optional<LastOutput> latestOutputOf(
+            Start run, Key key, LockServiceClient client, OutputFolder folder) {
+        return Stream.of(ifAvailable(() -> client.output(key)), ifAvailable(() -> LastOutput.read(folder, key)))
                 .flatMap(Optional::stream)
                 .filter(run::hasPrinted)
                 .max(Comparator.comparing(LastOutput::saved));
     }
 
-    private static String similar(Place place, Key key) {
-        return ifAvailable(() -> Optional.of(place.ask(access -> Looks.similar(key, Place.reading(access, false)))))
+    private static String similar(LockServiceClient client, Key key) {
+        return ifAvailable(() ->
+                        Optional.of(client.ask(access -> Looks.similar(key, LockServiceClient.reading(access, false)))))
                 .orElse("");
     }
 
@@ -162,9 +165,9 @@ final class LogsCommand extends PlaceCommand {
     }
 
     /** A scheduled job has a history. A daemon has only its holder, which says nothing of a failure. */
-    private Optional<Start> latest(Place place, Key key) {
+    private Optional<Start> latest(LockServiceClient client, Key key) {
         List<JobStatus> jobs =
-                place.history().only(Optional.of(key), Optional.empty()).jobs();
+                client.history().only(Optional.of(key), Optional.empty()).jobs();
         if (!jobs.isEmpty()) {
             if (failed) {
                 nameLostRun(jobs.get(0));
@@ -176,7 +179,7 @@ final class LogsCommand extends PlaceCommand {
         }
         return failed
                 ? Optional.empty()
-                : place.held(key, gap -> tell("WARN", gap))
+                : client.held(key, gap -> tell("WARN", gap))
                         .flatMap(KeyDirectory.Entry::holder)
                         .map(holder -> new Start(holder.node(), holder.token(), Optional.empty(), Optional.empty()));
     }

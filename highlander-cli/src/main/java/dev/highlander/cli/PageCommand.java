@@ -3,9 +3,9 @@ package dev.highlander.cli;
 import dev.highlander.cli.agent.OutputFiles;
 import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
+import dev.highlander.cli.page.LockServiceSource;
 import dev.highlander.cli.page.PageOptions;
-import dev.highlander.cli.page.PlaceSource;
-import dev.highlander.cli.place.Place;
+import dev.highlander.cli.place.LockServiceClient;
 import dev.highlander.cli.run.HttpOptions;
 import dev.highlander.cli.run.Signals;
 import dev.highlander.cli.run.StatusServer;
@@ -42,7 +42,7 @@ import picocli.CommandLine.Option;
             "  highlander page --locks postgres://user@db.example/app",
             "  highlander page --http 9000 --control --token-file ~/.highlander-token",
         })
-final class PageCommand extends PlaceCommand {
+final class PageCommand extends LockServiceCommand {
     private static final int PORT = 8642;
 
     @Option(
@@ -62,13 +62,13 @@ final class PageCommand extends PlaceCommand {
 
     @Override
     public Integer call() {
-        Place place = place();
+        LockServiceClient client = place();
         PageOptions.Access access = options.access();
         StatusServer server = HttpOptions.open(
                 address == null ? new InetSocketAddress(InetAddress.getLoopbackAddress(), PORT) : address);
 
-        PlaceSource source =
-                new PlaceSource(place, key -> outputs.folderOf(key, where.namespace(), environment), Optional.empty());
+        LockServiceSource source = new LockServiceSource(
+                client, key -> outputs.folderOf(key, where.namespace(), environment), Optional.empty());
         try (Page page = access.page(source, where.namespace(), ChronoUnit.FOREVER.getDuration())) {
             page.firstError().ifPresent(error -> {
                 throw new FailedException(ExitStatus.UNAVAILABLE, error);

@@ -5,13 +5,13 @@ import dev.highlander.Request;
 import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.input.PrintableText;
-import dev.highlander.cli.place.Place;
+import dev.highlander.cli.place.LockServiceClient;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Node;
 import org.jspecify.annotations.Nullable;
 
 /** Sends a request to the nodes, and prints the receipt. */
-abstract class RequestCommand extends PlaceCommand {
+abstract class RequestCommand extends LockServiceCommand {
     /** The request that the command line describes. */
     abstract Request request();
 
@@ -35,12 +35,12 @@ abstract class RequestCommand extends PlaceCommand {
         } catch (IllegalArgumentException e) {
             throw FailedException.usage(e);
         }
-        Place place = place();
+        LockServiceClient client = place();
         boolean takesForce = switch (request.action()) {
             case RUN_NOW, STOP, ACKNOWLEDGE, FORGET -> false;
             default -> true;
         };
-        return print(place.request(request, asker(), hurries()), place, takesForce);
+        return print(client.request(request, asker(), hurries()), client, takesForce);
     }
 
     static String asker() {
@@ -48,14 +48,14 @@ abstract class RequestCommand extends PlaceCommand {
     }
 
     /** Returns the exit status. */
-    final int print(Receipt receipt, Place place, boolean takesForce) {
+    final int print(Receipt receipt, LockServiceClient client, boolean takesForce) {
         if (receipt.succeeded()) {
             out.println(PrintableText.escaped(receipt.message()));
         } else if (receipt.outcome() == Receipt.Outcome.UNKNOWN_NAME) {
             String hint = takesForce ? " If the name and the lock service are right, repeat this with --force." : "";
             tell(
                     "ERROR",
-                    receipt.message() + hint + " Asked: " + place + ", in the namespace "
+                    receipt.message() + hint + " Asked: " + client + ", in the namespace "
                             + where.namespace().name());
         } else {
             tell("ERROR", receipt.message());

@@ -9,8 +9,8 @@ import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.log.Terminal;
 import dev.highlander.cli.place.Ledger;
+import dev.highlander.cli.place.LockServiceClient;
 import dev.highlander.cli.place.NodeOptions;
-import dev.highlander.cli.place.Place;
 import dev.highlander.cli.run.ChangeHook;
 import dev.highlander.cli.run.ChildOptions;
 import dev.highlander.cli.run.HttpOptions;
@@ -82,7 +82,7 @@ import picocli.CommandLine.Parameters;
             "  highlander run --key backup --once-per 1h --time-limit 4h --quiet -- ./backup.sh    (by cron)",
             "  highlander run --key backup --locks file: -- ./backup.sh               (once on this machine)",
         })
-final class RunCommand extends PlaceCommand {
+final class RunCommand extends LockServiceCommand {
     @Mixin(name = HelpOptions.OWN)
     private final RunOptions own = new RunOptions();
 
@@ -123,9 +123,9 @@ final class RunCommand extends PlaceCommand {
             how.haveNoJob();
         }
         Guards guards = guard.guards(wanted, environment);
-        Place place = where.place(environment, how, guard.listen(where), guards::listening);
-        job.check(child, place.isPeerToPeer());
-        Lease lease = place.lease(how);
+        LockServiceClient client = where.place(environment, how, guard.listen(where), guards::listening);
+        job.check(child, client.isPeerToPeer());
+        Lease lease = client.lease(how);
         Node node = how.node();
         Launch launch = child.launch(words, environment);
         Narrator narrator = new Narrator(
@@ -136,20 +136,20 @@ final class RunCommand extends PlaceCommand {
                 own.quiet);
         StatusServer server = http.open(narrator);
         // The locks open first, so that they connect while the guard tries its tools.
-        Locks locks = place.open(node, lease);
+        Locks locks = client.open(node, lease);
         try {
             guards.start(launch, narrator);
         } catch (FailedException e) {
             locks.close();
             throw e;
         }
-        place.tellWait(locks, narrator);
-        GuardedCommand.Task task = GuardedCommand.Task.of(wanted, place, locks, lease, child.grace(), launch);
+        client.tellWait(locks, narrator);
+        GuardedCommand.Task task = GuardedCommand.Task.of(wanted, client, locks, lease, child.grace(), launch);
         GuardedCommand command = guard.command(task, guards, narrator);
         SignalForwarder.install(command::running, environment);
         Optional<RunRecorder> recorder = job.recorder(
                 locks,
-                how.keepsLedger() ? place.ledger().flatMap(Ledger::runs) : Optional.empty(),
+                how.keepsLedger() ? client.ledger().flatMap(Ledger::runs) : Optional.empty(),
                 launch.program(),
                 narrator);
         Optional<ChangeHook> hook = child.hook(launch, narrator);
@@ -174,6 +174,6 @@ final class RunCommand extends PlaceCommand {
         if (server != null) {
             run.answerAt(server, where.namespace());
         }
-        return run.run(how.connectTimeout(place));
+        return run.run(how.connectTimeout(client));
     }
 }

@@ -3,7 +3,7 @@ package dev.highlander.cli;
 import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.log.Terminal;
-import dev.highlander.cli.place.Place;
+import dev.highlander.cli.place.LockServiceClient;
 import dev.highlander.cli.report.Looks;
 import dev.highlander.cli.report.StatusSource;
 import dev.highlander.cli.report.StatusSource.Look;
@@ -53,7 +53,7 @@ import picocli.CommandLine.Parameters;
             "  highlander status --watch --interval 5s",
             "  highlander status --locks 'cluster://orders?peers=10.0.0.5:7800' --secret-file orders.secret",
         })
-final class StatusCommand extends PlaceCommand {
+final class StatusCommand extends LockServiceCommand {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
     @Parameters(arity = "0..1", paramLabel = "KEY", description = "Show this key only.")
@@ -97,16 +97,16 @@ final class StatusCommand extends PlaceCommand {
         if (interval != null && !watch) {
             throw FailedException.usage("--interval needs --watch. Give both or neither.");
         }
-        Place place = place();
+        LockServiceClient client = place();
         if (watch) {
-            try (Access access = place.visit()) {
+            try (Access access = client.visit()) {
                 StatusSource source = looks(access);
                 new StatusWatch(source, where.namespace(), form(), out, err, Instant::now)
                         .run(interval == null ? INTERVAL : interval);
             }
             return ExitStatus.OK;
         }
-        Answer answer = place.ask(access -> settled(looks(access)));
+        Answer answer = client.ask(access -> settled(looks(access)));
         Look look = answer.look;
         List<Row> rows = look.rows();
         out.println(
@@ -117,7 +117,7 @@ final class StatusCommand extends PlaceCommand {
                 && (look.standstills().isEmpty() || !answer.similar.isEmpty())
                 && look.jobs().isEmpty()
                 && !json) { // An empty table usually means a wrong key or namespace.
-            tell("INFO", nobody() + "." + answer.similar + " Asked: " + place);
+            tell("INFO", nobody() + "." + answer.similar + " Asked: " + client);
         }
         if (check) {
             return switch (look.verdict()) {
@@ -132,7 +132,7 @@ final class StatusCommand extends PlaceCommand {
     }
 
     private Looks looks(Access access) {
-        return new Looks(() -> Place.reading(access, watch), Optional.ofNullable(key));
+        return new Looks(() -> LockServiceClient.reading(access, watch), Optional.ofNullable(key));
     }
 
     /** One reading can't show how long a takeover has lasted, so a check reads on until the takeover has ended or is late. */

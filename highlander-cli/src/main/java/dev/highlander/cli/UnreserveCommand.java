@@ -5,7 +5,7 @@ import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.input.PrintableText;
 import dev.highlander.cli.input.Settings;
-import dev.highlander.cli.place.Place;
+import dev.highlander.cli.place.LockServiceClient;
 import dev.highlander.internal.job.request.Unreserve;
 import dev.highlander.lock.Key;
 import dev.highlander.time.DurationText;
@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
             "70:a bug in highlander",
         },
         footer = "  highlander unreserve backup --force")
-final class UnreserveCommand extends PlaceCommand implements Settings.Aware {
+final class UnreserveCommand extends LockServiceCommand implements Settings.Aware {
     @Parameters(arity = "0..1", paramLabel = "KEY", description = "The key.")
     private @Nullable Key key;
 
@@ -60,15 +60,15 @@ final class UnreserveCommand extends PlaceCommand implements Settings.Aware {
             throw FailedException.usage("Two copies can run if the node that has reserved the key is only cut off."
                     + " Make sure that it and its commands are dead, and then give --force.");
         }
-        Place place = place();
-        Receipt receipt = place.ask(access -> Unreserve.request(wanted, access, this::watch));
+        LockServiceClient client = place();
+        Receipt receipt = client.ask(access -> Unreserve.request(wanted, access, this::watch));
         String message = PrintableText.escaped(receipt.message());
         if (receipt.succeeded()) {
             out.println(message);
             return ExitStatus.OK;
         }
         String asked =
-                " Asked: " + place + ", in the namespace " + where.namespace().name();
+                " Asked: " + client + ", in the namespace " + where.namespace().name();
         tell("ERROR", receipt.outcome() == Receipt.Outcome.UNKNOWN_NAME ? message + asked : message);
         return ExitStatus.NOT_HELD;
     }

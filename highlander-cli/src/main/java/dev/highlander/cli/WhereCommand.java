@@ -4,7 +4,7 @@ import dev.highlander.Location;
 import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.input.PrintableText;
-import dev.highlander.cli.place.Place;
+import dev.highlander.cli.place.LockServiceClient;
 import dev.highlander.cli.report.StatusSource;
 import dev.highlander.cli.report.StatusText;
 import dev.highlander.internal.request.Requester;
@@ -39,7 +39,7 @@ import picocli.CommandLine.Parameters;
             "  highlander where mail-relay",
             "  curl \"$(highlander where mail-relay --only-address)/queue\"",
         })
-final class WhereCommand extends PlaceCommand {
+final class WhereCommand extends LockServiceCommand {
     @Parameters(arity = "0..1", paramLabel = "KEY", description = "The key to look for.")
     private @Nullable Key key;
 
@@ -61,8 +61,8 @@ final class WhereCommand extends PlaceCommand {
         if (onlyAddress && json) {
             throw FailedException.usage("Both --only-address and --json are given. Give one of them.");
         }
-        Place place = place();
-        Optional<KeyDirectory.Entry> entry = place.held(wanted, gap -> tell("WARN", gap));
+        LockServiceClient client = place();
+        Optional<KeyDirectory.Entry> entry = client.held(wanted, gap -> tell("WARN", gap));
         Optional<StatusSource.Row> holder = entry.map(StatusSource.Row::of);
         if (holder.isEmpty()) {
             return none("no node holds the key " + PrintableText.of(wanted.toString()) + " in the namespace "
@@ -73,7 +73,7 @@ final class WhereCommand extends PlaceCommand {
         Predicate<Location> isHolder = answer -> !runs || answer.token().isPresent();
         Visit<Optional<Location>> locate =
                 (nodes, notes, patience) -> Requester.locate(nodes, wanted, patience, isHolder);
-        Optional<Location> location = onlyAddress ? place.talk(locate) : place.talkOr(Optional.empty(), locate);
+        Optional<Location> location = onlyAddress ? client.talk(locate) : client.talkOr(Optional.empty(), locate);
         Optional<String> address = location.flatMap(Location::address).map(URI::toString);
         if (!onlyAddress) {
             List<StatusSource.Row> rows = List.of(completed(holder.get(), location, address));

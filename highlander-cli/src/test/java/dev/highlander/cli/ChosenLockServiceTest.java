@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.cli.input.FailedException;
+import dev.highlander.cli.place.LockServiceClient;
+import dev.highlander.cli.place.LockServiceOptions;
 import dev.highlander.cli.place.NodeOptions;
-import dev.highlander.cli.place.Place;
-import dev.highlander.cli.place.PlaceOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -118,11 +118,11 @@ class ChosenLockServiceTest {
                 .hasMessageContaining(reason);
     }
 
-    private Place place(String given) throws IOException {
+    private LockServiceClient place(String given) throws IOException {
         return place(given, folder);
     }
 
-    static Place place(String given, Path folder) throws IOException {
+    static LockServiceClient place(String given, Path folder) throws IOException {
         List<String> arguments = new ArrayList<>(List.of("explain"));
         Map<String, String> environment = new HashMap<>(Map.of("PGPASSWORD", "none"));
         List<String> lines = new ArrayList<>();
@@ -137,7 +137,7 @@ class ChosenLockServiceTest {
                 .parse(arguments.toArray(String[]::new))
                 .subcommand()
                 .commandSpec();
-        PlaceOptions where = ((PlaceCommand) command.userObject()).where;
+        LockServiceOptions where = ((LockServiceCommand) command.userObject()).where;
         NodeOptions how = (NodeOptions) command.mixins().get("how").userObject();
         where.refuseLedger(how);
         return where.place(environment, how);

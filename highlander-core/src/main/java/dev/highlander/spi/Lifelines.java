@@ -5,9 +5,9 @@ import dev.highlander.internal.lifeline.AnnouncementFormat;
 import dev.highlander.internal.lifeline.Lifeline;
 import dev.highlander.internal.lifeline.LifelineCaller;
 import dev.highlander.internal.lifeline.ListenAddress;
+import dev.highlander.internal.lifeline.ProcessInstanceId;
 import dev.highlander.internal.lifeline.ProcessLifelines;
 import dev.highlander.internal.lifeline.Route;
-import dev.highlander.internal.lifeline.RunId;
 import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Condition.Problem;
@@ -158,7 +158,7 @@ public final class Lifelines {
                     ? ProcessLifelines.at(new ListenAddress(address, guard == null ? listen.port : 0))
                     : besideGuard(address);
             own = lifeline;
-            ownWords = AnnouncementFormat.wire(new Announcement(lifeline.run(), lifeline.address()));
+            ownWords = AnnouncementFormat.wire(new Announcement(lifeline.process(), lifeline.address()));
         }
         if (guard != null) {
             guard.listenAt(new InetSocketAddress(address, listen.port));
@@ -252,7 +252,7 @@ public final class Lifelines {
     private final class Told implements LifelineCaller.Owner, Runnable {
         private final Watcher watcher;
         private final Messages messages;
-        private final Queue<RunId> hungUp = new ConcurrentLinkedQueue<>();
+        private final Queue<ProcessInstanceId> hungUp = new ConcurrentLinkedQueue<>();
         private final Queue<String> dead = new ConcurrentLinkedQueue<>();
         private final AtomicBoolean lookIsDue = new AtomicBoolean();
 
@@ -268,8 +268,8 @@ public final class Lifelines {
         }
 
         @Override
-        public void hungUp(RunId run) {
-            hungUp.add(run);
+        public void hungUp(ProcessInstanceId process) {
+            hungUp.add(process);
             serviceThread.execute(this);
         }
 
@@ -283,8 +283,8 @@ public final class Lifelines {
         /** Tells the watcher. A lambda for each report would first be linked during a takeover, and delay it. */
         @Override
         public void run() {
-            for (RunId run = hungUp.poll(); run != null; run = hungUp.poll()) {
-                watcher.hungUp(run.hex());
+            for (ProcessInstanceId process = hungUp.poll(); process != null; process = hungUp.poll()) {
+                watcher.hungUp(process.hex());
             }
             for (String announcement = dead.poll(); announcement != null; announcement = dead.poll()) {
                 watcher.dead(announcement);

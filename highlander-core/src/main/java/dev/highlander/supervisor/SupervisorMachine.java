@@ -56,7 +56,7 @@ class SupervisorMachine {
 
         record Delete(long call, String id) implements Event {}
 
-        record Tick() implements Event {}
+        record Wake() implements Event {}
     }
 
     sealed interface Action {
@@ -175,7 +175,7 @@ class SupervisorMachine {
         return List.copyOf(out);
     }
 
-    /** The time of the next {@link Event.Tick}, if no other event comes first. */
+    /** The time of the next {@link Event.Wake}, if no other event comes first. */
     long wakeAt() {
         long earliest = NEVER;
         for (ChildState child : children) {

@@ -54,7 +54,7 @@ final class SupervisorRunner implements Child {
         this.children = machine.children();
         this.decisions = time.agenda("supervisor " + spec.name());
         this.log = new SupervisorLog(spec.name(), time);
-        this.wake = () -> handle(new Event.Tick());
+        this.wake = () -> handle(new Event.Wake());
     }
 
     private Traits enter(ChildSpec child) {

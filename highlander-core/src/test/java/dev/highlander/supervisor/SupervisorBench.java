@@ -162,7 +162,7 @@ final class SupervisorBench {
     }
 
     String tick() {
-        return on(new Event.Tick());
+        return on(new Event.Wake());
     }
 
     double wakeAt() {

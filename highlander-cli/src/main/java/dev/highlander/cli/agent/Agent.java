@@ -7,7 +7,7 @@ import dev.highlander.cli.guard.AgentGuards;
 import dev.highlander.cli.jobfile.JobDefinition;
 import dev.highlander.cli.jobfile.JobFile;
 import dev.highlander.cli.log.Narrator;
-import dev.highlander.cli.place.Place;
+import dev.highlander.cli.place.LockServiceClient;
 import dev.highlander.internal.placement.Mobility;
 import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.internal.thread.Daemons;
@@ -82,7 +82,7 @@ public final class Agent {
      */
     record Parts(
             String file,
-            Place place,
+            LockServiceClient place,
             Namespace namespace,
             Locks locks,
             Lease lease,

@@ -6,11 +6,11 @@ import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.jobfile.JobFile;
 import dev.highlander.cli.log.LogSetup;
 import dev.highlander.cli.log.Narrator;
+import dev.highlander.cli.page.LockServiceSource;
 import dev.highlander.cli.page.PageOptions;
-import dev.highlander.cli.page.PlaceSource;
 import dev.highlander.cli.place.Hurry;
+import dev.highlander.cli.place.LockServiceClient;
 import dev.highlander.cli.place.NodeOptions;
-import dev.highlander.cli.place.Place;
 import dev.highlander.cli.run.ConnectionWatch;
 import dev.highlander.cli.run.FirstConnection;
 import dev.highlander.cli.run.MetricsPage;
@@ -55,7 +55,7 @@ public final class AgentProcess {
     private final CompletableFuture<Void> secondSignal = new CompletableFuture<>();
 
     /** The lock service of an agent, and its settings. */
-    public record Connection(Place place, Namespace namespace, NodeOptions how) {}
+    public record Connection(LockServiceClient place, Namespace namespace, NodeOptions how) {}
 
     /** The port of {@code --http}, and who may use the page there. */
     public record Port(PageOptions.Access access, StatusServer server) {}
@@ -137,7 +137,7 @@ public final class AgentProcess {
     }
 
     private void serve(Port port, Highlander highlander, AgentPage state, MetricsPage metrics) {
-        PlaceSource source = new PlaceSource(parts.place(), key -> outputs, Optional.of(highlander));
+        LockServiceSource source = new LockServiceSource(parts.place(), key -> outputs, Optional.of(highlander));
         Page page = port.access.page(source, parts.namespace(), Page.LINGER_OF_NODE);
         port.server.add(port.access.routes(page, port.server));
         port.server.show(state, metrics);

@@ -31,7 +31,7 @@ record JobSurroundings(
     }
 
     @Override
-    public Handover handover() throws IOException {
+    public VariableFeed handover() throws IOException {
         return new StartScript(setup.directory(), setup.present(), new byte[0]);
     }
 

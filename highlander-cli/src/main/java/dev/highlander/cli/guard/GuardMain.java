@@ -3,7 +3,7 @@ package dev.highlander.cli.guard;
 import dev.highlander.cli.guard.GuardMachine.Action;
 import dev.highlander.internal.lifeline.Lifeline;
 import dev.highlander.internal.lifeline.ListenAddress;
-import dev.highlander.internal.lifeline.RunId;
+import dev.highlander.internal.lifeline.ProcessInstanceId;
 import dev.highlander.internal.thread.Daemons;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -86,11 +86,11 @@ public final class GuardMain {
             throw new IOException("it has no address to listen on");
         }
         ListenAddress address = ListenAddress.parse(words[1]);
-        RunId run = RunId.parse(words[2]);
+        ProcessInstanceId process = ProcessInstanceId.parse(words[2]);
         long endNanos = System.nanoTime() + BIND_PATIENCE_NANOS;
         while (true) {
             try {
-                return Lifeline.open(run, address, this::remark, reached -> answer("reached " + reached));
+                return Lifeline.open(process, address, this::remark, reached -> answer("reached " + reached));
             } catch (IOException e) {
                 if (!(e.getCause() instanceof BindException) || System.nanoTime() - endNanos > 0) {
                     throw e;

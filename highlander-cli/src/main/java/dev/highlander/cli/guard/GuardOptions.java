@@ -4,7 +4,7 @@ import dev.highlander.cli.input.Converters;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.input.Settings;
 import dev.highlander.cli.log.Narrator;
-import dev.highlander.cli.place.PlaceOptions;
+import dev.highlander.cli.place.LockServiceOptions;
 import dev.highlander.cli.report.ExplainReport;
 import dev.highlander.cli.run.ChildOptions;
 import dev.highlander.lock.Key;
@@ -79,7 +79,7 @@ public final class GuardOptions implements Settings.Aware {
      *
      * @throws FailedException if the lock service has none, unless the option that chooses it has higher precedence
      */
-    public Listen listen(PlaceOptions where) {
+    public Listen listen(LockServiceOptions where) {
         String without = where.withoutCertificates();
         if (without.isEmpty()) {
             return listen;
@@ -109,7 +109,7 @@ public final class GuardOptions implements Settings.Aware {
     }
 
     /** The way a command is stopped with these options, for {@code highlander explain}. */
-    public ExplainReport.Stop explained(ChildOptions child, PlaceOptions where, Listen inUrl) {
+    public ExplainReport.Stop explained(ChildOptions child, LockServiceOptions where, Listen inUrl) {
         Listen option = listen(where);
         return new ExplainReport.Stop(
                 child.grace(),

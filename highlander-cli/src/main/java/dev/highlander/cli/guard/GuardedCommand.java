@@ -3,7 +3,7 @@ package dev.highlander.cli.guard;
 import dev.highlander.Highlander;
 import dev.highlander.Term;
 import dev.highlander.TermStart;
-import dev.highlander.cli.place.Place;
+import dev.highlander.cli.place.LockServiceClient;
 import dev.highlander.cli.run.Launch;
 import dev.highlander.cli.run.SignalForwarder;
 import dev.highlander.internal.crypto.Sha256;
@@ -58,7 +58,8 @@ public final class GuardedCommand implements TermStart {
      */
     public record Task(Key key, String scope, boolean sameMachine, Lease lease, Duration grace, Launch launch) {
         /** The task of a node that has opened {@code locks} at {@code place}. */
-        public static Task of(Key key, Place place, Locks locks, Lease lease, Duration grace, Launch launch) {
+        public static Task of(
+                Key key, LockServiceClient place, Locks locks, Lease lease, Duration grace, Launch launch) {
             boolean sameMachine = locks.guarantee().lease().isEmpty();
             return new Task(key, place.scope(key, locks), sameMachine, lease, grace, launch);
         }

@@ -3,7 +3,7 @@ package dev.highlander.cli.guard;
 import dev.highlander.internal.lifeline.Announcement;
 import dev.highlander.internal.lifeline.AnnouncementFormat;
 import dev.highlander.internal.lifeline.ListenAddress;
-import dev.highlander.internal.lifeline.RunId;
+import dev.highlander.internal.lifeline.ProcessInstanceId;
 import java.io.File;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -40,7 +40,7 @@ final class ListeningGuard {
     private static final String ARCHIVE = "highlander.archive";
 
     private final GuardProcess process;
-    private final RunId run = RunId.random();
+    private final ProcessInstanceId instanceId = ProcessInstanceId.random();
     private @Nullable String announcement;
     private volatile @Nullable OfTerm present;
 
@@ -61,15 +61,15 @@ final class ListeningGuard {
     static ListeningGuard start(Map<String, String> environment, ListenAddress address)
             throws IOException, InterruptedException {
         ListeningGuard guard = new ListeningGuard(environment);
-        guard.process.order("listen " + address + " " + guard.run.hex());
+        guard.process.order("listen " + address + " " + guard.instanceId.hex());
         String bound = guard.process.awaitAble();
-        guard.announcement = AnnouncementFormat.wire(new Announcement(guard.run, ListenAddress.parse(bound)));
+        guard.announcement = AnnouncementFormat.wire(new Announcement(guard.instanceId, ListenAddress.parse(bound)));
         LOG.log(
                 Level.INFO,
                 "Commands are guarded by process {0}, a JVM that listens at {1} as {2}.",
                 guard.process,
                 bound,
-                guard.run);
+                guard.instanceId);
         return guard;
     }
 

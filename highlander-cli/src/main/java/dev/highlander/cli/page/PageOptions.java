@@ -113,7 +113,7 @@ public final class PageOptions implements Settings.Aware {
         }
 
         /** Makes the page, which reads the lock service until it has had no viewer for {@code linger}. */
-        public Page page(PlaceSource source, Namespace namespace, Duration linger) {
+        public Page page(LockServiceSource source, Namespace namespace, Duration linger) {
             Site site = new Site(
                     namespace.name(),
                     source.place().toString(),

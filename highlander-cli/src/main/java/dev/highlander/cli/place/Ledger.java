@@ -41,7 +41,7 @@ public final class Ledger {
 
     /** Reads the latest terms, the latest first. {@code gap} is told if their exit statuses can't be read. */
     public List<HistoryText.Row> history(Optional<Key> key, int limit, Consumer<String> gap) {
-        return Place.translated(() -> {
+        return LockServiceClient.translated(() -> {
             List<LedgerTerm> terms = PostgresLedger.history(postgres.url(), postgres.namespace(), key, limit);
             List<Run> runs = runsOf(terms, gap);
             return terms.stream().map(term -> row(term, runs)).toList();

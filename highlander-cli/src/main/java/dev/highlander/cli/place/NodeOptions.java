@@ -134,7 +134,7 @@ public final class NodeOptions {
     }
 
     /** The time limit for the first connection. Zero means no limit. A peer that finds nobody waits for up to 30 s before it is connected. */
-    public Duration connectTimeout(Place place) {
-        return connectTimeout != null ? connectTimeout : Duration.ofSeconds(place.isPeerToPeer() ? 60 : 30);
+    public Duration connectTimeout(LockServiceClient client) {
+        return connectTimeout != null ? connectTimeout : Duration.ofSeconds(client.isPeerToPeer() ? 60 : 30);
     }
 }

@@ -14,7 +14,7 @@ public final class Launch {
     private final Surroundings surroundings;
     private final String lineAwaited;
     private volatile Map<String, String> environment = Map.of();
-    private volatile Surroundings.Handover handover = Surroundings.Handover.NOTHING;
+    private volatile Surroundings.VariableFeed feed = Surroundings.VariableFeed.NOTHING;
     private volatile @Nullable OutputTap tap;
 
     /**
@@ -41,7 +41,7 @@ public final class Launch {
 
     /** The caller adds the variables of the term, and calls {@link #started} after the start. */
     public ProcessBuilder prepare() throws IOException {
-        handover = surroundings.handover();
+        feed = surroundings.handover();
         ProcessBuilder builder = surroundings.prepare(process);
         if (surroundings.capturesOutput()) {
             builder.redirectErrorStream(true);
@@ -55,7 +55,7 @@ public final class Launch {
 
     /** Starts a hook with the command's user and variables, and those of {@code change}. */
     Process startHook(List<String> words, Map<String, String> change) throws IOException {
-        Surroundings.Handover variables = surroundings.handover();
+        Surroundings.VariableFeed variables = surroundings.handover();
         ProcessBuilder builder = surroundings.prepare(words);
         builder.environment().putAll(change);
         Process hook = surroundings.startLogged(builder);
@@ -73,7 +73,7 @@ public final class Launch {
         builder.environment().clear();
         builder.environment().putAll(environment);
         Process check = builder.start();
-        handover.to(check, builder.environment());
+        feed.to(check, builder.environment());
         return check;
     }
 
@@ -85,7 +85,7 @@ public final class Launch {
             tap = started;
             started.start(program());
         }
-        handover.to(process, given);
+        feed.to(process, given);
     }
 
     /** Waits until the command's output is copied, at most for {@code patienceNanos}. */

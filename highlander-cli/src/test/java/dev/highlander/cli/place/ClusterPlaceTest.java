@@ -27,7 +27,7 @@ class ClusterPlaceTest {
         locks.condition = Condition.connecting();
         LockService cluster = LockServices.of(Context.PLAIN).find(LockSettings.of("cluster://orders"));
         try (Narrator narrator = new Narrator(new PrintStream(err, true), false, LogFormat.TEXT, Map.of(), false)) {
-            new Place("cluster", Namespace.DEFAULT, cluster, new Drivers(Drivers.USUAL_FOLDER, null))
+            new LockServiceClient("cluster", Namespace.DEFAULT, cluster, new Drivers(Drivers.USUAL_FOLDER, null))
                     .tellWait(locks, narrator);
 
             Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> err.size() > 0);

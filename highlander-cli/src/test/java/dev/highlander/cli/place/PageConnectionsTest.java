@@ -112,7 +112,7 @@ class PageConnectionsTest {
             String name = node.locks().node().name();
             await().atMost(PATIENCE)
                     .until(
-                            () -> Place.reading(access, false).nodes(),
+                            () -> LockServiceClient.reading(access, false).nodes(),
                             nodes -> nodes.living().contains(name)
                                     && nodes.silent().isEmpty());
         }
@@ -123,16 +123,17 @@ class PageConnectionsTest {
     void a_visitor_keeps_its_sessions_and_does_not_notice_a_restart(String kind) throws Exception {
         node(kind).close();
         try (Access access = visit(settings(kind))) {
-            assertSharedConnections(() -> Place.reading(access, false));
+            assertSharedConnections(() -> LockServiceClient.reading(access, false));
             assertThat(sessionStates()).isNotEmpty().doesNotContain("idle in transaction");
             await().atMost(PATIENCE).until(this::sessionStates, states -> states.size() <= 2);
 
             server.restart(Shutdown.FAST);
 
-            assertThat(Place.reading(access, true).gaps()).isEmpty();
+            assertThat(LockServiceClient.reading(access, true).gaps()).isEmpty();
             assertThat(History.read(access, List.of()).stored()).isTrue();
             // On tables, the messages of a visitor have a short lease, which a stall of this machine may end.
-            await().atMost(PATIENCE).until(() -> Place.reading(access, false).gaps(), List::isEmpty);
+            await().atMost(PATIENCE)
+                    .until(() -> LockServiceClient.reading(access, false).gaps(), List::isEmpty);
         }
         await().atMost(PATIENCE).until(this::sessionStates, List::isEmpty);
     }
@@ -236,10 +237,10 @@ class PageConnectionsTest {
         assumeTrue(RedisServer.isInstalled(), RedisServer.missing());
         try (RedisServer redis = RedisServer.start();
                 Access access = visit(LockSettings.of(redis.url()))) {
-            Place.reading(access, false);
+            LockServiceClient.reading(access, false);
             long before = Long.parseLong(redis.info("total_connections_received"));
             for (int i = 0; i < READINGS; i++) {
-                Place.reading(access, false);
+                LockServiceClient.reading(access, false);
             }
             assertThat(Long.parseLong(redis.info("total_connections_received")) - before)
                     .isLessThan(READINGS);
@@ -247,8 +248,9 @@ class PageConnectionsTest {
             redis.crash();
             redis.startAgain();
 
-            assertThat(Place.reading(access, true).gaps()).isEmpty();
-            await().atMost(PATIENCE).until(() -> Place.reading(access, false).gaps(), List::isEmpty);
+            assertThat(LockServiceClient.reading(access, true).gaps()).isEmpty();
+            await().atMost(PATIENCE)
+                    .until(() -> LockServiceClient.reading(access, false).gaps(), List::isEmpty);
         }
     }
 }

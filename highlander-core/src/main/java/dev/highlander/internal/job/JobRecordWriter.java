@@ -56,7 +56,7 @@ final class JobRecordWriter {
     private final BooleanSupplier isOver;
 
     /** The result of this term's first read; null until that has succeeded. */
-    private @Nullable Reading first;
+    private @Nullable ReadResult first;
     /** The stored text, as this term has last seen it. */
     private String expected = "";
 
@@ -73,7 +73,7 @@ final class JobRecordWriter {
      * @param former the time up to which ticks have begun, by the table that is shared with nodes of 0.2.0
      * @param restored whether the store has loaded the record from a dump, so that later writes may be lost
      */
-    private record Reading(Optional<String> text, OptionalLong former, boolean restored) {}
+    private record ReadResult(Optional<String> text, OptionalLong former, boolean restored) {}
 
     /**
      * The result of a write.
@@ -81,7 +81,7 @@ final class JobRecordWriter {
      * @param other the text that the store has instead of this term's, after a conflict
      * @param mayBegin false after a conflict, or if the table of 0.2.0 refuses the tick
      */
-    private record Writing(Optional<String> other, boolean mayBegin) {}
+    private record WriteResult(Optional<String> other, boolean mayBegin) {}
 
     JobRecordWriter(OpenJob job, Term term, BooleanSupplier isOver) {
         this.job = job;
@@ -133,14 +133,14 @@ final class JobRecordWriter {
                         && told.term() > stored);
     }
 
-    private Reading readNow(JobRecords store) {
+    private ReadResult readNow(JobRecords store) {
         Optional<Instant> former =
                 job.spec().formerId().flatMap(id -> store.enterFormerTicks(term.key(), id, term.token()));
         Optional<String> text = storage.isStoredNow() ? Optional.of(textIn(store)) : Optional.empty();
         if (text.filter(String::isEmpty).isPresent()) {
             storage.gone().warnBeside(job, store);
         }
-        return new Reading(
+        return new ReadResult(
                 text,
                 former.isPresent() ? OptionalLong.of(former.get().toEpochMilli()) : OptionalLong.empty(),
                 store.isRestored(job.id())); // asked after the read, so that a restart in between counts
@@ -161,11 +161,11 @@ final class JobRecordWriter {
 
     /** Returns the latest record that any node has told. Empty unless the first read has shown that there is no store. */
     Optional<Found> told() {
-        Reading reading = first;
-        return reading == null || reading.text.isPresent()
+        ReadResult parsed = first;
+        return parsed == null || parsed.text.isPresent()
                 ? Optional.empty()
                 : Optional.of(new Found(
-                        false, job.told().flatMap(told -> JobRecord.parse(told.content())), reading.former, false));
+                        false, job.told().flatMap(told -> JobRecord.parse(told.content())), parsed.former, false));
     }
 
     boolean isStored() {
@@ -218,12 +218,12 @@ final class JobRecordWriter {
         String before = expected;
         Stamp stamp = Stamp.above(version, term.token(), storage.id());
         String text = new SharedRecord(job.id(), stamp, write.record().content() + job.mark()).text();
-        Function<JobRecords, Writing> attempt = store -> {
+        Function<JobRecords, WriteResult> attempt = store -> {
             boolean isWritten = store.replace(job.id(), before, text) || store.replace(job.id(), text, text);
             String stored = isWritten ? text : textIn(store);
             return stored.equals(text)
-                    ? new Writing(Optional.empty(), mayBegin.apply(store))
-                    : new Writing(Optional.of(stored), false);
+                    ? new WriteResult(Optional.empty(), mayBegin.apply(store))
+                    : new WriteResult(Optional.of(stored), false);
         };
         storage.insist(write.begins().isPresent(), attempt, failed, isOver, writing -> {
             if (writing.other.isEmpty()) {

@@ -15,7 +15,7 @@ public final class AnnouncementFormat {
 
     public static String wire(Announcement announcement) {
         Announcement guarded = announcement.guarded();
-        return announcement.run().hex() + " " + announcement.at() + (guarded == null ? "" : "," + wire(guarded));
+        return announcement.process().hex() + " " + announcement.at() + (guarded == null ? "" : "," + wire(guarded));
     }
 
     /** Reads the words of one process; returns null for anything else. */
@@ -25,7 +25,7 @@ public final class AnnouncementFormat {
             return before.read;
         }
         try {
-            Announcement read = new Announcement(RunId.parse(run), ListenAddress.parse(at));
+            Announcement read = new Announcement(ProcessInstanceId.parse(run), ListenAddress.parse(at));
             latest = new Read(run, at, read);
             return read;
         } catch (IllegalArgumentException e) {
@@ -38,7 +38,7 @@ public final class AnnouncementFormat {
         List<Announcement> all = parseAll(text);
         return switch (all.size()) {
             case 1 -> all.get(0);
-            case 2 -> new Announcement(all.get(0).run(), all.get(0).at(), all.get(1));
+            case 2 -> new Announcement(all.get(0).process(), all.get(0).at(), all.get(1));
             default -> null;
         };
     }

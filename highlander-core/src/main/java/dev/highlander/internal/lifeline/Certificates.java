@@ -61,7 +61,7 @@ public class Certificates {
         record Failed(long connection) implements Event {}
 
         /** Time has passed. */
-        record Tick() implements Event {}
+        record Wake() implements Event {}
     }
 
     /** An order to the runner. Connections have numbers that are never used again. */
@@ -76,16 +76,16 @@ public class Certificates {
         record HangUp(long connection) implements Action {}
 
         /** The run has answered for the first time, so its death would be known. This is only logged. */
-        record Answers(RunId run) implements Action {}
+        record Answers(ProcessInstanceId process) implements Action {}
 
         /** The run has hung up. It is probably dead and its keys free, but a hang-up proves nothing. */
-        record HungUp(RunId run) implements Action {}
+        record HungUp(ProcessInstanceId process) implements Action {}
 
         /** The run's last connection was reset, so its death can't be proven until it answers again. This is only logged. */
-        record Reset(RunId run) implements Action {}
+        record Reset(ProcessInstanceId process) implements Action {}
 
         /** The run is certainly dead. */
-        record Certified(RunId run) implements Action {}
+        record Certified(ProcessInstanceId process) implements Action {}
     }
 
     private enum State {
@@ -141,9 +141,9 @@ public class Certificates {
     private final CertificateRules rules;
     private final long lease;
     private final Supplier<byte[]> nonces;
-    private final Map<RunId, Pair> pairs = new LinkedHashMap<>();
+    private final Map<ProcessInstanceId, Pair> pairs = new LinkedHashMap<>();
     private final Map<Long, Line> connections = new LinkedHashMap<>();
-    private final KnownRuns known = new KnownRuns();
+    private final KnownProcesses known = new KnownProcesses();
     private List<Action> actions = new ArrayList<>();
     private long lastConnection;
 
@@ -168,29 +168,30 @@ public class Certificates {
             refused(refusal.connection(), now);
         } else if (event instanceof Event.Failed failure) {
             failed(failure.connection(), now);
-        } else if (event instanceof Event.Tick) {
+        } else if (event instanceof Event.Wake) {
             at(now);
         }
         return actions;
     }
 
     private void watch(Set<Announcement> wanted, long now) {
-        Set<RunId> once = new HashSet<>();
-        Set<RunId> twice = new HashSet<>();
+        Set<ProcessInstanceId> once = new HashSet<>();
+        Set<ProcessInstanceId> twice = new HashSet<>();
         wanted.forEach(one -> {
-            if (!once.add(one.run())) {
-                twice.add(one.run());
+            if (!once.add(one.process())) {
+                twice.add(one.process());
             }
         });
         for (Pair pair : List.copyOf(pairs.values())) {
-            if (!wanted.contains(pair.to) || twice.contains(pair.to.run())) {
+            if (!wanted.contains(pair.to) || twice.contains(pair.to.process())) {
                 forget(pair);
             }
         }
         for (Announcement one : wanted) {
-            boolean isNew = !twice.contains(one.run()) && !pairs.containsKey(one.run()) && !isCertified(one.run());
+            boolean isNew =
+                    !twice.contains(one.process()) && !pairs.containsKey(one.process()) && !isCertified(one.process());
             if (isNew && pairs.size() < RUNS && known.add(one.at(), wanted)) {
-                pairs.put(one.run(), new Pair(one, now));
+                pairs.put(one.process(), new Pair(one, now));
             }
         }
         at(now);
@@ -200,18 +201,18 @@ public class Certificates {
         for (Line line : pair.lines) {
             hangUp(line);
         }
-        pairs.remove(pair.to.run());
+        pairs.remove(pair.to.process());
     }
 
-    public boolean isCertified(RunId run) {
-        return known.isDead(run);
+    public boolean isCertified(ProcessInstanceId process) {
+        return known.isDead(process);
     }
 
     /** The runs that have answered within the last lease. Their deaths would be known. */
-    Set<RunId> answering(long now) {
+    Set<ProcessInstanceId> answering(long now) {
         return pairs.values().stream()
                 .filter(pair -> pair.lines.stream().anyMatch(line -> hasAnsweredLately(line, now)))
-                .map(pair -> pair.to.run())
+                .map(pair -> pair.to.process())
                 .collect(Collectors.toSet());
     }
 
@@ -243,7 +244,7 @@ public class Certificates {
         }
     }
 
-    /** The time at which {@link Event.Tick} is due if nothing happens before. */
+    /** The time at which {@link Event.Wake} is due if nothing happens before. */
     public long wakeAt() {
         long earliest = NEVER;
         for (Pair pair : pairs.values()) {
@@ -321,7 +322,7 @@ public class Certificates {
             return;
         }
         Announcement to = line.pair.to;
-        byte[] expected = LifelineProof.answer(to.run(), LifelineProof.socket(to.at()), line.from, line.challenge);
+        byte[] expected = LifelineProof.answer(to.process(), LifelineProof.socket(to.at()), line.from, line.challenge);
         line.challenge = null;
         if (MessageDigest.isEqual(expected, answer)) {
             answers(line, now);
@@ -338,7 +339,7 @@ public class Certificates {
         Line other = line.other();
         known.answered(pair.to);
         if (!line.answered && !other.answered) {
-            actions.add(new Action.Answers(pair.to.run()));
+            actions.add(new Action.Answers(pair.to.process()));
         }
         line.answered = true;
         line.answeredHere = true;
@@ -377,9 +378,9 @@ public class Certificates {
             return;
         }
         if (line.ended) {
-            actions.add(new Action.HungUp(line.pair.to.run()));
+            actions.add(new Action.HungUp(line.pair.to.process()));
         } else if (!other.answeredHere || !hasAnsweredLately(other, now)) {
-            actions.add(new Action.Reset(line.pair.to.run()));
+            actions.add(new Action.Reset(line.pair.to.process()));
         }
     }
 
@@ -405,8 +406,8 @@ public class Certificates {
         line.wakeAt = now + lease / 5;
         Announcement to = line.pair.to;
         if (rules.provesDeath(line.answered && known.isAloneAt(to), now - line.answeredFrom, lease, line.ended)) {
-            known.died(to.run());
-            actions.add(new Action.Certified(to.run()));
+            known.died(to.process());
+            actions.add(new Action.Certified(to.process()));
             forget(line.pair);
         }
     }

@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 
 /**
  * Shows other nodes that this process lives. It listens, and answers challenges that only a process with its {@link
- * RunId} can answer. When connections to its address are refused, this process is dead.
+ * ProcessInstanceId} can answer. When connections to its address are refused, this process is dead.
  *
  * <p>Only the end of the process may therefore close the socket. No other process may get the socket, by inheritance or by
  * sharing the port. Java closes sockets that a child process would inherit. Native code that forks must do the same.
@@ -68,7 +68,7 @@ public final class Lifeline {
         }
     }
 
-    private final RunId run;
+    private final ProcessInstanceId process;
     private final ListenAddress address;
     private final Consumer<String> remarks;
     private final Consumer<String> reached;
@@ -84,13 +84,13 @@ public final class Lifeline {
     private int troubles;
 
     private Lifeline(
-            RunId run,
+            ProcessInstanceId process,
             ListenAddress address,
             Consumer<String> remarks,
             Consumer<String> reached,
             ServerSocketChannel server,
             Selector selector) {
-        this.run = run;
+        this.process = process;
         this.address = address;
         this.remarks = remarks;
         this.reached = reached;
@@ -101,20 +101,21 @@ public final class Lifeline {
     /**
      * Listens until this process ends.
      *
-     * @param run the run id with which the lifeline answers
+     * @param process the run id with which the lifeline answers
      * @param wanted the address; port 0 lets the system choose one
      * @param remarks gets sentences for the operator, on the thread that listens
      * @param reached gets a sentence for the first challenge of each peer, on the same thread
      * @throws IOException with the remedy, if this process can't listen at that address
      */
-    public static Lifeline open(RunId run, ListenAddress wanted, Consumer<String> remarks, Consumer<String> reached)
+    public static Lifeline open(
+            ProcessInstanceId process, ListenAddress wanted, Consumer<String> remarks, Consumer<String> reached)
             throws IOException {
         if (!wanted.isHere()) {
             throw new IOException("Highlander can't listen at " + wanted
                     + ", since this machine has no such address. Give one of this machine's own addresses.");
         }
         LifelineProof.answer(
-                run,
+                process,
                 LifelineProof.socket(wanted),
                 LifelineProof.socket(wanted),
                 new byte[LifelineProof.CHALLENGE]); // loads the classes
@@ -127,7 +128,7 @@ public final class Lifeline {
             server.configureBlocking(false);
             server.register(selector, SelectionKey.OP_ACCEPT);
             ListenAddress bound = ListenAddress.of((InetSocketAddress) server.getLocalAddress());
-            Lifeline lifeline = new Lifeline(run, bound, remarks, reached, server, selector);
+            Lifeline lifeline = new Lifeline(process, bound, remarks, reached, server, selector);
             Daemons.shared("highlander-lifeline " + bound, lifeline::listen).start();
             return lifeline;
         } catch (BindException e) {
@@ -150,8 +151,8 @@ public final class Lifeline {
     }
 
     /** Returns the run id with which this lifeline answers. */
-    public RunId run() {
-        return run;
+    public ProcessInstanceId process() {
+        return process;
     }
 
     /**
@@ -316,7 +317,7 @@ public final class Lifeline {
                 case ANSWER -> {
                     caller.out
                             .clear()
-                            .put(LifelineProof.answer(run, caller.at, caller.from, caller.visitor.challenge()))
+                            .put(LifelineProof.answer(process, caller.at, caller.from, caller.visitor.challenge()))
                             .flip();
                     caller.challenged = true;
                     caller.wantsNudges = LifelineProof.asksForNudges(caller.visitor.challenge());

@@ -42,7 +42,7 @@ public final class LifelineCaller {
         void dead(String announcement);
 
         /** The run may be dead. */
-        void hungUp(RunId run);
+        void hungUp(ProcessInstanceId process);
 
         void nudged();
 
@@ -52,7 +52,7 @@ public final class LifelineCaller {
         /** Sends messages to the other nodes. */
         void send(List<String> messages);
 
-        /** The problem of {@link Reachability} has changed. */
+        /** The problem of {@link PeerReachability} has changed. */
         void problem(Optional<Problem> present);
     }
 
@@ -71,7 +71,7 @@ public final class LifelineCaller {
     private final Time time;
     private final Certificates certificates;
     private final Watchlist watchlist = new Watchlist();
-    private final Reachability reachability;
+    private final PeerReachability reachability;
     private final Owner owner;
     private final long longestWaitMillis;
     private final Selector selector;
@@ -87,7 +87,7 @@ public final class LifelineCaller {
         this.time = time;
         this.owner = owner;
         this.longestWaitMillis = lease.length().toMillis();
-        this.reachability = new Reachability(node, lease.nanos());
+        this.reachability = new PeerReachability(node, lease.nanos());
         this.certificates = new Certificates(new CertificateRules(), lease.nanos(), LifelineCaller::nonce);
         OsRefusal.prepare();
         try {
@@ -116,7 +116,7 @@ public final class LifelineCaller {
 
     /** Takes a text of another node. May be called from any thread. */
     public void heard(String text) {
-        if (Reachability.mayConcern(text)) {
+        if (PeerReachability.mayConcern(text)) {
             post(() -> reachability.heard(text, owner.own(), now()));
         }
     }
@@ -185,7 +185,7 @@ public final class LifelineCaller {
         for (Runnable work = inbox.poll(); work != null; work = inbox.poll()) {
             work.run();
         }
-        on(new Event.Tick());
+        on(new Event.Wake());
         for (Action action = pending.poll(); action != null; action = pending.poll()) {
             carryOut(action);
         }
@@ -193,7 +193,7 @@ public final class LifelineCaller {
     }
 
     private void report() {
-        Set<RunId> runs = certificates.answering(now());
+        Set<ProcessInstanceId> runs = certificates.answering(now());
         answering = watchlist.covered(runs);
         List<String> messages = reachability.look(watchlist.processes(), runs, now());
         if (!messages.isEmpty()) {
@@ -218,24 +218,24 @@ public final class LifelineCaller {
         } else if (action instanceof Action.HangUp hangUp) {
             hangUp(hangUp.connection());
         } else if (action instanceof Action.Answers lives) {
-            LOG.log(Level.INFO, "node {0}: the process {1} has confirmed that it is alive.", node, lives.run());
+            LOG.log(Level.INFO, "node {0}: the process {1} has confirmed that it is alive.", node, lives.process());
         } else if (action instanceof Action.HungUp gone) {
-            owner.hungUp(gone.run());
+            owner.hungUp(gone.process());
         } else if (action instanceof Action.Certified dead) {
             // First, because the first log line of a JVM takes longer than a takeover.
-            reportDead(watchlist.certified(dead.run()));
+            reportDead(watchlist.certified(dead.process()));
             LOG.log(
                     Level.INFO,
                     "node {0}: the process {1} is dead, because its port now refuses connections.",
                     node,
-                    dead.run());
+                    dead.process());
         } else if (action instanceof Action.Reset reset) {
             LOG.log(
                     Level.INFO,
                     "node {0}: the connection to the process {1} was reset, which does not prove its death. If it has died,"
                             + " the takeover waits for its lease.",
                     node,
-                    reset.run());
+                    reset.process());
         }
     }
 

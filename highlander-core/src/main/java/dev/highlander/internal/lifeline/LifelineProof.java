@@ -73,10 +73,11 @@ public final class LifelineProof {
     }
 
     /** Computes the answer of {@code run} to a whole challenge, on a connection from {@code from} to {@code at}. */
-    public static byte[] answer(RunId run, InetSocketAddress at, InetSocketAddress from, byte[] challenge) {
+    public static byte[] answer(
+            ProcessInstanceId process, InetSocketAddress at, InetSocketAddress from, byte[] challenge) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(HexFormat.of().parseHex(run.hex()), ALGORITHM));
+            mac.init(new SecretKeySpec(HexFormat.of().parseHex(process.hex()), ALGORITHM));
             mac.update(LABEL);
             mac.update(challenge);
             update(mac, at);

@@ -35,7 +35,7 @@ public final class ProcessLifelines {
         if (open == null) {
             try {
                 open = Lifeline.open(
-                        RunId.random(),
+                        ProcessInstanceId.random(),
                         address,
                         remark -> LOG.log(System.Logger.Level.WARNING, "{0}", remark),
                         reached -> LOG.log(System.Logger.Level.INFO, "{0}", reached));

@@ -19,14 +19,14 @@ final class Watchlist {
     private final Map<String, List<Announcement>> living = new HashMap<>();
 
     /** Replaces the texts. Returns the new ones whose processes are all {@code certified} already. */
-    List<String> replace(Set<String> texts, Predicate<RunId> certified) {
+    List<String> replace(Set<String> texts, Predicate<ProcessInstanceId> certified) {
         living.keySet().retainAll(texts);
         List<String> dead = new ArrayList<>();
         for (String text : texts) {
             if (!living.containsKey(text)) {
                 List<Announcement> processes = new ArrayList<>(AnnouncementFormat.parseAll(text));
                 living.put(text, processes);
-                if (processes.removeIf(process -> certified.test(process.run())) && processes.isEmpty()) {
+                if (processes.removeIf(process -> certified.test(process.process())) && processes.isEmpty()) {
                     dead.add(text);
                 }
             }
@@ -35,10 +35,10 @@ final class Watchlist {
     }
 
     /** Returns the texts of which {@code run} was the last process. */
-    List<String> certified(RunId run) {
+    List<String> certified(ProcessInstanceId process) {
         List<String> dead = new ArrayList<>();
         for (Map.Entry<String, List<Announcement>> text : living.entrySet()) {
-            if (strike(text.getValue(), run)) {
+            if (strike(text.getValue(), process)) {
                 dead.add(text.getKey());
             }
         }
@@ -46,10 +46,10 @@ final class Watchlist {
     }
 
     /** Has no lambda, because linking one would delay the first takeover. */
-    private static boolean strike(List<Announcement> processes, RunId dead) {
+    private static boolean strike(List<Announcement> processes, ProcessInstanceId dead) {
         boolean anyLived = !processes.isEmpty();
         for (Iterator<Announcement> each = processes.iterator(); each.hasNext(); ) {
-            if (each.next().run().equals(dead)) {
+            if (each.next().process().equals(dead)) {
                 each.remove();
             }
         }
@@ -64,11 +64,11 @@ final class Watchlist {
     }
 
     /** The number of texts whose death would be known, because all their living processes are {@code answering}. */
-    int covered(Set<RunId> answering) {
+    int covered(Set<ProcessInstanceId> answering) {
         int count = 0;
         for (List<Announcement> processes : living.values()) {
-            Set<RunId> runs = new HashSet<>();
-            processes.forEach(process -> runs.add(process.run()));
+            Set<ProcessInstanceId> runs = new HashSet<>();
+            processes.forEach(process -> runs.add(process.process()));
             count += !runs.isEmpty() && answering.containsAll(runs) ? 1 : 0;
         }
         return count;

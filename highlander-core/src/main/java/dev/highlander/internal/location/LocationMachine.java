@@ -67,7 +67,7 @@ final class LocationMachine {
         /** The lock service has become reachable or unreachable. */
         record Connected(boolean isConnected) implements Event {}
 
-        record Tick() implements Event {}
+        record Wake() implements Event {}
     }
 
     /** An order to the runner. */
@@ -169,7 +169,7 @@ final class LocationMachine {
         return decided;
     }
 
-    /** The time of the next {@link Event.Tick}, if no other event comes first. */
+    /** The time of the next {@link Event.Wake}, if no other event comes first. */
     long wakeAt() {
         return wakeAt;
     }
@@ -240,16 +240,16 @@ final class LocationMachine {
         } else if (message instanceof LocationMessage.At at) {
             Search search = present(at.where().key());
             if (search != null && !isOutdated(at, search)) {
-                if (!at.run().equals(search.run)) {
+                if (!at.senderId().equals(search.run)) {
                     search.successor = at.where().isRunning() && !search.where.isRunning() ? search.run : null;
                 }
-                believe(search, at.where(), at.run(), now);
+                believe(search, at.where(), at.senderId(), now);
                 search.askAt = later(now, at.where().isRunning() ? ASK_NANOS : CHANGE_NANOS);
                 wakeBy(search.askAt);
             }
         } else if (message instanceof LocationMessage.Gone gone) {
             Search search = present(gone.key());
-            if (search != null && gone.run().equals(search.run)) {
+            if (search != null && gone.senderId().equals(search.run)) {
                 believe(search, ReportedLocation.of(gone.key(), Optional.empty()), null, now);
                 search.askAt = later(now, HANDOVER_NANOS);
                 wakeBy(search.askAt);
@@ -259,13 +259,13 @@ final class LocationMachine {
 
     /** Whether {@code at} is a late message of an earlier holder, or comes from a successor that has to wait for a reserved run. */
     private static boolean isOutdated(LocationMessage.At at, Search search) {
-        if (at.run().equals(search.successor) && at.where().token().isEmpty()) {
+        if (at.senderId().equals(search.successor) && at.where().token().isEmpty()) {
             return search.where.isRunning();
         }
         if (search.run == null && search.silentAt != NEVER && at.where().isRunning()) {
             return false; // the lock service names the successor, but the reserved run has answered the question
         }
-        return !at.run().equals(search.run)
+        return !at.senderId().equals(search.run)
                 && at.where().token().isPresent()
                 && at.where().token().getAsLong() < search.where.token().orElse(Long.MIN_VALUE);
     }

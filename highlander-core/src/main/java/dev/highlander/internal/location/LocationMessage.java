@@ -19,10 +19,10 @@ public sealed interface LocationMessage {
     record Who(Key key) implements LocationMessage {}
 
     /** The sender has the key. */
-    record At(String run, ReportedLocation where) implements LocationMessage {}
+    record At(String senderId, ReportedLocation where) implements LocationMessage {}
 
     /** The sender no longer has the key. */
-    record Gone(String run, Key key) implements LocationMessage {}
+    record Gone(String senderId, Key key) implements LocationMessage {}
 
     /** Returns {@code where}, or throws if nodes and children may not publish it. */
     static URI checkedAddress(URI where) {
@@ -62,12 +62,12 @@ public sealed interface LocationMessage {
             return MessageCodec.message("who", who.key.toString());
         }
         if (message instanceof Gone gone) {
-            return MessageCodec.message("gone", gone.run, gone.key.toString());
+            return MessageCodec.message("gone", gone.senderId, gone.key.toString());
         }
         At at = (At) message;
         return MessageCodec.message(
                 "at",
-                at.run,
+                at.senderId,
                 at.where.key().toString(),
                 at.where.isRunning() ? "running" : "held",
                 at.where.token().isPresent() ? Long.toString(at.where.token().getAsLong()) : "-",

@@ -192,7 +192,7 @@ public final class LocationRunner {
             }
             // Other events can come before the question that started this work, so they must not end it.
             boolean mayBeLast =
-                    event instanceof Event.Heard || event instanceof Event.Dropped || event instanceof Event.Tick;
+                    event instanceof Event.Heard || event instanceof Event.Dropped || event instanceof Event.Wake;
             if (mayBeLast && machine.isIdle()) {
                 endIfIdle(this);
             }
@@ -204,7 +204,7 @@ public final class LocationRunner {
                 timer = null;
             }
             if (machine.wakeAt() != Long.MAX_VALUE) {
-                timer = agenda.at(machine.wakeAt(), () -> on(new Event.Tick()));
+                timer = agenda.at(machine.wakeAt(), () -> on(new Event.Wake()));
             }
         }
 

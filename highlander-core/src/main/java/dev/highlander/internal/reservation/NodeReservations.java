@@ -48,7 +48,7 @@ public final class NodeReservations implements AutoCloseable {
     final ProcessPort port = new ProcessPort();
 
     /** The restart rule of each open singleton with Java jobs. */
-    final Set<RestartRunner> restarts = ConcurrentHashMap.newKeySet();
+    final Set<ReclaimRunner> restarts = ConcurrentHashMap.newKeySet();
 
     /** The result of the latest look. Only the status uses it. */
     volatile List<String> unmarked = List.of();
@@ -104,16 +104,16 @@ public final class NodeReservations implements AutoCloseable {
     }
 
     /** Binds this node's port for the Java jobs of {@code key}, and looks for a dead predecessor. Null if no restart can prove a death here. */
-    public @Nullable RestartRunner openJavaJobs(Key key) {
+    public @Nullable ReclaimRunner openJavaJobs(Key key) {
         String fingerprint = shelf.covers(key) ? port.acquire() : "";
-        return fingerprint.isEmpty() ? null : RestartRunner.start(key.normal(), fingerprint, this);
+        return fingerprint.isEmpty() ? null : ReclaimRunner.start(key.normal(), fingerprint, this);
     }
 
     private void become(Condition condition) {
         if (condition.isReached() && !isReached) {
             connectedAt = time.nanos();
             Stream.concat(relying.stream(), latest.values().stream()).distinct().forEach(ReservedHold::reconnected);
-            restarts.forEach(RestartRunner::reconnected);
+            restarts.forEach(ReclaimRunner::reconnected);
         }
         isReached = condition.isReached();
     }

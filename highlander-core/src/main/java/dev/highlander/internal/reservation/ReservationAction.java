@@ -2,7 +2,7 @@ package dev.highlander.internal.reservation;
 
 import dev.highlander.lock.Loss;
 
-/** An order of a {@link ReservationWait}, a {@link ReservationMachine} or a {@link RestartMachine} to its runner. */
+/** An order of a {@link ReservationWait}, a {@link ReservationMachine} or a {@link ReclaimMachine} to its runner. */
 sealed interface ReservationAction {
     /** Read the record, and answer with {@code found} or {@code failed}. */
     record Read() implements ReservationAction {}

@@ -7,8 +7,8 @@
  * {@code ReservedHold} runs them, between the lock service and the singleton. So the protocols of the lock services know nothing of
  * reservations, and the singleton only sees a hold that becomes startable later or lasts longer. {@code NodeReservations} does the I/O.
  *
- * <p>{@code RestartMachine} needs no hold. It frees the reservation of a dead process after a restart, and {@code ProcessPort} has the
- * proof of that death. {@code RestartRunner} runs it.
+ * <p>{@code ReclaimMachine} needs no hold. It frees the reservation of a dead process after a restart, and {@code ProcessPort} has the
+ * proof of that death. {@code ReclaimRunner} runs it.
  *
  * <p>Only Highlander's own modules may use this package.
  */

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>Each call passes the present hold's {@code deadBy}, because that deadline changes without an event. The caller sends
- * {@link Event.Tick} at {@link #wakeAt}.
+ * {@link Event.Wake} at {@link #wakeAt}.
  */
 public final class SingletonMachine {
     /** In an orderly stop, a child is stuck if it still runs this long after its kill and its time to clean up. */
@@ -104,7 +104,7 @@ public final class SingletonMachine {
 
         record Progressed(long at) implements Event {}
 
-        record Tick() implements Event {}
+        record Wake() implements Event {}
     }
 
     /** An order to the runner. Actions are carried out in order. */
@@ -302,7 +302,7 @@ public final class SingletonMachine {
         return actions;
     }
 
-    /** The time of the next {@link Event.Tick}, if no other event comes first. */
+    /** The time of the next {@link Event.Wake}, if no other event comes first. */
     long wakeAt(long deadBy) {
         long next = switch (state) {
             case STANDBY -> standstill ? NEVER : Math.max(claimAt, deferredUntil);

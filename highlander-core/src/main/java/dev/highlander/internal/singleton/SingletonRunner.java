@@ -10,11 +10,11 @@ import dev.highlander.internal.job.OpenJob;
 import dev.highlander.internal.reservation.HiddenShelf;
 import dev.highlander.internal.reservation.NodeReservations;
 import dev.highlander.internal.reservation.OutageGrace;
+import dev.highlander.internal.reservation.ReclaimRunner;
 import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.internal.reservation.ReservedHold;
 import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.reservation.ReservingClaimant;
-import dev.highlander.internal.reservation.RestartRunner;
 import dev.highlander.internal.reservation.Shortfall;
 import dev.highlander.internal.singleton.SingletonMachine.Action;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
@@ -76,7 +76,7 @@ public final class SingletonRunner implements Child {
     private final ChildExecutor executor;
     private final @Nullable NodeReservations reservations;
     private final HiddenShelf hiddenShelf;
-    private final @Nullable RestartRunner restart;
+    private final @Nullable ReclaimRunner reclaim;
     private final Optional<SameMachineGroup> group;
     final Optional<OutageGrace> outageGrace;
     final NestedStops.Clues nesting = new NestedStops.Clues();
@@ -84,7 +84,7 @@ public final class SingletonRunner implements Child {
     private final CompletableFuture<Void> stuckAtClose = new CompletableFuture<>();
 
     private @Nullable Claim claim;
-    private volatile Tenure tenure = new Tenure();
+    private volatile CurrentClaim currentClaim = new CurrentClaim();
     private LeaseDisturbances disturbances = new LeaseDisturbances();
     private Agenda.@Nullable Timer timer;
     private long wakeAt = Long.MAX_VALUE;
@@ -123,10 +123,10 @@ public final class SingletonRunner implements Child {
         this.hiddenShelf = threads.hiddenShelf();
         this.outageGrace = outageGrace;
         this.group = settings.machine();
-        this.wake = () -> handle(new Event.Tick());
+        this.wake = () -> handle(new Event.Wake());
         this.reporter = new SingletonReporter(key, spec, locks, runtime, threads);
         this.hints = new SingletonHints(this, settings, runtime, threads);
-        this.restart = isFreedByRestart && reservations != null ? reservations.openJavaJobs(key) : null;
+        this.reclaim = isFreedByRestart && reservations != null ? reservations.openJavaJobs(key) : null;
     }
 
     public void open(Singleton asUsersSeeIt, List<SingletonListener> listeners) {
@@ -152,15 +152,15 @@ public final class SingletonRunner implements Child {
     }
 
     void tick() {
-        tell(new Event.Tick());
+        tell(new Event.Wake());
     }
 
     /** Treats the key as lost, because {@code other} has lost its own. */
     void loseWith(SingletonRunner other) {
-        Tenure present = tenure;
+        CurrentClaim present = currentClaim;
         Hold hold = present.hold;
         if (hold != null) {
-            present.lost(hold, other.tenure.loss);
+            present.lost(hold, other.currentClaim.loss);
         }
     }
 
@@ -206,16 +206,16 @@ public final class SingletonRunner implements Child {
     }
 
     Optional<Duration> settling() {
-        Hold hold = tenure.hold;
+        Hold hold = currentClaim.hold;
         return state == State.SETTLING && hold != null ? Optional.of(until(hold.startNotBefore())) : Optional.empty();
     }
 
     public ReservationStatus reservation() {
-        return tenure.hold instanceof ReservedHold hold ? hold.status() : ReservationStatus.NONE;
+        return currentClaim.hold instanceof ReservedHold hold ? hold.status() : ReservationStatus.NONE;
     }
 
     Optional<ReservedHold> reservedHold() {
-        return tenure.hold instanceof ReservedHold hold ? Optional.of(hold) : Optional.empty();
+        return currentClaim.hold instanceof ReservedHold hold ? Optional.of(hold) : Optional.empty();
     }
 
     Optional<Duration> standingAside() {
@@ -345,7 +345,7 @@ public final class SingletonRunner implements Child {
     private void closes(Event.Close close) {
         closing = true;
         shutsDown |= close.why() != StopReason.YIELDED;
-        if (closed.isDone() || !(tenure.hold instanceof ReservedHold hold)) {
+        if (closed.isDone() || !(currentClaim.hold instanceof ReservedHold hold)) {
             return;
         }
         if (shutsDown) {
@@ -435,7 +435,7 @@ public final class SingletonRunner implements Child {
         return switch (step) {
             case REMOVE_LABEL -> hints.awaitsRemovalOfLabel(then);
             case STORE_OUTCOMES -> awaitsOutcomes(then);
-            case FREE_RESERVATION -> tenure.hold instanceof ReservedHold hold && hold.awaitsFreeing(then);
+            case FREE_RESERVATION -> currentClaim.hold instanceof ReservedHold hold && hold.awaitsFreeing(then);
         };
     }
 
@@ -458,7 +458,7 @@ public final class SingletonRunner implements Child {
     }
 
     private long deadBy() {
-        Hold hold = tenure.hold;
+        Hold hold = currentClaim.hold;
         return hold == null ? Long.MAX_VALUE : hold.deadBy();
     }
 
@@ -486,7 +486,7 @@ public final class SingletonRunner implements Child {
         } else if (action instanceof Action.Halt halting) {
             halt(halting.reprieve());
         } else if (action instanceof Action.Release release) {
-            tenure.release(ending(release.why()));
+            currentClaim.release(ending(release.why()));
         } else if (action instanceof Action.Changed changed) {
             changed(changed);
         } else if (action instanceof Action.Over over) {
@@ -530,15 +530,18 @@ public final class SingletonRunner implements Child {
     }
 
     private void startChild() {
-        boolean isNewTerm = !tenure.isUsed;
-        tenure.isUsed = true;
+        boolean isNewTerm = !currentClaim.isUsed;
+        currentClaim.isUsed = true;
         ChildUnderTerm next;
         try {
             ChildUnderTerm before = child;
             HeldTerm term = before != null
                     ? before.term().again()
                     : new HeldTerm(
-                            Objects.requireNonNull(tenure.hold), locks.node().name(), locks.time(), runtime.notHeld());
+                            Objects.requireNonNull(currentClaim.hold),
+                            locks.node().name(),
+                            locks.time(),
+                            runtime.notHeld());
             term.whenPublished(hints::locationChanged);
             next = new ChildUnderTerm(spec, term, locks.time(), decisions, executor, this::tell, reporter::starting);
         } catch (Throwable t) {
@@ -551,7 +554,7 @@ public final class SingletonRunner implements Child {
         }
         executor.execute(next::begin);
         if (isNewTerm && outageGrace.isPresent()) {
-            outageGrace.get().reserve(Objects.requireNonNull(tenure.hold));
+            outageGrace.get().reserve(Objects.requireNonNull(currentClaim.hold));
         }
     }
 
@@ -565,8 +568,8 @@ public final class SingletonRunner implements Child {
     }
 
     private void claim() {
-        Tenure next = new Tenure();
-        tenure = next;
+        CurrentClaim next = new CurrentClaim();
+        currentClaim = next;
         try {
             claim = locks.claim(
                     key, reservations == null ? hiddenShelf.around(key, next) : reservations.around(key, next));
@@ -580,7 +583,7 @@ public final class SingletonRunner implements Child {
     private void withdraw() {
         Claim present = claim;
         claim = null;
-        tenure.withdraw();
+        currentClaim.withdraw();
         if (present != null) {
             present.withdraw();
         }
@@ -647,7 +650,7 @@ public final class SingletonRunner implements Child {
 
     /** Says what would have given the child more time. The jobs of a key share their settings. */
     private String advice() {
-        if (!(tenure.hold instanceof ReservedHold hold)) {
+        if (!(currentClaim.hold instanceof ReservedHold hold)) {
             return (jobs().isEmpty() ? "An outageGrace has no effect here. " : "") + Shortfall.UNSUPPORTED.advice("");
         }
         if (jobs().isEmpty()) {
@@ -669,8 +672,8 @@ public final class SingletonRunner implements Child {
             nesting.childStops();
         } else if (changed.to() == State.CLOSED) {
             unlist();
-            if (restart != null) {
-                restart.close(); // before close() returns, because a checkpoint by CRaC fails on an open socket
+            if (reclaim != null) {
+                reclaim.close(); // before close() returns, because a checkpoint by CRaC fails on an open socket
             }
         }
         synchronized (closed) {
@@ -704,7 +707,7 @@ public final class SingletonRunner implements Child {
         if (present != null) {
             return OptionalLong.of(present.term().token());
         }
-        Hold hold = tenure.hold;
+        Hold hold = currentClaim.hold;
         return next == State.STARTING && hold != null ? OptionalLong.of(hold.token()) : OptionalLong.empty();
     }
 
@@ -724,7 +727,7 @@ public final class SingletonRunner implements Child {
     }
 
     /** One claim, and the hold that it is granted. Events of an earlier tenure are ignored. */
-    private final class Tenure implements ReservingClaimant {
+    private final class CurrentClaim implements ReservingClaimant {
         private volatile @Nullable Hold hold;
         /** A hold that the decisions thread has not seen yet. */
         private volatile @Nullable Hold incoming;
@@ -806,12 +809,12 @@ public final class SingletonRunner implements Child {
 
         @Override
         public String fingerprint() {
-            return restart == null ? "" : restart.fingerprint();
+            return reclaim == null ? "" : reclaim.fingerprint();
         }
 
         private void tell(Hold about, Event event) {
             decisions.execute(() -> {
-                if (tenure == this && hold == about) {
+                if (currentClaim == this && hold == about) {
                     if (event instanceof Event.Lost) {
                         endTerm(); // even if an orderly stop is under way
                     }

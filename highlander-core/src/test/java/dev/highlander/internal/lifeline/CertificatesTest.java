@@ -33,7 +33,7 @@ class CertificatesTest {
     private long second;
 
     private static Announcement announced(String run, String at) {
-        return new Announcement(RunId.parse(run), ListenAddress.parse(at));
+        return new Announcement(ProcessInstanceId.parse(run), ListenAddress.parse(at));
     }
 
     private void on(Event event, long at) {
@@ -42,7 +42,7 @@ class CertificatesTest {
     }
 
     private void dialsASecondConnection() {
-        on(new Event.Tick(), now);
+        on(new Event.Wake(), now);
         second = the(Action.Dial.class).connection();
     }
 
@@ -77,7 +77,7 @@ class CertificatesTest {
         on(
                 new Event.Answered(
                         challenge.connection(),
-                        LifelineProof.answer(by.run(), LifelineProof.socket(by.at()), HERE, challenge.bytes())),
+                        LifelineProof.answer(by.process(), LifelineProof.socket(by.at()), HERE, challenge.bytes())),
                 now);
     }
 
@@ -86,7 +86,7 @@ class CertificatesTest {
         watch(by);
         Action.Challenge challenge = connected();
         answer(challenge, by);
-        assertThat(the(Action.Answers.class).run()).isEqualTo(by.run());
+        assertThat(the(Action.Answers.class).process()).isEqualTo(by.process());
         dialsASecondConnection();
         return challenge.connection();
     }
@@ -102,7 +102,7 @@ class CertificatesTest {
     private Action.Challenge nextTurn() {
         now += LEASE / 5;
         assertThat(certificates.wakeAt()).isEqualTo(now);
-        on(new Event.Tick(), now);
+        on(new Event.Wake(), now);
         return the(Action.Challenge.class);
     }
 
@@ -110,7 +110,7 @@ class CertificatesTest {
     private long hungUpAndDialled(long connection, Announcement by) {
         on(new Event.Ended(connection, true), now);
         List<Action> actions = takeActions();
-        assertThat(actions).hasSize(2).first().isEqualTo(new Action.HungUp(by.run()));
+        assertThat(actions).hasSize(2).first().isEqualTo(new Action.HungUp(by.process()));
         assertThat(actions.get(1)).isInstanceOf(Action.Dial.class);
         return ((Action.Dial) actions.get(1)).connection();
     }
@@ -118,7 +118,7 @@ class CertificatesTest {
     /** The connection on which A has answered is reset. The dial that follows is left for the test. */
     private void reset(long connection) {
         on(new Event.Ended(connection, false), now);
-        assertThat(ordered.remove(0)).isEqualTo(new Action.Reset(A.run()));
+        assertThat(ordered.remove(0)).isEqualTo(new Action.Reset(A.process()));
     }
 
     /** The connection comes to an orderly end, and the next dial is refused. */
@@ -131,8 +131,8 @@ class CertificatesTest {
     void who_answered_and_is_refused_after_the_end_of_its_connection_is_dead() {
         long connection = answered(A);
 
-        assertThat(refusedAfterItsEnd(connection, A)).containsExactly(new Action.Certified(A.run()));
-        assertThat(certificates.isCertified(A.run())).isTrue();
+        assertThat(refusedAfterItsEnd(connection, A)).containsExactly(new Action.Certified(A.process()));
+        assertThat(certificates.isCertified(A.process())).isTrue();
         assertThat(certificates.wakeAt()).isEqualTo(Long.MAX_VALUE);
         watch(A);
         nothing();
@@ -155,7 +155,7 @@ class CertificatesTest {
         long afterReset = the(Action.Dial.class).connection();
 
         assertThat(refusedAfterItsEnd(2, A))
-                .containsExactly(new Action.Certified(A.run()), new Action.HangUp(afterReset));
+                .containsExactly(new Action.Certified(A.process()), new Action.HangUp(afterReset));
     }
 
     @Test
@@ -203,11 +203,11 @@ class CertificatesTest {
                     on(new Event.Ended(challenge.connection(), true), now);
                 }
             }
-            assertThat(certificates.answering(certificates.wakeAt())).containsExactly(A.run());
+            assertThat(certificates.answering(certificates.wakeAt())).containsExactly(A.process());
         }
         takeActions();
 
-        assertThat(refusedAfterItsEnd(first, A)).contains(new Action.Certified(A.run()));
+        assertThat(refusedAfterItsEnd(first, A)).contains(new Action.Certified(A.process()));
     }
 
     @Test
@@ -233,7 +233,7 @@ class CertificatesTest {
 
         answer(the(Action.Challenge.class), A);
         nothing();
-        assertThat(certificates.isCertified(A.run())).isFalse();
+        assertThat(certificates.isCertified(A.process())).isFalse();
     }
 
     @Test
@@ -242,9 +242,9 @@ class CertificatesTest {
         nothing();
 
         now += LEASE / 5;
-        on(new Event.Tick(), now);
+        on(new Event.Wake(), now);
         on(new Event.Refused(the(Action.Dial.class).connection()), now);
-        assertThat(takeActions()).containsExactly(new Action.Certified(A.run()));
+        assertThat(takeActions()).containsExactly(new Action.Certified(A.process()));
     }
 
     /** The kernel of a process that dies resets who comes between the end of its connections and that of its listener. */
@@ -258,7 +258,7 @@ class CertificatesTest {
             assertThat(pause).isBetween(longest, i == 0 ? LEASE / 1000 : LEASE / 5);
             longest = pause;
             now += pause;
-            on(new Event.Tick(), now);
+            on(new Event.Wake(), now);
             dialled = the(Action.Dial.class).connection();
         }
         assertThat(longest).isEqualTo(LEASE / 5);
@@ -271,9 +271,9 @@ class CertificatesTest {
             on(new Event.Refused(the(Action.Dial.class).connection()), now);
             nothing();
             now = certificates.wakeAt();
-            on(new Event.Tick(), now);
+            on(new Event.Wake(), now);
         }
-        assertThat(certificates.isCertified(A.run())).isFalse();
+        assertThat(certificates.isCertified(A.process())).isFalse();
     }
 
     @Test
@@ -305,7 +305,7 @@ class CertificatesTest {
         now += LEASE - SECOND;
         on(new Event.Refused(dialled), now);
 
-        assertThat(the(Action.Certified.class).run()).isEqualTo(A.run());
+        assertThat(the(Action.Certified.class).process()).isEqualTo(A.process());
     }
 
     /** A firewall that begins to refuse ends no connection. */
@@ -314,7 +314,7 @@ class CertificatesTest {
         long connection = answered(A);
         on(new Event.Failed(connection), now);
         now = certificates.wakeAt();
-        on(new Event.Tick(), now);
+        on(new Event.Wake(), now);
         on(new Event.Refused(the(Action.Dial.class).connection()), now);
 
         nothing();
@@ -328,9 +328,9 @@ class CertificatesTest {
             on(new Event.Refused(the(Action.Dial.class).connection()), now);
             nothing();
             now = certificates.wakeAt();
-            on(new Event.Tick(), now);
+            on(new Event.Wake(), now);
         }
-        assertThat(certificates.isCertified(A.run())).isFalse();
+        assertThat(certificates.isCertified(A.process())).isFalse();
     }
 
     /** Whose connections a kernel closes a moment before its listener. */
@@ -344,11 +344,11 @@ class CertificatesTest {
             nothing();
             assertThat(certificates.wakeAt() - now).isPositive().isLessThanOrEqualTo(LEASE / 1000);
             now = certificates.wakeAt();
-            on(new Event.Tick(), now);
+            on(new Event.Wake(), now);
             dialled = the(Action.Dial.class).connection();
         }
         on(new Event.Refused(dialled), now);
-        assertThat(takeActions()).containsExactly(new Action.Certified(A.run()));
+        assertThat(takeActions()).containsExactly(new Action.Certified(A.process()));
     }
 
     @Test
@@ -371,7 +371,7 @@ class CertificatesTest {
         on(
                 new Event.Answered(
                         challenge.connection(),
-                        LifelineProof.answer(A.run(), LifelineProof.socket(A.at()), translated, challenge.bytes())),
+                        LifelineProof.answer(A.process(), LifelineProof.socket(A.at()), translated, challenge.bytes())),
                 now);
 
         the(Action.HangUp.class);
@@ -383,13 +383,13 @@ class CertificatesTest {
         long connection = answered(A);
         on(new Event.Failed(connection), now);
         now = certificates.wakeAt();
-        on(new Event.Tick(), now);
+        on(new Event.Wake(), now);
         Action.Challenge challenge = connected();
         on(new Event.Ended(challenge.connection(), true), now);
         nothing();
 
         now = certificates.wakeAt();
-        on(new Event.Tick(), now);
+        on(new Event.Wake(), now);
         on(new Event.Refused(the(Action.Dial.class).connection()), now);
         nothing();
     }
@@ -398,12 +398,12 @@ class CertificatesTest {
     void the_answer_of_another_proves_nothing_and_takes_away_what_was_proven() {
         long connection = answered(A);
         now = certificates.wakeAt();
-        on(new Event.Tick(), now);
+        on(new Event.Wake(), now);
         answer(the(Action.Challenge.class), B);
         assertThat(the(Action.HangUp.class).connection()).isEqualTo(connection);
 
         now = certificates.wakeAt();
-        on(new Event.Tick(), now);
+        on(new Event.Wake(), now);
         on(new Event.Refused(the(Action.Dial.class).connection()), now);
         nothing();
     }
@@ -416,14 +416,14 @@ class CertificatesTest {
         on(new Event.Refused(the(Action.Dial.class).connection()), now);
 
         nothing();
-        assertThat(certificates.isCertified(B.run())).isFalse();
+        assertThat(certificates.isCertified(B.process())).isFalse();
     }
 
     @Test
     void another_process_at_the_same_address_can_be_certified_in_its_turn() {
         assertThat(refusedAfterItsEnd(answered(A), A)).hasSize(1);
 
-        assertThat(refusedAfterItsEnd(answered(B), B)).containsExactly(new Action.Certified(B.run()));
+        assertThat(refusedAfterItsEnd(answered(B), B)).containsExactly(new Action.Certified(B.process()));
     }
 
     @Test
@@ -441,7 +441,7 @@ class CertificatesTest {
 
     @Test
     void a_run_that_is_announced_at_two_addresses_is_not_asked() {
-        watch(A, new Announcement(A.run(), ELSEWHERE.at()));
+        watch(A, new Announcement(A.process(), ELSEWHERE.at()));
         nothing();
     }
 
@@ -449,14 +449,14 @@ class CertificatesTest {
     void it_is_challenged_five_times_a_lease_and_without_an_answer_for_a_lease_hung_up_and_dialled_again() {
         long connection = answered(A);
         now += LEASE / 5;
-        on(new Event.Tick(), now);
+        on(new Event.Wake(), now);
         the(Action.Challenge.class);
 
         now += LEASE * 4 / 5;
-        on(new Event.Tick(), now);
+        on(new Event.Wake(), now);
         assertThat(the(Action.HangUp.class).connection()).isEqualTo(connection);
         now += LEASE / 5;
-        on(new Event.Tick(), now);
+        on(new Event.Wake(), now);
         assertThat(takeActions()).hasSize(2).hasOnlyElementsOfType(Action.Dial.class);
     }
 
@@ -465,7 +465,7 @@ class CertificatesTest {
         watch(A);
         long dialled = the(Action.Dial.class).connection();
         now += LEASE;
-        on(new Event.Tick(), now);
+        on(new Event.Wake(), now);
         assertThat(the(Action.HangUp.class).connection()).isEqualTo(dialled);
         on(new Event.Refused(dialled), now);
         nothing();
@@ -534,7 +534,7 @@ class CertificatesTest {
 
     private void turnToTheNextDial() {
         now = certificates.wakeAt();
-        on(new Event.Tick(), now);
+        on(new Event.Wake(), now);
     }
 
     @Test
@@ -559,7 +559,7 @@ class CertificatesTest {
 
         Set<Announcement> many = new HashSet<>();
         for (int i = 0; i < Certificates.RUNS + 10; i++) {
-            many.add(new Announcement(RunId.random(), A.at()));
+            many.add(new Announcement(ProcessInstanceId.random(), A.at()));
         }
         on(new Event.Watch(many), now);
         assertThat(takeActions()).filteredOn(Action.Dial.class::isInstance).hasSize(Certificates.RUNS);
@@ -595,7 +595,7 @@ class CertificatesTest {
 
     private void assertDeathIsCertified(Announcement run) {
         refusedAfterItsEnd(answered(run), run);
-        assertThat(certificates.isCertified(run.run())).isTrue();
+        assertThat(certificates.isCertified(run.process())).isTrue();
     }
 
     @Test
@@ -612,7 +612,7 @@ class CertificatesTest {
 
     @Test
     void an_announcement_is_not_taken_for_the_one_that_was_read_before_it() {
-        for (Announcement each : List.of(A, B, new Announcement(B.run(), ELSEWHERE.at()))) {
+        for (Announcement each : List.of(A, B, new Announcement(B.process(), ELSEWHERE.at()))) {
             String[] words = AnnouncementFormat.wire(each).split(" ", -1);
             assertThat(AnnouncementFormat.parse(words[0], words[1])).isEqualTo(each);
         }

@@ -28,11 +28,12 @@ class KillExplorationTest {
     /** Each order of this many events is tried. The remaining events then come in one fixed order. */
     private static final int DEPTH = Integer.getInteger("cert.steps", 8);
 
-    private static final Announcement HOLDER = new Announcement(RunId.random(), ListenAddress.parse("10.0.0.1:7000"));
+    private static final Announcement HOLDER =
+            new Announcement(ProcessInstanceId.random(), ListenAddress.parse("10.0.0.1:7000"));
     private static final InetSocketAddress HERE = new InetSocketAddress("10.0.0.9", 40_000);
     private static final byte[] NONCE = new byte[LifelineProof.NONCE];
-    private static final byte[] ANSWER =
-            LifelineProof.answer(HOLDER.run(), LifelineProof.socket(HOLDER.at()), HERE, LifelineProof.challenge(NONCE));
+    private static final byte[] ANSWER = LifelineProof.answer(
+            HOLDER.process(), LifelineProof.socket(HOLDER.at()), HERE, LifelineProof.challenge(NONCE));
 
     private record Move(String name, Runnable effect) {}
 
@@ -63,7 +64,7 @@ class KillExplorationTest {
 
         private void on(Event event) {
             certificates.on(event, now).forEach(this::carryOut);
-            certificates.on(new Event.Tick(), now).forEach(this::carryOut);
+            certificates.on(new Event.Wake(), now).forEach(this::carryOut);
         }
 
         private void carryOut(Action action) {
@@ -114,7 +115,7 @@ class KillExplorationTest {
 
         private void pass(long time) {
             now += time;
-            on(new Event.Tick());
+            on(new Event.Wake());
         }
 
         void make(int choice) {
@@ -131,7 +132,7 @@ class KillExplorationTest {
                 }
                 pass(LEASE / 1000);
             }
-            return certificates.isCertified(HOLDER.run());
+            return certificates.isCertified(HOLDER.process());
         }
     }
 
@@ -139,7 +140,7 @@ class KillExplorationTest {
     private static List<String> unprovenKill(CertificateRules rules, List<Integer> choices) {
         World world = new World(rules);
         choices.forEach(world::make);
-        boolean goesOn = choices.size() < DEPTH && !world.certificates.isCertified(HOLDER.run());
+        boolean goesOn = choices.size() < DEPTH && !world.certificates.isCertified(HOLDER.process());
         int next = goesOn ? world.moves().size() : 0;
         List<String> found = next > 0 || world.endsInACertificate() ? List.of() : world.history;
         for (int i = 0; i < next && found.isEmpty(); i++) {

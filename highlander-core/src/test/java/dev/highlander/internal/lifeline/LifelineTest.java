@@ -34,14 +34,14 @@ class LifelineTest {
     private static final int PATIENCE = 120_000;
     private static final ListenAddress ANY_PORT = ListenAddress.parse("127.0.0.1:0");
 
-    private final RunId run = RunId.random();
+    private final ProcessInstanceId instanceId = ProcessInstanceId.random();
     private final BlockingQueue<String> remarks = new LinkedBlockingQueue<>();
     private final List<Socket> sockets = new ArrayList<>();
     private Lifeline lifeline;
 
     @BeforeEach
     void open() throws IOException {
-        lifeline = Lifeline.open(run, ANY_PORT, remarks::add, reached -> {});
+        lifeline = Lifeline.open(instanceId, ANY_PORT, remarks::add, reached -> {});
     }
 
     @AfterEach
@@ -74,13 +74,14 @@ class LifelineTest {
         return (InetSocketAddress) socket.getLocalSocketAddress();
     }
 
-    private static boolean answers(Socket socket, RunId run, int number) throws IOException {
+    private static boolean answers(Socket socket, ProcessInstanceId instanceId, int number) throws IOException {
         byte[] challenge = challenge(number);
         socket.getOutputStream().write(challenge);
         byte[] answer = socket.getInputStream().readNBytes(LifelineProof.ANSWER);
         return Arrays.equals(
                 answer,
-                LifelineProof.answer(run, (InetSocketAddress) socket.getRemoteSocketAddress(), own(socket), challenge));
+                LifelineProof.answer(
+                        instanceId, (InetSocketAddress) socket.getRemoteSocketAddress(), own(socket), challenge));
     }
 
     @Test
@@ -88,17 +89,19 @@ class LifelineTest {
         Socket first = dial();
         Socket second = dial();
         for (int i = 0; i < 10; i++) {
-            assertThat(answers(first, run, i)).isTrue();
-            assertThat(answers(second, run, i)).isTrue();
+            assertThat(answers(first, instanceId, i)).isTrue();
+            assertThat(answers(second, instanceId, i)).isTrue();
         }
-        assertThat(answers(first, RunId.random(), 1)).as("as another run").isFalse();
+        assertThat(answers(first, ProcessInstanceId.random(), 1))
+                .as("as another run")
+                .isFalse();
         assertThat(remarks).isEmpty();
     }
 
     @Test
     void hanging_up_ends_connections_in_an_orderly_way_despite_unread_questions_and_refuses_nobody() throws Exception {
         Socket asking = dial();
-        assertThat(answers(asking, run, 1)).isTrue();
+        assertThat(answers(asking, instanceId, 1)).isTrue();
 
         lifeline.hangUp();
         asking.getOutputStream().write(challenge(2));
@@ -117,7 +120,8 @@ class LifelineTest {
         }
 
         assertThat(socket.getInputStream().readNBytes(LifelineProof.ANSWER))
-                .isEqualTo(LifelineProof.answer(run, LifelineProof.socket(lifeline.address()), own(socket), challenge));
+                .isEqualTo(LifelineProof.answer(
+                        instanceId, LifelineProof.socket(lifeline.address()), own(socket), challenge));
     }
 
     @Test
@@ -129,7 +133,7 @@ class LifelineTest {
             assertThat(endOf(bad)).isTrue();
         }
 
-        assertThat(answers(good, run, 1)).isTrue();
+        assertThat(answers(good, instanceId, 1)).isTrue();
         assertThat(remarks).hasSize(1);
         assertThat(remarks.poll())
                 .isEqualTo("At the lifeline " + lifeline.address()
@@ -151,13 +155,13 @@ class LifelineTest {
         for (int i = 0; i < 20; i++) {
             assertThat(hasty.getInputStream().readNBytes(LifelineProof.ANSWER))
                     .isEqualTo(LifelineProof.answer(
-                            run, LifelineProof.socket(lifeline.address()), own(hasty), challenge(i)));
+                            instanceId, LifelineProof.socket(lifeline.address()), own(hasty), challenge(i)));
         }
 
         Socket flood = dial();
         flood.getOutputStream().write(challenges(40 * LifelineVisitor.CHALLENGES_A_SECOND));
         assertThat(endAfterAnswers(flood)).isLessThan(40 * LifelineVisitor.CHALLENGES_A_SECOND);
-        assertThat(answers(dial(), run, 1)).isTrue();
+        assertThat(answers(dial(), instanceId, 1)).isTrue();
     }
 
     private static int endAfterAnswers(Socket socket) throws IOException {
@@ -186,11 +190,11 @@ class LifelineTest {
         List<Socket> kept = new ArrayList<>();
         for (int i = 0; i < Lifeline.CONNECTIONS_OF_A_PEER; i++) {
             kept.add(dial());
-            assertThat(answers(kept.get(i), run, 1)).isTrue();
+            assertThat(answers(kept.get(i), instanceId, 1)).isTrue();
         }
         assertThat(endOf(dial())).isTrue();
         for (Socket each : kept) {
-            assertThat(answers(each, run, 1)).isTrue();
+            assertThat(answers(each, instanceId, 1)).isTrue();
         }
         assertThat(remarks.poll(PATIENCE, TimeUnit.MILLISECONDS)).contains("has too many connections");
 
@@ -204,7 +208,7 @@ class LifelineTest {
     @Test
     void slow_connections_make_room_for_a_standby_and_push_none_out() throws Exception {
         Socket earlier = dial();
-        assertThat(answers(earlier, run, 1)).isTrue();
+        assertThat(answers(earlier, instanceId, 1)).isTrue();
         for (int i = 0; i < 2 * Lifeline.CONNECTIONS_OF_A_PEER; i++) {
             dial();
         }
@@ -215,7 +219,7 @@ class LifelineTest {
 
     private boolean isKept(Socket socket) {
         try {
-            return answers(socket, run, 1);
+            return answers(socket, instanceId, 1);
         } catch (IOException e) {
             return false;
         }
@@ -223,7 +227,7 @@ class LifelineTest {
 
     @Test
     void an_address_that_is_taken_is_refused_with_the_remedy() {
-        assertThatThrownBy(() -> Lifeline.open(run, lifeline.address(), remarks::add, reached -> {}))
+        assertThatThrownBy(() -> Lifeline.open(instanceId, lifeline.address(), remarks::add, reached -> {}))
                 .isInstanceOf(IOException.class)
                 .hasMessageStartingWith("Highlander can't listen at " + lifeline.address() + ": ")
                 .hasMessageContaining("each highlander needs one of its own");
@@ -231,7 +235,8 @@ class LifelineTest {
 
     @Test
     void an_address_of_another_machine_is_refused() {
-        assertThatThrownBy(() -> Lifeline.open(run, ListenAddress.parse("192.0.2.1:0"), remarks::add, reached -> {}))
+        assertThatThrownBy(() ->
+                        Lifeline.open(instanceId, ListenAddress.parse("192.0.2.1:0"), remarks::add, reached -> {}))
                 .isInstanceOf(IOException.class)
                 .hasMessageContainingAll("192.0.2.1:0", "no such address");
     }
@@ -241,7 +246,7 @@ class LifelineTest {
         private Listener() {}
 
         public static void main(String[] args) throws Exception {
-            Lifeline lifeline = Lifeline.open(RunId.parse(args[0]), ANY_PORT, remark -> {}, reached -> {});
+            Lifeline lifeline = Lifeline.open(ProcessInstanceId.parse(args[0]), ANY_PORT, remark -> {}, reached -> {});
             Process child = new ProcessBuilder("sleep", "1000").inheritIO().start();
             System.out.println(lifeline.address() + " " + child.pid());
             new CountDownLatch(1).await();
@@ -258,7 +263,7 @@ class LifelineTest {
                         "-cp",
                         System.getProperty("java.class.path"),
                         Listener.class.getName(),
-                        run.hex())
+                        instanceId.hex())
                 .redirectError(LogOfFailures.ofChild())
                 .start();
         ProcessHandle child = null;
@@ -268,7 +273,7 @@ class LifelineTest {
             InetSocketAddress where = LifelineProof.socket(ListenAddress.parse(words[0]));
             child = ProcessHandle.of(Long.parseLong(words[1])).orElseThrow();
             Socket socket = dial(where);
-            assertThat(answers(socket, run, 1)).isTrue();
+            assertThat(answers(socket, instanceId, 1)).isTrue();
 
             signal("STOP", process.pid());
             Path stat = Path.of("/proc/" + process.pid() + "/stat");

@@ -100,33 +100,34 @@ class LifelineVisitorTest {
 
     @Test
     void the_answer_depends_on_the_run_the_challenge_and_both_ends_of_the_connection() {
-        RunId run = RunId.parse("00112233445566778899aabbccddeeff");
+        ProcessInstanceId process = ProcessInstanceId.parse("00112233445566778899aabbccddeeff");
         InetSocketAddress at = new InetSocketAddress("10.0.0.5", 7000);
         InetSocketAddress from = new InetSocketAddress("10.0.0.9", 40_000);
-        byte[] answer = LifelineProof.answer(run, at, from, CHALLENGE);
+        byte[] answer = LifelineProof.answer(process, at, from, CHALLENGE);
         byte[] other = LifelineProof.challenge("0123456789abcdeg".getBytes(StandardCharsets.US_ASCII));
 
-        assertThat(answer).hasSize(LifelineProof.ANSWER).isEqualTo(LifelineProof.answer(run, at, from, CHALLENGE));
+        assertThat(answer).hasSize(LifelineProof.ANSWER).isEqualTo(LifelineProof.answer(process, at, from, CHALLENGE));
         assertThat(List.of(
-                        LifelineProof.answer(RunId.parse("00112233445566778899aabbccddeefe"), at, from, CHALLENGE),
-                        LifelineProof.answer(run, new InetSocketAddress("10.0.0.6", 7000), from, CHALLENGE),
-                        LifelineProof.answer(run, new InetSocketAddress("10.0.0.5", 7001), from, CHALLENGE),
-                        LifelineProof.answer(run, at, new InetSocketAddress("10.0.0.8", 40_000), CHALLENGE),
-                        LifelineProof.answer(run, at, new InetSocketAddress("10.0.0.9", 40_001), CHALLENGE),
-                        LifelineProof.answer(run, from, at, CHALLENGE),
-                        LifelineProof.answer(run, at, from, other)))
+                        LifelineProof.answer(
+                                ProcessInstanceId.parse("00112233445566778899aabbccddeefe"), at, from, CHALLENGE),
+                        LifelineProof.answer(process, new InetSocketAddress("10.0.0.6", 7000), from, CHALLENGE),
+                        LifelineProof.answer(process, new InetSocketAddress("10.0.0.5", 7001), from, CHALLENGE),
+                        LifelineProof.answer(process, at, new InetSocketAddress("10.0.0.8", 40_000), CHALLENGE),
+                        LifelineProof.answer(process, at, new InetSocketAddress("10.0.0.9", 40_001), CHALLENGE),
+                        LifelineProof.answer(process, from, at, CHALLENGE),
+                        LifelineProof.answer(process, at, from, other)))
                 .doesNotContain(answer);
     }
 
     @Test
     void a_run_id_is_read_and_written_alike_and_not_shown_whole() {
-        RunId run = RunId.random();
+        ProcessInstanceId process = ProcessInstanceId.random();
 
-        assertThat(RunId.parse(run.hex())).isEqualTo(run).hasSameHashCodeAs(run);
-        assertThat(RunId.random()).isNotEqualTo(run);
-        assertThat(run.toString()).doesNotContain(run.hex());
+        assertThat(ProcessInstanceId.parse(process.hex())).isEqualTo(process).hasSameHashCodeAs(process);
+        assertThat(ProcessInstanceId.random()).isNotEqualTo(process);
+        assertThat(process.toString()).doesNotContain(process.hex());
         for (String wrong : new String[] {"", "00", "zz112233445566778899aabbccddeeff"}) {
-            assertThatThrownBy(() -> RunId.parse(wrong))
+            assertThatThrownBy(() -> ProcessInstanceId.parse(wrong))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageStartingWith("A run id has ");
         }

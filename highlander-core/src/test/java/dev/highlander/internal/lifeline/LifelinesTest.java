@@ -47,7 +47,7 @@ class LifelinesTest {
 
         public static void main(String[] args) throws IOException {
             Lifeline lifeline = ProcessLifelines.at(ListenAddress.parse("127.0.0.1:0"));
-            System.out.println(AnnouncementFormat.wire(new Announcement(lifeline.run(), lifeline.address())));
+            System.out.println(AnnouncementFormat.wire(new Announcement(lifeline.process(), lifeline.address())));
             System.in.readAllBytes();
         }
     }
@@ -106,14 +106,14 @@ class LifelinesTest {
     @Tag("thorough")
     void a_holder_that_ends_with_an_unread_challenge_is_found_dead() throws Exception {
         Watching standby = node("standby", AUTO, Lease.of(Duration.ofSeconds(20)));
-        RunId run = RunId.random();
+        ProcessInstanceId process = ProcessInstanceId.random();
         String holder;
         try (ServerSocket listener = new ServerSocket(0, 2, InetAddress.getLoopbackAddress())) {
             listener.setSoTimeout((int) Await.PATIENCE.toMillis());
-            holder = run.hex() + " 127.0.0.1:" + listener.getLocalPort();
+            holder = process.hex() + " 127.0.0.1:" + listener.getLocalPort();
             standby.lifelines.watch(Set.of(holder));
-            Socket first = answerOnce(listener.accept(), run);
-            Socket second = answerOnce(listener.accept(), run);
+            Socket first = answerOnce(listener.accept(), process);
+            Socket second = answerOnce(listener.accept(), process);
             assertThat(first.getInputStream().read()).isNotNegative();
             first.setSoLinger(true, 0); // resets the connection, as the kernel of a dying process does
             first.close();
@@ -123,11 +123,11 @@ class LifelinesTest {
         assertThat(List.of(standby.next(), standby.next())).containsExactly("look", "dead " + holder);
     }
 
-    private static Socket answerOnce(Socket socket, RunId run) throws IOException {
+    private static Socket answerOnce(Socket socket, ProcessInstanceId process) throws IOException {
         byte[] challenge = socket.getInputStream().readNBytes(LifelineProof.CHALLENGE);
         socket.getOutputStream()
                 .write(LifelineProof.answer(
-                        run,
+                        process,
                         (InetSocketAddress) socket.getLocalSocketAddress(),
                         (InetSocketAddress) socket.getRemoteSocketAddress(),
                         challenge));
@@ -160,7 +160,7 @@ class LifelinesTest {
 
     @Test
     void a_guard_is_announced_with_this_process_unless_a_lock_stands_behind_it() {
-        String guard = RunId.random().hex() + " 127.0.0.1:7000";
+        String guard = ProcessInstanceId.random().hex() + " 127.0.0.1:7000";
         String here = node("plain", AUTO, LEASE).lifelines.announcement();
 
         assertThat(node("a", AUTO.guardedBy(() -> guard), LEASE).lifelines.announcement())
@@ -187,7 +187,7 @@ class LifelinesTest {
     void another_process_at_the_address_proves_nothing_and_both_nodes_report_that() throws Exception {
         Process stranger = process();
         String address = stranger.inputReader(StandardCharsets.UTF_8).readLine().split(" ", -1)[1];
-        String elsewhere = RunId.random().hex() + " " + address;
+        String elsewhere = ProcessInstanceId.random().hex() + " " + address;
         Watching holder = node("holder", AUTO.guardedBy(() -> elsewhere).guardAlone(), LEASE);
         Watching standby = node("standby", AUTO, Lease.of(Lease.MIN));
         standby.lifelines.watch(Set.of(elsewhere));
@@ -245,7 +245,8 @@ class LifelinesTest {
         public static void main(String[] args) throws Exception {
             Lifelines lifelines =
                     new Watching("asks", Listen.parse("127.0.0.1:0"), Lease.of(Duration.ofMinutes(5))).lifelines;
-            lifelines.watch(new LinkedHashSet<>(List.of(RunId.random().hex() + " [::1]:1", lifelines.announcement())));
+            lifelines.watch(new LinkedHashSet<>(
+                    List.of(ProcessInstanceId.random().hex() + " [::1]:1", lifelines.announcement())));
             Await.until(() -> lifelines.answering() > 0);
             System.exit(0);
         }

@@ -8,8 +8,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class WatchlistTest {
-    private static final RunId GUARD = RunId.random();
-    private static final RunId NODE = RunId.random();
+    private static final ProcessInstanceId GUARD = ProcessInstanceId.random();
+    private static final ProcessInstanceId NODE = ProcessInstanceId.random();
     private static final String ALONE = NODE.hex() + " 10.0.0.5:7001";
     private static final String BOTH = GUARD.hex() + " 10.0.0.5:7000," + ALONE;
 
@@ -20,7 +20,7 @@ class WatchlistTest {
         assertThat(list.replace(Set.of(BOTH), run -> false)).isEmpty();
 
         assertThat(list.certified(GUARD)).isEmpty();
-        assertThat(list.processes()).extracting(Announcement::run).containsExactly(NODE);
+        assertThat(list.processes()).extracting(Announcement::process).containsExactly(NODE);
         assertThat(list.certified(NODE)).containsExactly(BOTH);
         assertThat(list.certified(NODE)).isEmpty();
         assertThat(list.replace(Set.of(BOTH), run -> true)).isEmpty();

@@ -119,7 +119,7 @@ class LocationMachineTest {
             now = Math.max(now, next);
             nodes.values().stream()
                     .filter(each -> each.machine.wakeAt() <= now)
-                    .forEach(each -> each.on(new Event.Tick()));
+                    .forEach(each -> each.on(new Event.Wake()));
             deliver();
         }
     }

@@ -91,11 +91,11 @@ enum ReservationMutant {
         };
     }
 
-    RestartMachine restart(Key key, String writer) {
-        return is(NONE) ? new RestartMachine(key, writer, Lease.DEFAULT) : new Restart(key, writer);
+    ReclaimMachine restart(Key key, String writer) {
+        return is(NONE) ? new ReclaimMachine(key, writer, Lease.DEFAULT) : new Restart(key, writer);
     }
 
-    private final class Restart extends RestartMachine {
+    private final class Restart extends ReclaimMachine {
         Restart(Key key, String writer) {
             super(key, writer, Lease.DEFAULT);
         }

@@ -278,7 +278,7 @@ final class ReservationSimulation {
     private final class Restart {
         final Node node;
         final boolean isClone;
-        RestartMachine machine = newMachine();
+        ReclaimMachine machine = newMachine();
         boolean hasFreed;
 
         Restart(Node node, boolean isClone) {
@@ -286,7 +286,7 @@ final class ReservationSimulation {
             this.isClone = isClone;
         }
 
-        private RestartMachine newMachine() {
+        private ReclaimMachine newMachine() {
             return mutant.restart(KEY, "r" + ++restarts);
         }
 
@@ -299,7 +299,7 @@ final class ReservationSimulation {
             }
         }
 
-        private void on(RestartMachine asker, Runnable event) {
+        private void on(ReclaimMachine asker, Runnable event) {
             if (node.restart == this && asker == machine) {
                 asker.advance(node.clock());
                 event.run();
@@ -307,7 +307,7 @@ final class ReservationSimulation {
             }
         }
 
-        private void perform(ReservationAction action, RestartMachine asker) {
+        private void perform(ReservationAction action, ReclaimMachine asker) {
             if (action instanceof ReservationAction.Probe probe) {
                 boolean isReleased = isClone || isReleased(probe.fingerprint());
                 network.add(new Due(now, () -> on(asker, () -> asker.probed(isReleased))));
@@ -342,7 +342,7 @@ final class ReservationSimulation {
             return owner == null;
         }
 
-        private Runnable execute(ReservationAction action, RestartMachine asker) {
+        private Runnable execute(ReservationAction action, ReclaimMachine asker) {
             String text = stored();
             if (!(action instanceof ReservationAction.Write write)
                     || !(text.equals(write.expected()) || mutant == ReservationMutant.FREES_BLINDLY)) {

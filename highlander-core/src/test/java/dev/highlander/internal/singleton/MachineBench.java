@@ -24,7 +24,7 @@ final class MachineBench {
     static final Event GRANTED = new Event.Granted();
     static final Event STARTABLE = new Event.Startable();
     static final Event STARTED = new Event.Started();
-    static final Event TICK = new Event.Tick();
+    static final Event TICK = new Event.Wake();
     static final Event LOST = new Event.Lost(Loss.DISCONNECTED);
     static final Event CONFLICT = new Event.Lost(Loss.CONFLICT);
     static final Event ENDED = new Event.Ended(Exit.completed());

@@ -149,7 +149,7 @@ class SingletonMachineWalkTest {
         }
 
         void run() {
-            step(new Event.Tick());
+            step(new Event.Wake());
             int steps = 20 + random.nextInt(60);
             for (int i = 0; i < steps; i++) {
                 anything();
@@ -263,7 +263,7 @@ class SingletonMachineWalkTest {
                     extend();
                 }
             } while (random.nextInt(3) == 0);
-            step(new Event.Tick());
+            step(new Event.Wake());
         }
 
         private void extend() {
@@ -300,7 +300,7 @@ class SingletonMachineWalkTest {
             if (holding && !lostTold && deadBy != NEVER) {
                 extend();
                 if (random.nextBoolean()) {
-                    step(new Event.Tick());
+                    step(new Event.Wake());
                 }
             }
         }
@@ -331,11 +331,11 @@ class SingletonMachineWalkTest {
                 if (child != Phase.NONE && now >= endsAt) {
                     childEnds(Exit.completed());
                 } else {
-                    step(new Event.Tick());
+                    step(new Event.Wake());
                 }
             }
             now = until;
-            step(new Event.Tick());
+            step(new Event.Wake());
         }
 
         private void lose() {

@@ -293,7 +293,7 @@ final class ClusterSession {
         long wakeAt = protocol.wakeAt();
         if (wakeAt != Long.MAX_VALUE) {
             timer = work.at(wakeAt, () -> {
-                events.add(new Event.Tick());
+                events.add(new Event.Wake());
                 step();
             });
         }

@@ -7,15 +7,15 @@ import org.jspecify.annotations.Nullable;
  * process that knows it is either the right one, or can read the database. Keep it out of logs.
  */
 public final class RunId {
-    final dev.highlander.internal.lifeline.RunId id;
+    final dev.highlander.internal.lifeline.ProcessInstanceId id;
 
-    private RunId(dev.highlander.internal.lifeline.RunId id) {
+    private RunId(dev.highlander.internal.lifeline.ProcessInstanceId id) {
         this.id = id;
     }
 
     /** A new random id. */
     public static RunId random() {
-        return new RunId(dev.highlander.internal.lifeline.RunId.random());
+        return new RunId(dev.highlander.internal.lifeline.ProcessInstanceId.random());
     }
 
     /**
@@ -24,7 +24,7 @@ public final class RunId {
      * @throws IllegalArgumentException for anything but 32 hexadecimal digits; the message does not repeat them
      */
     public static RunId parse(String hex) {
-        return new RunId(dev.highlander.internal.lifeline.RunId.parse(hex));
+        return new RunId(dev.highlander.internal.lifeline.ProcessInstanceId.parse(hex));
     }
 
     /** Returns the id as 32 hexadecimal digits. */

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.internal.lifeline.Announcement;
 import dev.highlander.internal.lifeline.LifelineProof;
 import dev.highlander.internal.lifeline.ListenAddress;
-import dev.highlander.internal.lifeline.RunId;
+import dev.highlander.internal.lifeline.ProcessInstanceId;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.internal.protocol.LockId;
@@ -34,7 +34,7 @@ class PromisedNotificationsTest {
 
     private static final LockId TEXT = LockId.of(Key.of("mail-relay"), Namespace.DEFAULT);
     private static final LockId PAIR = LockId.of(Key.pair(-1, 7), Namespace.DEFAULT);
-    private static final RunId RUN = RunId.parse("00112233445566778899aabbccddeeff");
+    private static final ProcessInstanceId RUN = ProcessInstanceId.parse("00112233445566778899aabbccddeeff");
     private static final Announcement BY = new Announcement(RUN, ListenAddress.parse("10.0.0.5:7000"));
 
     private static Map<String, Object> meanings() {
@@ -58,7 +58,7 @@ class PromisedNotificationsTest {
         all.put(
                 "here 7 ffffffff00000007p WAITING -1 -1 #-1:7",
                 new Presence(PAIR, Key.pair(-1, 7), Presence.Standing.WAITING, OptionalLong.empty(), Optional.empty()));
-        all.put("mark 7", new Message.Mark(7));
+        all.put("mark 7", new Message.Barrier(7));
         all.put("quiet", new Message.Quiet());
         all.put("run 038e89c2ecadc62d 5 10000", new Message.Run(TEXT, 5, 10_000));
         all.put(

@@ -25,7 +25,7 @@ import org.openjdk.jmh.annotations.Warmup;
 @Fork(1)
 public class SingletonMachineBenchmark {
     private static final Event[] TERM = {
-        new Event.Tick(),
+        new Event.Wake(),
         new Event.Granted(),
         new Event.Startable(),
         new Event.Started(),

@@ -46,7 +46,7 @@ public final class ApiClient implements AutoCloseable {
     /** The first request loads the JDK's client and TLS, which takes seconds on a busy machine. No hold depends on it yet. */
     private static final Duration FIRST_LIMIT = Duration.ofSeconds(10);
 
-    private final Access access;
+    private final ApiServerConfig config;
     private final Duration limit;
     private volatile Duration presentLimit;
 
@@ -75,8 +75,8 @@ public final class ApiClient implements AutoCloseable {
     private boolean isClosed;
 
     /** Does not connect. {@code limit} is the time for one answer. */
-    public ApiClient(Access access, Duration limit) {
-        this.access = access;
+    public ApiClient(ApiServerConfig config, Duration limit) {
+        this.config = config;
         this.limit = limit;
         this.presentLimit = limit.compareTo(FIRST_LIMIT) > 0 ? limit : FIRST_LIMIT;
     }
@@ -115,13 +115,13 @@ public final class ApiClient implements AutoCloseable {
         } catch (TimeoutException e) {
             timedOut(link);
             abandon(pending).forEach(old -> old.cancel(true));
-            throw Problems.timeout(presentLimit, access);
+            throw Problems.timeout(presentLimit, config);
         } catch (ExecutionException e) {
             throw failed(e);
         } catch (InterruptedException e) {
             pending.cancel(true);
             Thread.currentThread().interrupt();
-            throw Problems.of(e, access);
+            throw Problems.of(e, config);
         }
     }
 
@@ -185,7 +185,7 @@ public final class ApiClient implements AutoCloseable {
     }
 
     private HttpRequest.Builder request(String path) {
-        return HttpRequest.newBuilder(URI.create(access.server() + path))
+        return HttpRequest.newBuilder(URI.create(config.server() + path))
                 .header("Accept", JSON)
                 .header("User-Agent", "highlander");
     }
@@ -208,7 +208,7 @@ public final class ApiClient implements AutoCloseable {
 
     private synchronized Link link(boolean mustRead) {
         if (isClosed) {
-            throw Problems.of(new IllegalStateException("The client is closed"), access);
+            throw Problems.of(new IllegalStateException("The client is closed"), config);
         }
         if (mustRead || client == null || System.nanoTime() - readAt >= 0) {
             try {
@@ -224,10 +224,10 @@ public final class ApiClient implements AutoCloseable {
 
     @GuardedBy("this")
     private void readFiles() {
-        token = access.token();
-        Optional<String> present = access.authorities();
+        token = config.token();
+        Optional<String> present = config.authorities();
         if (!present.equals(authorities)) {
-            tls = present.map(access::trusting);
+            tls = present.map(config::trusting);
             authorities = present;
             retire();
         }
@@ -243,7 +243,7 @@ public final class ApiClient implements AutoCloseable {
     /** The cluster may have a new authority, so the next request reads the files again. */
     private synchronized StoreException failed(ExecutionException wrapped) {
         readAt = System.nanoTime();
-        return Problems.of(wrapped.getCause() == null ? wrapped : wrapped.getCause(), access);
+        return Problems.of(wrapped.getCause() == null ? wrapped : wrapped.getCause(), config);
     }
 
     @SuppressWarnings("ReferenceEquality")

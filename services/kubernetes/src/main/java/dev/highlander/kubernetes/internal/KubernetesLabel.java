@@ -32,16 +32,16 @@ final class KubernetesLabel implements PodLabel {
     private final String value;
     private final String mark;
     private final String pod;
-    private final Access access;
+    private final ApiServerConfig config;
     private final ApiClient client;
 
-    KubernetesLabel(String name, String value, String pod, Access access) {
+    KubernetesLabel(String name, String value, String pod, ApiServerConfig config) {
         this.name = name;
         this.value = value;
         this.mark = name.contains("/") ? name.replace("/", ".label.highlander.dev/") : "label.highlander.dev/" + name;
         this.pod = pod;
-        this.access = access;
-        this.client = new ApiClient(access, REPLY_LIMIT);
+        this.config = config;
+        this.client = new ApiClient(config, REPLY_LIMIT);
     }
 
     @Override
@@ -101,7 +101,7 @@ final class KubernetesLabel implements PodLabel {
                 .findFirst()
                 .orElseThrow(() -> refusal(
                         "NO_POD",
-                        "The namespace " + access.namespace() + " has no such pod.",
+                        "The namespace " + config.namespace() + " has no such pod.",
                         LabelProvider.NAME_THE_POD));
         String found = markOf(own);
         boolean isForeign = found.isEmpty() || (found.startsWith(SET_FOR) && !found.equals(setFor(key)));
@@ -139,11 +139,11 @@ final class KubernetesLabel implements PodLabel {
 
     /** The remedies of {@link Problems} are for Leases where they name a right, a priority or a policy. */
     private StoreException failure(Reply reply, String verb) {
-        Problem usual = Problems.of(reply, verb, access).problem();
+        Problem usual = Problems.of(reply, verb, config).problem();
         String remedy = switch (usual.code()) {
             case "FORBIDDEN" ->
                 "Grant the pod's service account the rights to list and patch pods in the namespace "
-                        + access.namespace() + ".";
+                        + config.namespace() + ".";
             case "THROTTLED" -> "Highlander tries again. If this lasts, check the load of the API server.";
             case "REJECTED" -> "Check the cluster's admission policies for pods.";
             default -> usual.remedy();
@@ -172,7 +172,7 @@ final class KubernetesLabel implements PodLabel {
     }
 
     private String pods() {
-        return "/api/v1/namespaces/" + access.namespace() + "/pods";
+        return "/api/v1/namespaces/" + config.namespace() + "/pods";
     }
 
     @Override

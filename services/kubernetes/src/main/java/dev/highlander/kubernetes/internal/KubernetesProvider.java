@@ -14,7 +14,7 @@ public final class KubernetesProvider implements LockServiceProvider {
 
     /** Called by the service loader. */
     public KubernetesProvider() {
-        this(Access.ACCOUNT);
+        this(ApiServerConfig.ACCOUNT);
     }
 
     KubernetesProvider(Path account) {
@@ -34,9 +34,9 @@ public final class KubernetesProvider implements LockServiceProvider {
     @Override
     public Set<String> settings() {
         return Set.of(
-                Access.NAMESPACE,
-                Access.TOKEN_FILE,
-                Access.CA_FILE,
+                ApiServerConfig.NAMESPACE,
+                ApiServerConfig.TOKEN_FILE,
+                ApiServerConfig.CA_FILE,
                 KubernetesService.SHARE,
                 "stop-on-outage",
                 "application",

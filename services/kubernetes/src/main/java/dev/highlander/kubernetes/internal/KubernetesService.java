@@ -29,7 +29,7 @@ final class KubernetesService extends StoreService {
 
     private static final String LEASE_NAME = "(?!highlander-(run|key|note|job)-)[a-z0-9]([-.a-z0-9]{0,251}[a-z0-9])?";
 
-    private final Access access;
+    private final ApiServerConfig config;
     private final boolean stopsOnOutage;
     private final Optional<String> application;
     /** The names of other electors' Leases, by the normal form of their keys. */
@@ -39,9 +39,9 @@ final class KubernetesService extends StoreService {
     private @Nullable ApiClient clientOfVisits;
 
     private KubernetesService(
-            Namespace namespace, Listen listen, Access access, Map<String, String> shared, ServiceUrl url) {
-        super(namespace, listen, access.server());
-        this.access = access;
+            Namespace namespace, Listen listen, ApiServerConfig config, Map<String, String> shared, ServiceUrl url) {
+        super(namespace, listen, config.server());
+        this.config = config;
         this.shared = shared;
         this.stopsOnOutage = url.isOn("stop-on-outage");
         this.application = url.get("application");
@@ -65,23 +65,23 @@ final class KubernetesService extends StoreService {
         return new KubernetesService(
                 settings.namespace(),
                 Listen.of(url, context),
-                Access.of(url, context.environment(), account),
+                ApiServerConfig.of(url, context.environment(), account),
                 shared,
                 url);
     }
 
     @Override
     protected Store store(Duration limit) {
-        return new LeaseStore(access, limit);
+        return new LeaseStore(config, limit);
     }
 
     /** Visits share a client, which ends when this service is garbage. Before Java 21, each new one would leave its threads behind. */
     @Override
     protected synchronized Store storeOfVisit(Duration limit) {
         if (clientOfVisits == null) {
-            clientOfVisits = new ApiClient(access, limit);
+            clientOfVisits = new ApiClient(config, limit);
         }
-        return new LeaseStore(access, clientOfVisits, false);
+        return new LeaseStore(config, clientOfVisits, false);
     }
 
     @Override
@@ -136,6 +136,6 @@ final class KubernetesService extends StoreService {
 
     @Override
     public String toString() {
-        return access.toString();
+        return config.toString();
     }
 }

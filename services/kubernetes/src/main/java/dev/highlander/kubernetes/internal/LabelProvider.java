@@ -22,7 +22,7 @@ public final class LabelProvider implements PodLabel.Provider {
 
     /** Called by the service loader. */
     public LabelProvider() {
-        this(Access.ACCOUNT);
+        this(ApiServerConfig.ACCOUNT);
     }
 
     LabelProvider(Path account) {
@@ -49,11 +49,11 @@ public final class LabelProvider implements PodLabel.Provider {
         if (!parts[1].matches(WORD)) {
             throw invalid(label, "has an invalid value. Write one label, whose value has" + WORD_RULE + ".");
         }
-        Access access = access(label, environment);
-        return new KubernetesLabel(parts[0], parts[1], pod(environment), access);
+        ApiServerConfig config = access(label, environment);
+        return new KubernetesLabel(parts[0], parts[1], pod(environment), config);
     }
 
-    private Access access(String label, Map<String, String> environment) {
+    private ApiServerConfig access(String label, Map<String, String> environment) {
         String url = environment.getOrDefault(API, "").strip();
         if (url.isEmpty()
                 && environment.getOrDefault("KUBERNETES_SERVICE_HOST", "").isEmpty()) {
@@ -68,7 +68,7 @@ public final class LabelProvider implements PodLabel.Provider {
                     "The variable " + API + " does not begin with kubernetes:. Correct it, or remove it in a pod.");
         }
         try {
-            return Access.of(
+            return ApiServerConfig.of(
                     ServiceUrl.of(LockSettings.of(url.isEmpty() ? urls.example() : url), urls), environment, account);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(

@@ -23,7 +23,7 @@ final class LeaseStore implements Store, ReservingStore {
     private static final int PAGE = 500;
     private static final String LIFE = "highlander-run-";
 
-    private final Access access;
+    private final ApiServerConfig config;
     private final ApiClient api;
     private final boolean ownsClient;
     private final String leases;
@@ -34,15 +34,15 @@ final class LeaseStore implements Store, ReservingStore {
     /** The Lease on which to try a patch before the next life is created; empty while patches are known to work. */
     private volatile Optional<String> unpatched = Optional.of(LIFE + "probe");
 
-    LeaseStore(Access access, Duration limit) {
-        this(access, new ApiClient(access, limit), true);
+    LeaseStore(ApiServerConfig config, Duration limit) {
+        this(config, new ApiClient(config, limit), true);
     }
 
-    LeaseStore(Access access, ApiClient api, boolean ownsClient) {
-        this.access = access;
+    LeaseStore(ApiServerConfig config, ApiClient api, boolean ownsClient) {
+        this.config = config;
         this.api = api;
         this.ownsClient = ownsClient;
-        this.leases = "/apis/coordination.k8s.io/v1/namespaces/" + access.namespace() + "/leases";
+        this.leases = "/apis/coordination.k8s.io/v1/namespaces/" + config.namespace() + "/leases";
     }
 
     @Override
@@ -145,7 +145,7 @@ final class LeaseStore implements Store, ReservingStore {
             Optional<Reply> refusal = api.watch(leases + selecting(LOCKS) + from, event -> show(event, viewer));
             if (refusal.isPresent()) {
                 warning =
-                        Optional.of(Problems.of(refusal.get(), "watch", access).problem());
+                        Optional.of(Problems.of(refusal.get(), "watch", config).problem());
                 return;
             }
         } catch (StoreException broken) {
@@ -161,7 +161,7 @@ final class LeaseStore implements Store, ReservingStore {
 
     private void countIfSilent(long eventsBefore) {
         if (events.get() == eventsBefore && silentWatches.incrementAndGet() > MOST_SILENT_WATCHES) {
-            warning = Optional.of(Problems.silentWatch(access));
+            warning = Optional.of(Problems.silentWatch(config));
         }
     }
 
@@ -184,7 +184,7 @@ final class LeaseStore implements Store, ReservingStore {
     /** Checks the kind, since the page of a proxy must not pass for an empty list. */
     private Json expect(String kind, Reply reply, String verb) {
         if (!reply.isSuccess() || !reply.body().text("kind").matches(kind)) {
-            StoreException failure = Problems.of(reply, verb, access);
+            StoreException failure = Problems.of(reply, verb, config);
             // A server that has just started forbids everything, even this question, until it has read its Roles.
             boolean isStarting =
                     reply.status() == 403 && isStarting(api.get("/readyz").status());

@@ -15,30 +15,30 @@ final class Problems {
     private Problems() {}
 
     /** {@code verb} is the right that the request needs. */
-    static StoreException of(Reply reply, String verb, Access access) {
-        String answer = "The API server at " + access.server() + " answers " + reply + ".";
+    static StoreException of(Reply reply, String verb, ApiServerConfig config) {
+        String answer = "The API server at " + config.server() + " answers " + reply + ".";
         if (reply.lacksNamespace()) {
             return refusal(
                     "NO_NAMESPACE",
-                    "The namespace " + access.namespace() + " of Kubernetes does not exist, or is being deleted.",
-                    "Create it, or correct the setting " + Access.NAMESPACE + ".");
+                    "The namespace " + config.namespace() + " of Kubernetes does not exist, or is being deleted.",
+                    "Create it, or correct the setting " + ApiServerConfig.NAMESPACE + ".");
         }
         if (reply.status() == 401
                 || (reply.status() == 403 && reply.body().text("message").contains("system:anonymous"))) {
             return refusal(
                     "UNAUTHORIZED",
                     answer,
-                    access.tokenFile()
+                    config.tokenFile()
                             .map(file -> "Put a valid bearer token into " + file
                                     + ", or restart the pod if its service account was deleted.")
-                            .orElse("Give the setting " + Access.TOKEN_FILE
+                            .orElse("Give the setting " + ApiServerConfig.TOKEN_FILE
                                     + ", or log in again if this is kubectl proxy."));
         }
         if (reply.status() == 403 && reply.body().text("message").contains(" cannot " + verb + " ")) {
             return refusal(
                     "FORBIDDEN",
                     answer,
-                    "Grant the right to " + verb + " leases in the namespace " + access.namespace()
+                    "Grant the right to " + verb + " leases in the namespace " + config.namespace()
                             + ", and check that it exists. \"highlander schema --database kubernetes\" prints the Role.");
         }
         if (reply.status() == 429) {
@@ -56,7 +56,7 @@ final class Problems {
                         "Check the cluster's quotas and admission policies for Leases. Highlander deletes the Leases of nodes that have ended.")
                 : refusal(
                         "NOT_KUBERNETES",
-                        "The server at " + access.server() + " answers " + reply
+                        "The server at " + config.server() + " answers " + reply
                                 + ", which is not an answer of Kubernetes.",
                         "Correct the address in the URL, or the proxy in front of the API server.");
     }
@@ -67,22 +67,22 @@ final class Problems {
         return StoreException.outage(new Problem(refusal.code(), refusal.what(), remedy), null);
     }
 
-    static StoreException timeout(Duration limit, Access access) {
-        String what = "The API server at " + access.server() + " did not answer within " + DurationText.of(limit) + ".";
+    static StoreException timeout(Duration limit, ApiServerConfig config) {
+        String what = "The API server at " + config.server() + " did not answer within " + DurationText.of(limit) + ".";
         return StoreException.outage(
                 new Problem("UNREACHABLE", what, TRIES_AGAIN + " This machine may also be overloaded."), null);
     }
 
-    static StoreException of(Throwable failure, Access access) {
+    static StoreException of(Throwable failure, ApiServerConfig config) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateException) {
-                String what = "The certificate of " + access.server() + " is not trusted: " + cause.getMessage() + ".";
-                String remedy = "Give the setting " + Access.CA_FILE
+                String what = "The certificate of " + config.server() + " is not trusted: " + cause.getMessage() + ".";
+                String remedy = "Give the setting " + ApiServerConfig.CA_FILE
                         + " the cluster's CA certificate, and use an address that the certificate names.";
                 return StoreException.refusal(new Problem("UNTRUSTED", what, remedy), failure);
             }
         }
-        String what = "The API server at " + access.server() + " is unreachable: " + failure + ".";
+        String what = "The API server at " + config.server() + " is unreachable: " + failure + ".";
         return StoreException.outage(new Problem("UNREACHABLE", what, TRIES_AGAIN), failure);
     }
 
@@ -93,10 +93,10 @@ final class Problems {
                 "Highlander reads the file again automatically, so no restart is needed.");
     }
 
-    static Problem silentWatch(Access access) {
+    static Problem silentWatch(ApiServerConfig config) {
         return new Problem(
                 "SILENT_WATCH",
-                "Watches of " + access.server() + " report no changes, so this node keeps listing all Leases.",
+                "Watches of " + config.server() + " report no changes, so this node keeps listing all Leases.",
                 "Switch off buffering in the proxy in front of the API server, or check the server's load.");
     }
 

@@ -19,7 +19,7 @@ class LeaseStoreTest extends Scene {
 
     private final Tenant tenant = server.newTenant();
     private final Store store = closing(new LeaseStore(
-            new Access(
+            new ApiServerConfig(
                     server.address(),
                     tenant.namespace(),
                     Optional.of(tenant.tokenFile()),
@@ -74,8 +74,8 @@ class LeaseStoreTest extends Scene {
         proxy.answer(request ->
                 Optional.of(server.request("GET", request.path().replaceFirst("limit=\\d+", "limit=1"), "")));
         String address = proxy.url(tenant).replaceAll("^kubernetes:|\\?.*", "");
-        Store paged = closing(
-                new LeaseStore(new Access(address, tenant.namespace(), Optional.empty(), Optional.empty()), PATIENCE));
+        Store paged = closing(new LeaseStore(
+                new ApiServerConfig(address, tenant.namespace(), Optional.empty(), Optional.empty()), PATIENCE));
 
         assertThat(paged.list(SHELF)).containsExactly(first, second);
         assertThat(proxy.requests()).hasSizeGreaterThan(1);

@@ -23,7 +23,8 @@ class StalledReplyTest {
 
     private final ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
     private final ApiClient api = new ApiClient(
-            new Access("http://127.0.0.1:" + server.getLocalPort(), "shop", Optional.empty(), Optional.empty()),
+            new ApiServerConfig(
+                    "http://127.0.0.1:" + server.getLocalPort(), "shop", Optional.empty(), Optional.empty()),
             Duration.ofSeconds(5));
 
     StalledReplyTest() throws IOException {}

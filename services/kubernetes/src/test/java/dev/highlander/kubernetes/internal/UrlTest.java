@@ -44,8 +44,9 @@ class UrlTest {
         });
     }
 
-    private static Access access(String url, Map<String, String> variables) {
-        return Access.of(ServiceUrl.of(LockSettings.of(url), new KubernetesProvider(account)), variables, account);
+    private static ApiServerConfig access(String url, Map<String, String> variables) {
+        return ApiServerConfig.of(
+                ServiceUrl.of(LockSettings.of(url), new KubernetesProvider(account)), variables, account);
     }
 
     private static void assertRefused(String url, Map<String, String> variables, String message) {
@@ -74,7 +75,7 @@ class UrlTest {
     @Test
     void the_token_of_the_pod_never_goes_to_a_server_that_the_url_names() {
         assertThat(access("kubernetes:https://127.0.0.1:7443/?kubernetes-namespace=shop", POD))
-                .isEqualTo(new Access("https://127.0.0.1:7443", "shop", Optional.empty(), Optional.empty()));
+                .isEqualTo(new ApiServerConfig("https://127.0.0.1:7443", "shop", Optional.empty(), Optional.empty()));
     }
 
     @Test

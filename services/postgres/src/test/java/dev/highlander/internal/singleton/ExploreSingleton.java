@@ -91,7 +91,7 @@ public final class ExploreSingleton {
     }
 
     public void tick() {
-        handle(new Event.Tick());
+        handle(new Event.Wake());
     }
 
     public void childStarted() {

@@ -99,21 +99,21 @@ public class PostgresProtocolBenchmark {
 
     private Reply answer(Request request) {
         if (request instanceof Request.Try) {
-            return new Reply.Got(new HashSet<>(request.locks()), true, 1);
-        } else if (request instanceof Request.Begin) {
+            return new Reply.Acquired(new HashSet<>(request.locks()), true, 1);
+        } else if (request instanceof Request.IssueTokens) {
             token++;
             return new Reply.Began(request.locks().stream().collect(Collectors.toMap(lock -> lock, lock -> token)));
         }
         return request instanceof Request.Beat
                 ? new Reply.Checked(true)
-                : new Reply.Did(new HashSet<>(request.locks()));
+                : new Reply.Applied(new HashSet<>(request.locks()));
     }
 
     /** The node hears what it has said itself. */
     private void hear(Request request) {
         if (request instanceof Request.Try) {
             on(new Event.Heard(BACKEND, "mark 1"));
-        } else if (request instanceof Request.Run run) {
+        } else if (request instanceof Request.AnnounceTerms run) {
             run.terms().forEach(term -> on(new Event.Heard(BACKEND, "run " + text(term) + " 10000")));
         } else if (request instanceof Request.Clean clean) {
             clean.terms().forEach(term -> {
@@ -123,7 +123,7 @@ public class PostgresProtocolBenchmark {
         }
     }
 
-    private static String text(Request.Term term) {
+    private static String text(Request.LockToken term) {
         return term.lock().wire() + " " + term.token();
     }
 }

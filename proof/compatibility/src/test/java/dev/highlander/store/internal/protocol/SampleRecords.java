@@ -23,19 +23,19 @@ public final class SampleRecords {
         WriteFactory marked = new WriteFactory(RULES, new Identity("web-1", Namespace.DEFAULT, false, true));
         Life life = new Life("00112233445566778899aabbccddeeff", NOW);
         Contest contest = new Contest(RecordNames.ofKey(KEY, Namespace.DEFAULT), KEY.toString(), false);
-        Mail mail = new Mail();
-        mail.say("a text");
-        mail.say("another text");
+        Mailbox mailbox = new Mailbox();
+        mailbox.say("a text");
+        mailbox.say("another text");
 
         Item newLife = stored(node.newLife(life, NOW));
         Item newKey = stored(node.newKey(contest, NOW));
-        Reading held =
+        ParsedRecord held =
                 RULES.read(stored(node.take(RULES.read(newKey, 0), contest, life, 7, 6, "an announcement", NOW)), 0);
         return Map.of(
                 "new life",
                 newLife,
                 "heartbeat",
-                stored(node.heartbeat(life, newLife, mail.post(0, Lease.DEFAULT), NOW)),
+                stored(node.heartbeat(life, newLife, mailbox.post(0, Lease.DEFAULT), NOW)),
                 "ended life",
                 stored(node.over(newLife, NOW)),
                 "stand-in",

@@ -252,7 +252,7 @@ public final class ClusterProtocol {
         return message instanceof ClusterMessage.Beat || message instanceof ClusterMessage.Ack;
     }
 
-    /** Returns the time at which {@link Event.Tick} is due. */
+    /** Returns the time at which {@link Event.Wake} is due. */
     public long wakeAt() {
         if (finished) {
             return Long.MAX_VALUE;

@@ -40,5 +40,5 @@ public sealed interface Event {
     record WrongSecretHeard() implements Event {}
 
     /** The time of {@code wakeAt} has come. */
-    record Tick() implements Event {}
+    record Wake() implements Event {}
 }

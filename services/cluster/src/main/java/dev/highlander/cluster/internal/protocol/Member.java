@@ -127,7 +127,7 @@ public final class Member {
             install(installed.self(), installed.view(), now);
         } else if (event instanceof Event.Left left) {
             leave(left.why());
-        } else if (event instanceof Event.Tick) {
+        } else if (event instanceof Event.Wake) {
             tick(now);
         }
     }
@@ -156,7 +156,7 @@ public final class Member {
         }
     }
 
-    /** Returns the time at which {@link Event.Tick} is due. */
+    /** Returns the time at which {@link Event.Wake} is due. */
     long wakeAt() {
         long wake = Math.min(reportAt, beatAt);
         for (Tenure tenure : claims.held()) {

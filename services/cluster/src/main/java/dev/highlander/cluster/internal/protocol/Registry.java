@@ -140,7 +140,7 @@ final class Registry {
         for (Event event : events) {
             if (event instanceof Event.Heard heard) {
                 hear(heard.from(), heard.message(), now);
-            } else if (event instanceof Event.Tick) {
+            } else if (event instanceof Event.Wake) {
                 decide(now);
             }
         }
@@ -165,7 +165,7 @@ final class Registry {
         }
     }
 
-    /** Returns the time at which {@link Event.Tick} is due. */
+    /** Returns the time at which {@link Event.Wake} is due. */
     long wakeAt() {
         long wake = open ? NEVER : opensAt();
         if (!isComplete() && !(contested.isEmpty() && questions.isEmpty())) {

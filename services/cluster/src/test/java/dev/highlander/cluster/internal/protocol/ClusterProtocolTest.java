@@ -46,7 +46,7 @@ class ClusterProtocolTest {
         assertThat(take(0.5)).isEmpty();
         assertThat(node.wakeAt()).as("since nobody could answer before").isEqualTo(5 * Cast.SECOND / 2);
 
-        steps.at(2.5, new Event.Tick());
+        steps.at(2.5, new Event.Wake());
 
         assertThat(only(take(2.5), Action.Granted.class)).hasSize(1);
     }
@@ -56,11 +56,11 @@ class ClusterProtocolTest {
         steps.next(new Event.Claimed(1, KEY));
         steps.at(0, new Event.Installed(B, view(0, B)));
         steps.at(1.5, new Event.WrongSecretHeard());
-        steps.at(2, new Event.Tick());
+        steps.at(2, new Event.Wake());
 
         assertThat(node.awaitsOthers()).isTrue();
         assertThat(only(take(2), Action.Granted.class)).isEmpty();
-        steps.at(3.5, new Event.Tick());
+        steps.at(3.5, new Event.Wake());
 
         assertThat(only(take(3.5), Action.Granted.class)).hasSize(1);
         assertThat(node.awaitsOthers()).isFalse();
@@ -72,17 +72,17 @@ class ClusterProtocolTest {
                 new ClusterProtocol(SETTINGS, who(B, SETTINGS), ConflictResolver.oldestTerm(), 0, true, null)::on);
         steps.next(new Event.Claimed(1, KEY));
         steps.at(0, new Event.Installed(B, view(0, B)));
-        steps.at(20, new Event.Tick());
+        steps.at(20, new Event.Wake());
         steps.at(20, new Event.Listed(false));
-        steps.at(50, new Event.Tick());
+        steps.at(50, new Event.Wake());
         assertThat(only(steps.take(50), Action.Granted.class)).isEmpty();
 
         steps.at(50, new Event.Listed(true));
-        steps.at(53.9, new Event.Tick());
+        steps.at(53.9, new Event.Wake());
         assertThat(only(steps.take(53.9), Action.Granted.class))
                 .as("the others may have to merge first")
                 .isEmpty();
-        steps.at(54, new Event.Tick());
+        steps.at(54, new Event.Wake());
 
         assertThat(only(steps.take(54), Action.Granted.class)).hasSize(1);
     }
@@ -94,7 +94,7 @@ class ClusterProtocolTest {
         steps.next(new Event.Claimed(1, KEY));
         steps.at(0, new Event.Listed(true));
         steps.at(0.5, new Event.Installed(B, view(0, B)));
-        steps.at(2.5, new Event.Tick());
+        steps.at(2.5, new Event.Wake());
 
         assertThat(only(steps.take(2.5), Action.Granted.class)).hasSize(1);
     }
@@ -106,7 +106,7 @@ class ClusterProtocolTest {
         steps.next(new Event.Claimed(1, KEY));
         steps.at(0, new Event.Installed(B, view(0, B)));
         steps.at(60, new Event.Listed(false));
-        steps.at(64, new Event.Tick());
+        steps.at(64, new Event.Wake());
 
         assertThat(only(steps.take(64), Action.Granted.class)).hasSize(1);
     }
@@ -129,10 +129,10 @@ class ClusterProtocolTest {
         steps.at(0, new Event.Installed(B, view(1, C, B)));
         take(0);
         steps.at(20, new Event.Installed(B, view(2, B)));
-        steps.at(23.9, new Event.Tick());
+        steps.at(23.9, new Event.Wake());
         assertThat(only(take(23.9), Action.Granted.class)).isEmpty();
 
-        steps.at(24, new Event.Tick());
+        steps.at(24, new Event.Wake());
 
         assertThat(only(take(24), Action.Granted.class)).hasSize(1);
     }
@@ -140,14 +140,14 @@ class ClusterProtocolTest {
     @Test
     void a_registry_of_before_a_freeze_grants_nothing_until_others_could_be_found() {
         steps.at(0, new Event.Installed(B, view(0, B)));
-        steps.at(2, new Event.Tick());
+        steps.at(2, new Event.Wake());
         Moment suspended = new Moment(3 * Cast.SECOND, 20 * Cast.SECOND, 23_000_000);
         steps.next(new Event.Claimed(1, KEY));
-        steps.at(suspended, new Event.Tick());
+        steps.at(suspended, new Event.Wake());
         assertThat(node.awaitsOthers()).isTrue();
         assertThat(node.wakeAt()).isEqualTo(7 * Cast.SECOND);
 
-        steps.at(new Moment(7 * Cast.SECOND, 20 * Cast.SECOND, 27_000_000), new Event.Tick());
+        steps.at(new Moment(7 * Cast.SECOND, 20 * Cast.SECOND, 27_000_000), new Event.Wake());
 
         assertThat(node.awaitsOthers()).isFalse();
     }
@@ -259,7 +259,7 @@ class ClusterProtocolTest {
     void a_node_that_is_closed_stays_in_the_cluster_until_its_child_is_down() {
         steps.next(new Event.Claimed(1, KEY));
         steps.at(0, new Event.Installed(B, view(0, B)));
-        steps.at(2, new Event.Tick());
+        steps.at(2, new Event.Wake());
         steps.at(3, new Event.Closed());
         assertThat(node.isFinished()).isFalse();
 
@@ -272,7 +272,7 @@ class ClusterProtocolTest {
         ClusterView view = view(1, B, C);
         steps.at(0, new Event.Installed(B, view));
         steps.at(13, new Event.Heard(C, new ClusterMessage.Ask(view.id(), 1, KEY)));
-        steps.at(14, new Event.Tick());
+        steps.at(14, new Event.Wake());
 
         assertThat(Cast.sent(take(14), C, ClusterMessage.Told.class)).hasSize(1);
     }

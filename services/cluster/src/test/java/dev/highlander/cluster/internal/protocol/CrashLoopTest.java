@@ -80,7 +80,7 @@ class CrashLoopTest extends SteppedCluster {
         pass(30);
         nodes.put(A, frozen);
         inbox.get(A).clear();
-        happens(A, new Event.Tick());
+        happens(A, new Event.Wake());
         view(A);
         pass(1);
         view(A, B, C);

@@ -60,7 +60,7 @@ final class ExploreNode {
             List.copyOf(children.values()).stream()
                     .filter(child -> isOver(child, now))
                     .forEach(this::down);
-            events.add(new Event.Tick());
+            events.add(new Event.Wake());
         } else {
             if (input instanceof Input.Leaves) {
                 events.add(new Event.Closed());

@@ -85,7 +85,7 @@ class GoodbyeTest {
         assertThat(protocol.isFinished()).isTrue();
         steps.at(2, new Event.Installed(A, view(6, A, B, C)));
         steps.at(2, new Event.Heard(B, new ClusterMessage.Beat(view(6, A, B, C).id(), 1, 0)));
-        steps.at(2, new Event.Tick());
+        steps.at(2, new Event.Wake());
         assertThat(steps.take(2)).isEmpty();
     }
 

@@ -78,7 +78,7 @@ class LostMessagesTest {
         steps.next(new Event.Asked(4, KEY));
         assertThat(sent(steps.take(0), A, Ask.class)).hasSize(1);
 
-        steps.at(10, new Event.Tick());
+        steps.at(10, new Event.Wake());
 
         assertThat(sent(steps.take(10), A, Ask.class)).hasSize(1);
     }

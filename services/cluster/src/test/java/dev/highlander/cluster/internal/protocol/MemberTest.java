@@ -168,13 +168,13 @@ class MemberTest {
         void is_reported_again_until_answered_and_then_once_a_lease() {
             install(0, view);
             assertThat(member.wakeAt()).isEqualTo(2 * SECOND);
-            steps.at(2, new Event.Tick());
+            steps.at(2, new Event.Wake());
             take(2);
             assertThat(report().number()).isEqualTo(2);
 
             steps.at(2, new Event.Heard(view.coordinator(), new Confirms(view.id(), 2, List.of(), 0, false)));
             assertThat(member.wakeAt()).isEqualTo(12 * SECOND);
-            steps.at(12, new Event.Tick());
+            steps.at(12, new Event.Wake());
             take(12);
             assertThat(report().number()).isEqualTo(3);
         }
@@ -282,7 +282,7 @@ class MemberTest {
             long hold = running();
             assertThat(member.wakeAt()).isEqualTo(2 * SECOND); // The report is due before the beat.
 
-            steps.at(3, new Event.Tick());
+            steps.at(3, new Event.Wake());
             take(3);
 
             assertThat(only(out, Action.Trusted.class)).containsExactly(new Action.Trusted(at(3), List.of(hold)));
@@ -292,7 +292,7 @@ class MemberTest {
         void a_node_that_was_frozen_for_a_lease_knows_it_first() {
             running();
 
-            steps.at(11, new Event.Tick());
+            steps.at(11, new Event.Wake());
             take(11);
 
             assertThat(lost()).containsExactly(Loss.EXPIRED);
@@ -303,7 +303,7 @@ class MemberTest {
         void a_machine_that_was_suspended_knows_it_first() {
             running();
 
-            steps.at(new Moment(2 * SECOND, 9 * SECOND, 0), new Event.Tick());
+            steps.at(new Moment(2 * SECOND, 9 * SECOND, 0), new Event.Wake());
             take(2);
 
             assertThat(lost()).containsExactly(Loss.EXPIRED);
@@ -325,10 +325,10 @@ class MemberTest {
             install(3, view(6, C, B));
             assertThat(report().terms()).containsExactly(new ReportedTerm(KEY, 7, at(1).wallMicros(), Stage.RUNNING));
 
-            steps.at(5, new Event.Tick());
+            steps.at(5, new Event.Wake());
             take(5);
             assertThat(only(out, Action.Trusted.class)).isEmpty();
-            steps.at(11, new Event.Tick());
+            steps.at(11, new Event.Wake());
             take(11);
 
             assertThat(lost()).containsExactly(Loss.EXPIRED);
@@ -435,7 +435,7 @@ class MemberTest {
         @Test
         void it_wakes_at_the_end_of_a_lease_and_ends_the_hold_whatever_the_event() {
             running();
-            steps.at(10, new Event.Tick());
+            steps.at(10, new Event.Wake());
             assertThat(member.wakeAt()).isEqualTo(11 * SECOND);
 
             take(11);
@@ -445,7 +445,7 @@ class MemberTest {
         @Test
         void an_acknowledgement_after_the_end_of_the_lease_extends_nothing() {
             running();
-            steps.at(10, new Event.Tick());
+            steps.at(10, new Event.Wake());
             take(10);
 
             acknowledge(11, C);
@@ -488,7 +488,7 @@ class MemberTest {
                     new Ack(view.id(), 1, 4))) {
                 highest++;
                 steps.next(new Event.Heard(A, message));
-                steps.next(new Event.Tick());
+                steps.next(new Event.Wake());
                 take(2.0 * highest);
                 assertThat(report().highest()).isEqualTo(highest);
             }
@@ -532,7 +532,7 @@ class MemberTest {
         void an_earlier_beat_says_nothing_of_a_later_grant() {
             running();
             steps.next(new Event.Claimed(2, OTHER));
-            steps.at(3, new Event.Tick());
+            steps.at(3, new Event.Wake());
             take(3);
             long before = sent(out, C, Beat.class).get(0).number();
             grant(3.5, OTHER, 8);
@@ -549,7 +549,7 @@ class MemberTest {
         @Test
         void a_hold_is_extended_by_a_quorum_only() {
             running();
-            steps.at(3, new Event.Tick());
+            steps.at(3, new Event.Wake());
             take(3);
             assertThat(only(out, Action.Trusted.class)).isEmpty();
 
@@ -566,11 +566,11 @@ class MemberTest {
             assertThat(only(out, Action.Trouble.class).findFirst().orElseThrow().problem())
                     .hasValueSatisfying(problem -> assertThat(problem.code()).isEqualTo("NO_QUORUM"));
             confirm(3, KEY, 7);
-            steps.at(10.9, new Event.Tick());
+            steps.at(10.9, new Event.Wake());
             take(10.9);
             assertThat(lost()).isEmpty();
 
-            steps.at(11, new Event.Tick());
+            steps.at(11, new Event.Wake());
             take(11);
 
             assertThat(lost()).containsExactly(Loss.QUORUM);
@@ -609,7 +609,7 @@ class MemberTest {
         void in_a_new_view_a_hold_is_extended_only_after_its_confirmation() {
             long hold = running();
             install(3, view(6, C, B));
-            steps.at(5, new Event.Tick());
+            steps.at(5, new Event.Wake());
             take(5);
             assertThat(sent(out, C, Beat.class)).isEmpty();
 

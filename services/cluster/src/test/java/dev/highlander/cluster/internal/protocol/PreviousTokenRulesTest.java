@@ -95,7 +95,7 @@ class PreviousTokenRulesTest {
                 new HighestToken(),
                 0,
                 0);
-        registry.on(List.of(new Event.Tick()), Cast.at(isOpen ? SteppedCluster.SETTLE : 0));
+        registry.on(List.of(new Event.Wake()), Cast.at(isOpen ? SteppedCluster.SETTLE : 0));
         return registry;
     }
 

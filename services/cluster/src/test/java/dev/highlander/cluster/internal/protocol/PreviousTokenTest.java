@@ -209,7 +209,7 @@ class PreviousTokenTest {
 
     private void pass(double seconds) {
         for (double end = now + seconds; now < end; now += 0.25) {
-            nodes.keySet().forEach(peer -> inbox.get(peer).add(new Event.Tick()));
+            nodes.keySet().forEach(peer -> inbox.get(peer).add(new Event.Wake()));
             deliver();
         }
     }

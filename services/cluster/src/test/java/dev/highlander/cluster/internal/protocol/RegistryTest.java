@@ -73,7 +73,7 @@ class RegistryTest {
     }
 
     private void tick(double now) {
-        happens(now, new Event.Tick());
+        happens(now, new Event.Wake());
     }
 
     private void happens(double now, Event event) {

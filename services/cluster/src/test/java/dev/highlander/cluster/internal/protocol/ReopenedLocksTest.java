@@ -47,7 +47,7 @@ class ReopenedLocksTest {
         steps.at(0, new Event.Installed(A, view));
         steps.at(0, new Event.Heard(B, report(1)));
         steps.at(0, new Event.Heard(C, report(57)));
-        steps.at(20, new Event.Tick());
+        steps.at(20, new Event.Wake());
         steps.take(20);
         steps.at(20, new Event.Heard(C, new Goodbye(view.id(), PossibleHolders.NONE)));
 

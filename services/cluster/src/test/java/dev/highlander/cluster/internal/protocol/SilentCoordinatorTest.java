@@ -25,7 +25,7 @@ class SilentCoordinatorTest {
             new Steps(new Member(SETTINGS, new MemberRules(), who(B, SETTINGS), new HighestToken())::on);
 
     private List<Optional<String>> troublesAt(double now) {
-        steps.at(now, new Event.Tick());
+        steps.at(now, new Event.Wake());
         return only(steps.take(now), Action.Trouble.class)
                 .map(trouble -> trouble.problem().map(Problem::code))
                 .toList();

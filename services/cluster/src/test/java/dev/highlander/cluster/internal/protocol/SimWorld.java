@@ -158,7 +158,7 @@ final class SimWorld {
             // The watchdog checks the lease before the child's next step.
             List.copyOf(node.children.values()).stream().filter(node::isOver).forEach(child -> down(node, child));
             judge.look(node);
-            act(node, new Event.Tick());
+            act(node, new Event.Wake());
             while (!node.waiting.isEmpty()) {
                 node.waiting.poll().run();
             }
@@ -208,7 +208,7 @@ final class SimWorld {
             node.tickAt = tickAt;
             at(tickAt + chance(5 * MILLI), () -> {
                 if (node.tickAt == tickAt) {
-                    act(node, new Event.Tick());
+                    act(node, new Event.Wake());
                 }
             });
         }

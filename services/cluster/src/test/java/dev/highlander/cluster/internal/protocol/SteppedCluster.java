@@ -97,7 +97,7 @@ abstract class SteppedCluster {
         double end = now + seconds;
         while (now < end) {
             now += TICK;
-            nodes.keySet().forEach(peer -> inbox.get(peer).add(new Event.Tick()));
+            nodes.keySet().forEach(peer -> inbox.get(peer).add(new Event.Wake()));
             deliver();
         }
     }

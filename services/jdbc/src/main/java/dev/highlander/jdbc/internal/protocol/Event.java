@@ -50,5 +50,5 @@ public sealed interface Event {
     record Close() implements Event {}
 
     /** Time has passed. */
-    record Tick() implements Event {}
+    record Wake() implements Event {}
 }

@@ -225,7 +225,7 @@ public final class TableProtocol {
         return actions;
     }
 
-    /** Returns the time at which {@link Event.Tick} is due, unless another event comes first. */
+    /** Returns the time at which {@link Event.Wake} is due, unless another event comes first. */
     public long wakeAt() {
         if (isFinished()) {
             return NEVER;

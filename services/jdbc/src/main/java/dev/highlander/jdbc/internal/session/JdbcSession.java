@@ -16,7 +16,7 @@ import dev.highlander.jdbc.internal.sql.MemoryDatabases;
 import dev.highlander.jdbc.internal.sql.Problems;
 import dev.highlander.jdbc.internal.sql.ReservationTable.Rights;
 import dev.highlander.jdbc.internal.sql.TableDirectory;
-import dev.highlander.jdbc.internal.sql.TablePlace;
+import dev.highlander.jdbc.internal.sql.TableLocation;
 import dev.highlander.lock.Check;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
@@ -98,7 +98,7 @@ public final class JdbcSession {
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
     private final CountDownLatch placed = new CountDownLatch(1);
-    private volatile @Nullable TablePlace place;
+    private volatile @Nullable TableLocation location;
 
     private @Nullable TableLink link;
     /** Whether the latest look at the server went through {@link #link}. */
@@ -156,7 +156,7 @@ public final class JdbcSession {
                     trusts.remove(hold);
                     handle(new Event.Release(hold, ending.equals(Hold.NOT_STARTED)));
                 });
-        on(new Event.Tick());
+        on(new Event.Wake());
     }
 
     private Lifelines openLifelines(Listen listen) {
@@ -199,9 +199,9 @@ public final class JdbcSession {
     }
 
     /** Jobs wait until this node has accepted the server and its tables, so that they create no table in a wrong place. */
-    private TablePlace awaitPlace() throws InterruptedException {
+    private TableLocation awaitPlace() throws InterruptedException {
         var unused = placed.await(JobLink.LIMIT.toNanos(), TimeUnit.NANOSECONDS);
-        TablePlace known = place;
+        TableLocation known = location;
         if (known == null) {
             Problem why =
                     conditions.present().problem().orElseGet(() -> Problems.noReply(connector.where(), JobLink.LIMIT));
@@ -319,7 +319,7 @@ public final class JdbcSession {
         }
         long wakeAt = protocol.wakeAt();
         if (wakeAt != Long.MAX_VALUE) {
-            timer = work.at(wakeAt, () -> handle(new Event.Tick()));
+            timer = work.at(wakeAt, () -> handle(new Event.Wake()));
         }
     }
 
@@ -344,7 +344,7 @@ public final class JdbcSession {
     private void carryOut(Action action) {
         if (action instanceof Action.Send send) {
             if (link == null || link.isOver()) {
-                link = new TableLink(time, logIns, connector, identity, place == null, this::connectedTo);
+                link = new TableLink(time, logIns, connector, identity, location == null, this::connectedTo);
                 hasLookedOnLink = false;
             }
             link.send(
@@ -441,7 +441,7 @@ public final class JdbcSession {
         if (done.reply() instanceof Reply.Looked looked) {
             longestLease = looked.server().longestLease();
             hasLookedOnLink = true;
-            place = done.place();
+            location = done.place();
             placed.countDown();
         }
         return done.reply();

@@ -6,7 +6,7 @@ import dev.highlander.jdbc.internal.connection.LogIns;
 import dev.highlander.jdbc.internal.sql.JobTable;
 import dev.highlander.jdbc.internal.sql.Problems;
 import dev.highlander.jdbc.internal.sql.RefusedException;
-import dev.highlander.jdbc.internal.sql.TablePlace;
+import dev.highlander.jdbc.internal.sql.TableLocation;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Namespace;
@@ -73,19 +73,19 @@ final class JobLink {
         this.logIns = new LogIns(Time.system(), connector, node);
     }
 
-    <T> T call(TablePlace place, Duration limit, Work<T> work) throws InterruptedException {
+    <T> T call(TableLocation location, Duration limit, Work<T> work) throws InterruptedException {
         if (closed) {
             throw new LocksUnavailableException("These locks are closed. Open new ones.", null);
         }
         if (connector.borrows()) {
             Connection borrowed = borrow();
-            return run(borrowed, limit, () -> lend(borrowed, place, work));
+            return run(borrowed, limit, () -> lend(borrowed, location, work));
         }
-        Kept own = own(place);
+        Kept own = own(location);
         boolean isIntact = false;
         try {
             T result = run(own.connection, limit, () -> {
-                JobTable table = new JobTable(own.connection, place, namespace);
+                JobTable table = new JobTable(own.connection, location, namespace);
                 if (own.isNew) {
                     table.refuseReplica(connector.where());
                 }
@@ -105,15 +105,15 @@ final class JobLink {
     }
 
     /** A connection from before a failover may still lead to the old server, so it is not used again. */
-    private Kept own(TablePlace place) throws InterruptedException {
+    private Kept own(TableLocation location) throws InterruptedException {
         Kept present = kept.getAndSet(null);
-        if (present != null && present.incarnation.equals(place.incarnation())) {
+        if (present != null && present.incarnation.equals(location.incarnation())) {
             return present;
         }
         if (present != null) {
             logIns.abort(present.connection);
         }
-        return new Kept(logIn(logIns), place.incarnation(), true);
+        return new Kept(logIn(logIns), location.incarnation(), true);
     }
 
     private Connection borrow() throws InterruptedException {
@@ -147,11 +147,12 @@ final class JobLink {
     }
 
     /** After other errors, {@link #run} aborts the connection, so that its pool drops it. */
-    private <T> T lend(Connection borrowed, TablePlace place, Work<T> work) throws SQLException, RefusedException {
+    private <T> T lend(Connection borrowed, TableLocation location, Work<T> work)
+            throws SQLException, RefusedException {
         boolean autoCommit = borrowed.getAutoCommit();
         T result;
         try {
-            result = work.on(new JobTable(borrowed, place, namespace));
+            result = work.on(new JobTable(borrowed, location, namespace));
         } catch (RefusedException e) {
             if (Problems.keepsConnection(e.problem())) {
                 giveBack(borrowed, autoCommit);

@@ -5,7 +5,7 @@ import dev.highlander.jdbc.internal.connection.Connector;
 import dev.highlander.jdbc.internal.session.JobLink.Failure;
 import dev.highlander.jdbc.internal.session.JobLink.Work;
 import dev.highlander.jdbc.internal.sql.Problems;
-import dev.highlander.jdbc.internal.sql.TablePlace;
+import dev.highlander.jdbc.internal.sql.TableLocation;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Namespace;
@@ -38,7 +38,7 @@ final class NodeJobRecords extends TableJobRecords implements ReservationShelf.S
 
     /** Finds the tables. It blocks for a bounded time. */
     interface Tables {
-        TablePlace place() throws InterruptedException;
+        TableLocation place() throws InterruptedException;
     }
 
     /** {@code isEmpty} tells whether the node's first connection shows that there are no records for it. */
@@ -84,13 +84,13 @@ final class NodeJobRecords extends TableJobRecords implements ReservationShelf.S
     @Override
     <T> T call(Work<T> work, Predicate<T> isCertainAfterFailure) {
         try {
-            TablePlace place = tables.place();
+            TableLocation location = tables.place();
             if (!turn.tryLock(TURN_LIMIT.toNanos(), TimeUnit.NANOSECONDS)) {
                 throw new LocksUnavailableException(
                         Problems.noReply(connector.where(), TURN_LIMIT).toString(), null);
             }
             try {
-                return twice(place, work, isCertainAfterFailure);
+                return twice(location, work, isCertainAfterFailure);
             } finally {
                 turn.unlock();
             }
@@ -101,20 +101,20 @@ final class NodeJobRecords extends TableJobRecords implements ReservationShelf.S
     }
 
     /** The first connection may have died while it was idle, here or in a pool. */
-    private <T> T twice(TablePlace place, Work<T> work, Predicate<T> isCertainAfterFailure)
+    private <T> T twice(TableLocation location, Work<T> work, Predicate<T> isCertainAfterFailure)
             throws InterruptedException {
         Work<T> connected = table -> {
             hasConnected = true;
             return work.on(table);
         };
         try {
-            return link.call(place, FIRST_LIMIT, connected);
+            return link.call(location, FIRST_LIMIT, connected);
         } catch (Failure first) {
             if (first.kind != Failure.Kind.BROKEN) {
                 isPresent &= first.kind != Failure.Kind.REFUSED;
                 throw first;
             }
-            T result = link.call(place, JobLink.LIMIT, connected);
+            T result = link.call(location, JobLink.LIMIT, connected);
             if (!isCertainAfterFailure.test(result)) {
                 throw first;
             }

@@ -9,7 +9,7 @@ import dev.highlander.jdbc.internal.sql.Identity;
 import dev.highlander.jdbc.internal.sql.Problems;
 import dev.highlander.jdbc.internal.sql.RefusedException;
 import dev.highlander.jdbc.internal.sql.ReservationTable.Rights;
-import dev.highlander.jdbc.internal.sql.TablePlace;
+import dev.highlander.jdbc.internal.sql.TableLocation;
 import dev.highlander.jdbc.internal.sql.Tables;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.time.Time;
@@ -45,7 +45,7 @@ final class TableLink {
     record Done(
             Reply reply,
             @Nullable Problem untested,
-            @Nullable TablePlace place,
+            @Nullable TableLocation place,
             @Nullable Rights rights,
             @Nullable Problem warning)
             implements Result {}

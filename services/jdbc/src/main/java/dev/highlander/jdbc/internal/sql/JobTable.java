@@ -18,8 +18,8 @@ public final class JobTable {
     private final TextTable ofKeys;
     private final OutputTable outputs;
 
-    public JobTable(Connection connection, TablePlace place, Namespace namespace) throws SQLException {
-        this(Statements.at(connection, place), namespace);
+    public JobTable(Connection connection, TableLocation location, Namespace namespace) throws SQLException {
+        this(Statements.at(connection, location), namespace);
     }
 
     JobTable(Statements statements, Namespace namespace) {

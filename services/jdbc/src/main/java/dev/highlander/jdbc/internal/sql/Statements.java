@@ -87,10 +87,10 @@ public final class Statements {
         return statements.in(stored);
     }
 
-    /** Uses the tables at {@code place}. Only auto-commit is changed, so the connection may go back to a pool. */
-    static Statements at(Connection connection, TablePlace place) throws SQLException {
+    /** Uses the tables at {@code location}. Only auto-commit is changed, so the connection may go back to a pool. */
+    static Statements at(Connection connection, TableLocation location) throws SQLException {
         connection.setAutoCommit(true);
-        return new Statements(connection, place.dialect(), Lease.DEFAULT, place.prefix(), true, false);
+        return new Statements(connection, location.dialect(), Lease.DEFAULT, location.prefix(), true, false);
     }
 
     /** The session enforces the reply limit by closing the connection. This longer timeout frees the thread if closing fails. */

@@ -198,7 +198,7 @@ public final class TableDirectory {
         return ask(connection -> {
             Statements statements = on(connection);
             JobTable table = new JobTable(
-                    connection, new TablePlace(statements.dialect(), statements.fullPrefix(), ""), namespace);
+                    connection, new TableLocation(statements.dialect(), statements.fullPrefix(), ""), namespace);
             table.refuseReplica(connector.where());
             return work.apply(table);
         });

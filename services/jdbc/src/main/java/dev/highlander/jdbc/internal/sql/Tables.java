@@ -41,7 +41,7 @@ public final class Tables {
     /** Whether this user may read the tables of messages and notes, by table name. */
     private final Map<String, Boolean> readable = new HashMap<>();
 
-    private @Nullable TablePlace place;
+    private @Nullable TableLocation location;
 
     /** A row of {@link TableSql#read}. {@code life} is null unless the holder has a row. */
     record KeyRow(
@@ -76,8 +76,8 @@ public final class Tables {
     }
 
     /** The place of the tables. Null before the first {@link Request.Look} on this connection. */
-    public @Nullable TablePlace place() {
-        return place;
+    public @Nullable TableLocation place() {
+        return location;
     }
 
     /** The latest finding of this connection about the rights on reservations; null if it has none. */
@@ -218,11 +218,13 @@ public final class Tables {
 
     private Server look() throws SQLException, RefusedException {
         Server server = admission.look();
-        if (place == null && identity.listens()) {
+        if (location == null && identity.listens()) {
             announcements.probe();
         }
-        place = new TablePlace(
-                statements.dialect(), place == null ? statements.fullPrefix() : place.prefix(), server.incarnation());
+        location = new TableLocation(
+                statements.dialect(),
+                location == null ? statements.fullPrefix() : location.prefix(),
+                server.incarnation());
         return server;
     }
 

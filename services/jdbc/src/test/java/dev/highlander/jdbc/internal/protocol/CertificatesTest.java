@@ -79,7 +79,7 @@ final class CertificatesTest {
     /** Each node gets a tick only when it has asked for one. */
     private void pass(long length) {
         for (long end = now + length; now < end; now += L / 1000) {
-            nodes.stream().filter(node -> node.protocol.wakeAt() <= now).forEach(node -> node.on(new Event.Tick()));
+            nodes.stream().filter(node -> node.protocol.wakeAt() <= now).forEach(node -> node.on(new Event.Wake()));
         }
     }
 

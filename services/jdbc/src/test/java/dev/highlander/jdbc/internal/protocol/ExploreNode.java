@@ -137,13 +137,13 @@ final class ExploreNode {
                 at += step();
                 watch();
                 if (isDue()) {
-                    handle(new Event.Tick());
+                    handle(new Event.Wake());
                 }
             }
             case TIME_PASSES_WHILE_FROZEN -> at += step();
             case TIME_PASSES_WHILE_SUSPENDED -> leap += step();
             case THAWS -> watch();
-            case TICKS -> handle(new Event.Tick());
+            case TICKS -> handle(new Event.Wake());
             case REPLIED -> handle(new Event.Replied(flight, input.reply));
             case CHILD_STARTS -> start(children.get(children.size() - 1));
             case CHILD_ENDS -> stop(children.get(0));

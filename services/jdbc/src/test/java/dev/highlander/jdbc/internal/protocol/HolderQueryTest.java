@@ -39,7 +39,7 @@ final class HolderQueryTest {
         on(new Event.Ask(new Request.Ask(7, "key")));
         while (asked < 2 && now < Lease.DEFAULT.nanos()) {
             now = protocol.wakeAt();
-            on(new Event.Tick());
+            on(new Event.Wake());
         }
 
         assertThat(answers).containsExactly(new Action.Answer(7, new Reply.Held(Optional.empty())));

@@ -210,7 +210,7 @@ final class SimNode {
             if (wake != Long.MAX_VALUE) {
                 world.at(Math.max(world.now() + 1, trueTime(wake)), () -> {
                     if (mine == timer) {
-                        on(new Event.Tick());
+                        on(new Event.Wake());
                     }
                 });
             }

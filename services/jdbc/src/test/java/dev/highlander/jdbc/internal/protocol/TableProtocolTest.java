@@ -72,7 +72,7 @@ final class TableProtocolTest {
         long end = now + length;
         while (protocol.wakeAt() <= end) {
             now = Math.max(now, protocol.wakeAt());
-            on(new Event.Tick());
+            on(new Event.Wake());
         }
         now = end;
     }
@@ -86,7 +86,7 @@ final class TableProtocolTest {
     }
 
     private void awaitFirstGrants() {
-        on(new Event.Tick());
+        on(new Event.Wake());
         pass(2 * L); // the first wait is one of them
     }
 
@@ -182,10 +182,10 @@ final class TableProtocolTest {
         awaitFirstGrants();
         now = protocol.wakeAt();
         Action.Send silent = (Action.Send)
-                protocol.on(new Event.Tick(), new Moment(now, 0, 0)).get(0);
+                protocol.on(new Event.Wake(), new Moment(now, 0, 0)).get(0);
         now = protocol.wakeAt();
 
-        on(new Event.Tick());
+        on(new Event.Wake());
         on(new Event.Replied(silent.number(), new Reply.Rows(0))); // much too late
         pass(3 * L);
 
@@ -201,14 +201,14 @@ final class TableProtocolTest {
         pass(2 * L);
         on(new Event.Release(all(Action.Grant.class).get(0).hold()));
         now = protocol.wakeAt();
-        List<Action> first = protocol.on(new Event.Tick(), new Moment(now, 0, 0));
+        List<Action> first = protocol.on(new Event.Wake(), new Moment(now, 0, 0));
         assertThat(first).hasOnlyElementsOfType(Action.Send.class).hasSize(1);
 
         now += 4 * SECOND;
-        assertThat(protocol.on(new Event.Tick(), new Moment(now, 0, 0))).isEmpty();
+        assertThat(protocol.on(new Event.Wake(), new Moment(now, 0, 0))).isEmpty();
 
         now += 6 * SECOND;
-        assertThat(protocol.on(new Event.Tick(), new Moment(now, 0, 0))).startsWith(new Action.Disconnect(10 * SECOND));
+        assertThat(protocol.on(new Event.Wake(), new Moment(now, 0, 0))).startsWith(new Action.Disconnect(10 * SECOND));
     }
 
     @Test
@@ -526,7 +526,7 @@ final class TableProtocolTest {
         lost = Request.Fence.class::isInstance;
         other(new Request.Enter("other"));
         Reply.NodeRow row = tables.state().nodes().get("other");
-        on(new Event.Tick());
+        on(new Event.Wake());
         pass(L / 4 * 5 - 1);
         assertThat(isListed(row)).isTrue();
 

@@ -54,12 +54,12 @@ final class TextBesideHeartbeatTest {
 
     @Test
     void no_text_is_lost() {
-        answer(on(new Event.Tick()), () -> {});
+        answer(on(new Event.Wake()), () -> {});
         List<String> said = new ArrayList<>();
 
         while (said.size() < 100) {
             now = Math.max(now, protocol.wakeAt());
-            answer(on(new Event.Tick()), () -> {
+            answer(on(new Event.Wake()), () -> {
                 if (said.size() < 100) {
                     said.add("text " + said.size());
                     assertThat(on(new Event.Say(said.get(said.size() - 1)))).isEmpty();
@@ -72,7 +72,7 @@ final class TextBesideHeartbeatTest {
 
     @Test
     void a_text_without_a_reply_is_sent_again() {
-        answer(on(new Event.Tick()), () -> {});
+        answer(on(new Event.Wake()), () -> {});
         isNextLost = true;
 
         answer(on(new Event.Say("text")), () -> {});
@@ -86,7 +86,7 @@ final class TextBesideHeartbeatTest {
         answer(on(new Event.Claim(1, "key", "key")), () -> {});
         while (now < 3 * Lease.DEFAULT.nanos()) {
             now = Math.max(now, protocol.wakeAt());
-            answer(on(new Event.Tick()), () -> {});
+            answer(on(new Event.Wake()), () -> {});
         }
         assertThat(tables.state().keys().get("key").holder()).isNotEqualTo(SimTables.NOBODY);
         List<Action> first = on(new Event.Say("first"));
@@ -108,7 +108,7 @@ final class TextBesideHeartbeatTest {
         answer(on(new Event.Claim(1, "key", "key")), () -> {});
         while (now < 3 * Lease.DEFAULT.nanos()) { // the key is granted after the first wait
             now = Math.max(now, protocol.wakeAt());
-            answer(on(new Event.Tick()), () -> {});
+            answer(on(new Event.Wake()), () -> {});
         }
 
         now += Lease.DEFAULT.heartbeat();

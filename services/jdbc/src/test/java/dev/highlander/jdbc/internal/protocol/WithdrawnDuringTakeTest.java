@@ -21,7 +21,7 @@ final class WithdrawnDuringTakeTest {
     private final class Node {
         final TableProtocol protocol;
         final List<Action.Grant> grants = new ArrayList<>();
-        Event duringTake = new Event.Tick();
+        Event duringTake = new Event.Wake();
         boolean hasTaken;
 
         Node(String name) {
@@ -48,7 +48,7 @@ final class WithdrawnDuringTakeTest {
     private void runUntil(BooleanSupplier done, Node... nodes) {
         for (long end = now + 3 * Lease.DEFAULT.nanos(); !done.getAsBoolean(); now += 100 * MILLISECOND) {
             assertThat(now).isLessThan(end);
-            List.of(nodes).forEach(node -> node.on(new Event.Tick()));
+            List.of(nodes).forEach(node -> node.on(new Event.Wake()));
         }
     }
 

@@ -104,7 +104,7 @@ final class AsynchronousCommitTest {
             try (Connection borrowed = pool.getConnection()) {
                 PgConnection driver = borrowed.unwrap(PgConnection.class);
                 List<Object> before = List.of(driver.getPrepareThreshold(), driver.getForceBinary());
-                Statements statements = Statements.at(borrowed, new TablePlace(Dialect.POSTGRES, "", "-"));
+                Statements statements = Statements.at(borrowed, new TableLocation(Dialect.POSTGRES, "", "-"));
 
                 for (int use = 0; use < 7; use++) { // the driver prepares a statement at its fifth use
                     assertThat(statements.query(limits, row -> row.getString(1)))
@@ -126,7 +126,7 @@ final class AsynchronousCommitTest {
                 Statement administrator = other.createStatement()) {
             plain.execute(Dialect.POSTGRES.create(SideTable.JOBS) + ";" + WARN);
             plain.execute("set client_min_messages = error");
-            JobTable jobs = new JobTable(connection, new TablePlace(Dialect.POSTGRES, "", "-"), Namespace.DEFAULT);
+            JobTable jobs = new JobTable(connection, new TableLocation(Dialect.POSTGRES, "", "-"), Namespace.DEFAULT);
             server.setting("synchronous_standby_names", "away");
             administrator.execute("checkpoint"); // Commits wait only once the checkpointer has read the setting.
 

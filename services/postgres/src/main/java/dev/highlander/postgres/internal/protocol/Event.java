@@ -1,6 +1,6 @@
 package dev.highlander.postgres.internal.protocol;
 
-import dev.highlander.internal.lifeline.RunId;
+import dev.highlander.internal.lifeline.ProcessInstanceId;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
 import dev.highlander.spi.Sent;
@@ -51,10 +51,10 @@ public sealed interface Event {
     record Replied(Request request, Reply reply, Sent sent) implements Event {}
 
     /** A run may be dead, so its keys may become free at any moment. */
-    record HungUp(RunId run) implements Event {}
+    record HungUp(ProcessInstanceId process) implements Event {}
 
     /** A run is certainly dead. */
-    record Certified(RunId run) implements Event {}
+    record Certified(ProcessInstanceId process) implements Event {}
 
     /** The session can execute a request. Requests wait for this event, so that one statement can serve many claims. */
     record Ready() implements Event {}

@@ -1,7 +1,7 @@
 package dev.highlander.postgres.internal.protocol;
 
 import dev.highlander.internal.lifeline.Announcement;
-import dev.highlander.internal.lifeline.RunId;
+import dev.highlander.internal.lifeline.ProcessInstanceId;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -72,9 +72,9 @@ final class LastHeard {
 
     /** The process named in the lock's last message, if that is a {@code run} that names one. Otherwise null. */
     @Nullable
-    RunId lastProcess(LockId lock) {
+    ProcessInstanceId lastProcess(LockId lock) {
         Said last = heard.get(lock);
-        return last == null || last.clean || last.by == null ? null : last.by.run();
+        return last == null || last.clean || last.by == null ? null : last.by.process();
     }
 
     /** Returns the token of the term in which the backend {@code holder} runs the lock's child. */

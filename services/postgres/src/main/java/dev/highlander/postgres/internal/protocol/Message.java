@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface Message {
     /** A marker that a session sends to itself. When it arrives, the session has received all earlier messages. */
-    record Mark(long number) implements Message {}
+    record Barrier(long number) implements Message {}
 
     /**
      * The child of this term runs or is about to start. {@code by} names the process that runs it, if that process has a
@@ -61,7 +61,7 @@ public sealed interface Message {
         String[] words = payload.split(" ", -1);
         try {
             return switch (words[0]) {
-                case "mark" -> words.length < 2 ? null : new Mark(Long.parseLong(words[1]));
+                case "mark" -> words.length < 2 ? null : new Barrier(Long.parseLong(words[1]));
                 case "who" -> words.length < 2 ? null : new Who(Long.parseLong(words[1]));
                 case "run" ->
                     words.length < 4
@@ -89,7 +89,7 @@ public sealed interface Message {
         }
     }
 
-    /** Reads what {@link Request.Run#words} writes. */
+    /** Reads what {@link Request.AnnounceTerms#words} writes. */
     private static @Nullable Announcement processes(String[] words) {
         int at = promisesBeats(words) ? 7 : 6;
         if (words.length > at + 2 && words[at].equals(Run.GUARDS)) {

@@ -1,7 +1,7 @@
 package dev.highlander.postgres.internal.protocol;
 
 import dev.highlander.internal.lifeline.Announcement;
-import dev.highlander.internal.lifeline.RunId;
+import dev.highlander.internal.lifeline.ProcessInstanceId;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
@@ -120,7 +120,7 @@ public class PostgresProtocol {
 
     private final Set<Long> claimsThatStopOnOutage = new HashSet<>();
 
-    private final Set<RunId> certified = new HashSet<>();
+    private final Set<ProcessInstanceId> certified = new HashSet<>();
     private @Nullable Supplier<@Nullable Announcement> announcement;
     /** Whether this session has yet to send {@code ask}. It has missed the {@code run} of each term that began before it connected. */
     private boolean asks;
@@ -129,10 +129,10 @@ public class PostgresProtocol {
 
     private long lastHold;
     /** The number of the mark that must arrive before the latest grants are checked for evidence; 0 if there is none. */
-    private long awaitedMark;
+    private long awaitedBarrier;
 
     /** The mark is due by this time. Otherwise the session does not get its notifications. */
-    private long markBy;
+    private long barrierDeadline;
     /** The greatest token that other nodes have announced to this session for keys that this node wants. */
     private long latestToken;
 
@@ -224,9 +224,9 @@ public class PostgresProtocol {
         } else if (event instanceof Event.Replied replied) {
             reply(replied.request(), replied.reply(), replied.sent(), now);
         } else if (event instanceof Event.HungUp gone) {
-            hungUp(gone.run(), now);
+            hungUp(gone.process(), now);
         } else if (event instanceof Event.Certified dead) {
-            certified(dead.run(), now);
+            certified(dead.process(), now);
         } else if (event instanceof Event.Ready) {
             Request request = next(now);
             if (request != null) {
@@ -381,7 +381,7 @@ public class PostgresProtocol {
     private void connected(int backendPid, @Nullable Lease ceiling, long now) {
         connected = true;
         backend = backendPid;
-        awaitedMark = 0;
+        awaitedBarrier = 0;
         latestToken = 0;
         keepsLedger = ceiling != null;
         beginsAt = longerLease == null ? Long.MIN_VALUE : rules.beginsAt(longerLease, now);
@@ -448,10 +448,10 @@ public class PostgresProtocol {
         if (!connected || message == null) {
             return;
         }
-        if (message instanceof Message.Mark mark) {
+        if (message instanceof Message.Barrier mark) {
             // Each session numbers its own marks, so the number alone does not identify one.
-            if (rules.isOwnMark(sender, backend) && awaitedMark > 0 && mark.number() == awaitedMark) {
-                marked(now);
+            if (rules.isOwnMark(sender, backend) && awaitedBarrier > 0 && mark.number() == awaitedBarrier) {
+                onBarrier(now);
             }
         } else if (message instanceof Message.Run run) {
             if (!rules.toleratesLease(run.leaseMillis(), lease, keepsLedger)) {
@@ -528,27 +528,27 @@ public class PostgresProtocol {
         if (announcement != null && lastHeard.haveRunnersChanged()) {
             Set<Announcement> runners = lastHeard.takeRunners();
             Announcement own = announcement.get();
-            runners.removeIf(by -> own != null && by.run().equals(own.run()));
+            runners.removeIf(by -> own != null && by.process().equals(own.process()));
             actions.add(new Action.Watch(runners));
         }
     }
 
     /** A dead run's children are dead too, so the settles that wait for them end. */
-    private void certified(RunId run, long now) {
+    private void certified(ProcessInstanceId process, long now) {
         if (certified.size() < LastHeard.MEMORY) {
-            certified.add(run);
+            certified.add(process);
         }
         for (Tenure held : tenures.in(Phase.SETTLING)) {
-            if (rules.endsSettle(run, held.after, lastProcess(held.lock))) {
+            if (rules.endsSettle(process, held.after, lastProcess(held.lock))) {
                 held.startNotBefore = Math.min(held.startNotBefore, Math.max(beginsAt, now));
             }
         }
     }
 
     /** The keys of a run that has hung up may become free at any moment, so they are tried often for a while. */
-    private void hungUp(RunId run, long now) {
+    private void hungUp(ProcessInstanceId process, long now) {
         List<LockId> locks = contests.keySet().stream()
-                .filter(lock -> run.equals(lastProcess(lock)))
+                .filter(lock -> process.equals(lastProcess(lock)))
                 .toList();
         locks.forEach(tries::stopLeaving);
         tries.soon(locks, now);
@@ -556,7 +556,7 @@ public class PostgresProtocol {
 
     /** The process named in the lock's last message, if that is a {@code run} that names one. Otherwise null. */
     @Nullable
-    RunId lastProcess(LockId lock) {
+    ProcessInstanceId lastProcess(LockId lock) {
         return lastHeard.lastProcess(lock);
     }
 
@@ -565,8 +565,8 @@ public class PostgresProtocol {
      * with these grants, so this session has now received every earlier message. Before the mark, the last {@code clean} that it had heard
      * could have been followed by a {@code run} that was still on its way.
      */
-    private void marked(long now) {
-        awaitedMark = 0;
+    private void onBarrier(long now) {
+        awaitedBarrier = 0;
         for (Tenure held : tenures.in(Phase.GRANTED)) {
             if (tenures.isUnconfirmed(held)) {
                 // A take-back needs no settle, because the only child that can still run is its own.
@@ -626,7 +626,7 @@ public class PostgresProtocol {
         if (!connected) {
             return null;
         }
-        if (awaitedMark > 0 && now > markBy) {
+        if (awaitedBarrier > 0 && now > barrierDeadline) {
             // A session that misses its own mark may also have missed a "run".
             distrust(ProtocolProblems.deaf());
             return null;
@@ -649,7 +649,7 @@ public class PostgresProtocol {
      * Chooses among the requests other than checks.
      *
      * <p>Safety needs only the order <em>within one hold</em>, which the phases enforce: the mark before {@code Read}, the settle before
-     * {@code Begin}, and the reply to {@code Run} before the start. It also needs that no {@code Try} is sent while a mark is awaited, so
+     * {@code IssueTokens}, and the reply to {@code AnnounceTerms} before the start. It also needs that no {@code Try} is sent while a mark is awaited, so
      * that a mark vouches only for the grants of its own statement.
      *
      * <p>The ranking <em>between holds</em> only saves time. Locks that other nodes wait for come first, then the holds that are nearest
@@ -694,14 +694,14 @@ public class PostgresProtocol {
             unread.forEach(held -> tenures.become(held, Phase.READING));
             return new Request.Read(locksOf(unread));
         }
-        Request again = awaitedMark > 0 ? null : takeBack.next(batch, now);
+        Request again = awaitedBarrier > 0 ? null : takeBack.next(batch, now);
         if (again != null) {
             return again;
         }
         List<Tenure> begin = tenures.in(Phase.SETTLING, batch, held -> !held.isGivenUp() && now >= held.startNotBefore);
         if (!begin.isEmpty()) {
             begin.forEach(held -> tenures.become(held, Phase.BEGINNING));
-            return new Request.Begin(locksOf(begin), latestTokenOf(begin));
+            return new Request.IssueTokens(locksOf(begin), latestTokenOf(begin));
         }
         if (now >= openAt) {
             openAt = Long.MAX_VALUE;
@@ -734,7 +734,7 @@ public class PostgresProtocol {
         }
         List<Tenure> alike = tenures.in(Phase.BEGUN, Integer.MAX_VALUE, held -> Objects.equals(held.by, first.by));
         alike.forEach(held -> tenures.become(held, Phase.ANNOUNCING));
-        return new Request.Run(termsOf(alike), first.by, ownBeats.run());
+        return new Request.AnnounceTerms(termsOf(alike), first.by, ownBeats.run());
     }
 
     /** Makes running terms send {@code run} again, if it promises announced checks or names the present process. */
@@ -757,11 +757,11 @@ public class PostgresProtocol {
         List<Tenure> some = tenures.in(
                 Phase.STARTABLE, batch, held -> held.repeats && !held.isGivenUp() && Objects.equals(by, held.by));
         some.forEach(held -> held.repeats = false);
-        return new Request.Run(termsOf(some), by, ownBeats.run());
+        return new Request.AnnounceTerms(termsOf(some), by, ownBeats.run());
     }
 
     private @Nullable Request nextTry(int batch, long now) {
-        if (awaitedMark > 0) {
+        if (awaitedBarrier > 0) {
             return null;
         }
         List<LockId> locks = tries.next(contests.keySet(), this::isOpen, batch, now);
@@ -783,8 +783,8 @@ public class PostgresProtocol {
             return beatAt;
         }
         long wake = Math.min(beatAt, openAt);
-        if (awaitedMark > 0) {
-            wake = Math.min(wake, markBy + 1);
+        if (awaitedBarrier > 0) {
+            wake = Math.min(wake, barrierDeadline + 1);
         } else if (!contests.isEmpty()) {
             wake = Math.min(wake, Math.min(tries.wakeAt(), takeBack.wakeAt()));
         }
@@ -810,23 +810,23 @@ public class PostgresProtocol {
             distrust(ProtocolProblems.inRecovery());
         } else if (request instanceof Request.Open && reply instanceof Reply.Checked) {
             // The namespace is open, by this request or by a faster node.
-        } else if (request instanceof Request.Try && reply instanceof Reply.Got got) {
+        } else if (request instanceof Request.Try && reply instanceof Reply.Acquired got) {
             got(got, sent, now);
-        } else if (request instanceof Request.Begin begin && reply instanceof Reply.Began began) {
+        } else if (request instanceof Request.IssueTokens begin && reply instanceof Reply.Began began) {
             began(begin, began);
-        } else if (request instanceof Request.Begin && reply instanceof Reply.HeldElsewhere elsewhere) {
+        } else if (request instanceof Request.IssueTokens && reply instanceof Reply.HeldElsewhere elsewhere) {
             postpone(elsewhere.locks(), now);
-        } else if (request instanceof Request.Run && reply instanceof Reply.HeldElsewhere elsewhere) {
+        } else if (request instanceof Request.AnnounceTerms && reply instanceof Reply.HeldElsewhere elsewhere) {
             loseAnnouncing(elsewhere.locks());
         } else if ((request instanceof Request.Ask || request instanceof Request.Back)
                 && reply instanceof Reply.Checked) {
             // The other nodes answer by notifications.
-        } else if (request instanceof Request.Run run && reply instanceof Reply.Did did) {
+        } else if (request instanceof Request.AnnounceTerms run && reply instanceof Reply.Applied did) {
             ran(run, did, now);
-        } else if (request instanceof Request.Clean clean && reply instanceof Reply.Did did) {
+        } else if (request instanceof Request.Clean clean && reply instanceof Reply.Applied did) {
             expect(clean.locks(), did.locks());
             unlocked(clean.locks());
-        } else if (request instanceof Request.Unlock unlock && reply instanceof Reply.Did did) {
+        } else if (request instanceof Request.Unlock unlock && reply instanceof Reply.Applied did) {
             expect(unlock.locks(), did.locks());
             unlocked(unlock.locks());
         } else {
@@ -839,11 +839,11 @@ public class PostgresProtocol {
         hindered = true;
         if (request instanceof Request.Read) {
             tenures.in(Phase.READING).forEach(held -> tenures.become(held, Phase.HEARD));
-        } else if (request instanceof Request.Begin) {
+        } else if (request instanceof Request.IssueTokens) {
             tenures.in(Phase.BEGINNING).forEach(held -> tenures.become(held, Phase.SETTLING));
         } else if (request instanceof Request.Ask) {
             asks = true;
-        } else if (request instanceof Request.Run) {
+        } else if (request instanceof Request.AnnounceTerms) {
             List<Tenure> first = tenures.in(Phase.ANNOUNCING);
             first.forEach(held -> tenures.become(held, Phase.BEGUN));
             if (first.isEmpty()) {
@@ -882,7 +882,7 @@ public class PostgresProtocol {
         }
     }
 
-    private void got(Reply.Got got, Sent sent, long now) {
+    private void got(Reply.Acquired got, Sent sent, long now) {
         // A replica grants advisory locks too, but they exclude nobody on the primary.
         if (!got.primary()) {
             distrust(ProtocolProblems.inRecovery());
@@ -916,13 +916,13 @@ public class PostgresProtocol {
             beatAt = Math.min(beatAt, sent.at() + lease.heartbeat());
         }
         if (!got.locks().isEmpty()) {
-            awaitedMark = got.mark();
-            markBy = now + lease.replyLimit();
+            awaitedBarrier = got.mark();
+            barrierDeadline = now + lease.replyLimit();
         }
         tries.got(got.locks());
     }
 
-    private void began(Request.Begin begin, Reply.Began began) {
+    private void began(Request.IssueTokens begin, Reply.Began began) {
         expect(begin.locks(), began.tokens().keySet());
         for (Tenure held : tenures.in(Phase.BEGINNING)) {
             Long token = began.tokens().get(held.lock);
@@ -957,7 +957,7 @@ public class PostgresProtocol {
     }
 
     /** Rule 2: a child starts only after its {@code run} is committed. Otherwise the last message about its lock could still be a {@code clean}. */
-    private void ran(Request.Run run, Reply.Did did, long now) {
+    private void ran(Request.AnnounceTerms run, Reply.Applied did, long now) {
         expect(run.locks(), did.locks());
         for (Tenure held : tenures.in(Phase.ANNOUNCING)) {
             tenures.become(held, Phase.STARTABLE);
@@ -1004,10 +1004,10 @@ public class PostgresProtocol {
         return locks;
     }
 
-    private static List<Request.Term> termsOf(List<Tenure> some) {
-        List<Request.Term> terms = new ArrayList<>(some.size());
+    private static List<Request.LockToken> termsOf(List<Tenure> some) {
+        List<Request.LockToken> terms = new ArrayList<>(some.size());
         for (Tenure held : some) {
-            terms.add(new Request.Term(held.lock, held.token));
+            terms.add(new Request.LockToken(held.lock, held.token));
         }
         return terms;
     }

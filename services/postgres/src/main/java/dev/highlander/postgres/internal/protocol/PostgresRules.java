@@ -1,7 +1,7 @@
 package dev.highlander.postgres.internal.protocol;
 
 import dev.highlander.internal.lifeline.Announcement;
-import dev.highlander.internal.lifeline.RunId;
+import dev.highlander.internal.lifeline.ProcessInstanceId;
 import dev.highlander.lock.Lease;
 import dev.highlander.postgres.LedgerTerm.Outcome;
 import dev.highlander.postgres.internal.protocol.LastHeard.Said;
@@ -136,7 +136,8 @@ public class PostgresRules {
     }
 
     /** Rule 8: a certificate ends a settle only if the dead run was the lock's last one at the mark, and still is. */
-    boolean endsSettle(RunId dead, @Nullable RunId lastAtMark, @Nullable RunId last) {
+    boolean endsSettle(
+            ProcessInstanceId dead, @Nullable ProcessInstanceId lastAtMark, @Nullable ProcessInstanceId last) {
         return dead.equals(lastAtMark) && dead.equals(last);
     }
 

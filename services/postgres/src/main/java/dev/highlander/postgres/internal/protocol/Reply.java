@@ -11,7 +11,7 @@ public sealed interface Reply {
      * @param primary false on a server in recovery, whose locks are worthless
      * @param mark the number of the last {@code mark} that this session has sent
      */
-    record Got(Set<LockId> locks, boolean primary, long mark) implements Reply {}
+    record Acquired(Set<LockId> locks, boolean primary, long mark) implements Reply {}
 
     /** Answers a begin with the token of each lock that this session holds. */
     record Began(Map<LockId, Long> tokens) implements Reply {}
@@ -20,7 +20,7 @@ public sealed interface Reply {
     record HeldElsewhere(Set<LockId> locks) implements Reply {}
 
     /** Answers a run, a clean or an unlock with the locks for which it was done. */
-    record Did(Set<LockId> locks) implements Reply {}
+    record Applied(Set<LockId> locks) implements Reply {}
 
     /** Answers a read with the rows of the ledger. */
     record Read(LedgerView ledger) implements Reply {}

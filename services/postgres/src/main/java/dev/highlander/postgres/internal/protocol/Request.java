@@ -28,14 +28,14 @@ public sealed interface Request {
      *
      * @param after the greatest token of an earlier term of these locks; {@link Long#MAX_VALUE} if it is not known
      */
-    record Begin(List<LockId> locks, long after) implements Request {}
+    record IssueTokens(List<LockId> locks, long after) implements Request {}
 
     /**
      * Sends {@code run} for each of these terms whose lock this session holds. The message names the process {@code by},
      * if there is one, and with {@code beats} it promises announced checks. The commit waits for no disk and no standby, because
      * all other notifications wait for it.
      */
-    record Run(List<Term> terms, @Nullable Announcement by, boolean beats) implements Request {
+    record AnnounceTerms(List<LockToken> terms, @Nullable Announcement by, boolean beats) implements Request {
         @Override
         public List<LockId> locks() {
             return locksOf(terms);
@@ -45,7 +45,7 @@ public sealed interface Request {
         public String words(Lease lease) {
             StringBuilder words = new StringBuilder().append(lease.length().toMillis());
             if (by != null) {
-                words.append(' ').append(AnnouncementFormat.wire(new Announcement(by.run(), by.at())));
+                words.append(' ').append(AnnouncementFormat.wire(new Announcement(by.process(), by.at())));
             }
             if (beats) {
                 words.append(' ').append(Message.Run.BEATS);
@@ -83,7 +83,7 @@ public sealed interface Request {
      * Sends {@code clean} and {@code free} for each of these terms whose lock this session holds, and gives the lock back.
      * No other session can take the lock before both messages are sent.
      */
-    record Clean(List<Term> terms) implements Request {
+    record Clean(List<LockToken> terms) implements Request {
         @Override
         public List<LockId> locks() {
             return locksOf(terms);
@@ -102,9 +102,9 @@ public sealed interface Request {
      * @param lock the lock
      * @param token the term's token
      */
-    record Term(LockId lock, long token) {}
+    record LockToken(LockId lock, long token) {}
 
-    private static List<LockId> locksOf(List<Term> terms) {
-        return terms.stream().map(Term::lock).toList();
+    private static List<LockId> locksOf(List<LockToken> terms) {
+        return terms.stream().map(LockToken::lock).toList();
     }
 }

@@ -1,7 +1,7 @@
 package dev.highlander.postgres.internal.protocol;
 
 import dev.highlander.internal.lifeline.Announcement;
-import dev.highlander.internal.lifeline.RunId;
+import dev.highlander.internal.lifeline.ProcessInstanceId;
 import dev.highlander.spi.Sent;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -29,7 +29,7 @@ final class Tenures {
         long startNotBefore = Long.MAX_VALUE;
         /** The run whose death would end the settle. */
         @Nullable
-        RunId after;
+        ProcessInstanceId after;
         /** The process that this term's {@code run} named. */
         @Nullable
         Announcement by;

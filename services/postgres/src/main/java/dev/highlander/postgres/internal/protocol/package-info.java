@@ -12,7 +12,7 @@
  *   <li>After the grant, the node waits until the previous holder's lease has certainly ended, because that holder may
  *       not have noticed its loss. It skips the wait if it has proof of the stop, such as a {@code clean} message in
  *       {@code LastHeard}.
- *   <li>The term gets its token ({@code Request.Begin}), and the other nodes are told ({@code Request.Run}). Then the
+ *   <li>The term gets its token ({@code Request.IssueTokens}), and the other nodes are told ({@code Request.AnnounceTerms}). Then the
  *       child may start.
  *   <li>Each check ({@code Request.Beat}) confirms that the session still has its locks, and extends the holds.
  *   <li>After the child has ended, the node sends {@code clean} and gives the lock back ({@code Request.Clean}).

@@ -39,7 +39,7 @@ final class LockRequests {
      */
     private long share;
 
-    private long places;
+    private long lockTableSize;
     private long database;
     /** How many more locks this session may take beyond its share, as of the last look at the table. */
     private long room;
@@ -89,7 +89,7 @@ final class LockRequests {
         if (ledger != null) {
             executeAll(new Request.Read(List.of()));
         }
-        executeAll(new Request.Begin(List.of(), Long.MAX_VALUE), new Request.Unlock(List.of()));
+        executeAll(new Request.IssueTokens(List.of(), Long.MAX_VALUE), new Request.Unlock(List.of()));
         handOverNothing();
         look();
     }
@@ -108,7 +108,10 @@ final class LockRequests {
     }
 
     private void handOverNothing() throws SQLException, RefusedException {
-        executeAll(new Request.Try(List.of()), new Request.Run(List.of(), null, false), new Request.Clean(List.of()));
+        executeAll(
+                new Request.Try(List.of()),
+                new Request.AnnounceTerms(List.of(), null, false),
+                new Request.Clean(List.of()));
     }
 
     /** Without a lock, none of these requests sends a notification. */
@@ -140,7 +143,7 @@ final class LockRequests {
             }
             if (tries) {
                 undo(locks, e);
-                return new Reply.Got(Set.of(), true, marks); // these locks count as held by another session
+                return new Reply.Acquired(Set.of(), true, marks); // these locks count as held by another session
             }
             if (request instanceof Request.Clean || request instanceof Request.Unlock) {
                 undo(locks, e); // the failed statement may have given some locks back
@@ -178,7 +181,7 @@ final class LockRequests {
             if (request instanceof Request.Read) {
                 return ledger.read(locks);
             }
-            if (request instanceof Request.Begin) {
+            if (request instanceof Request.IssueTokens) {
                 return ledger.begin(locks);
             }
             if (request instanceof Request.Clean clean) {
@@ -188,7 +191,7 @@ final class LockRequests {
                 return ledger.open();
             }
         }
-        if (request instanceof Request.Begin first) {
+        if (request instanceof Request.IssueTokens first) {
             return alone && spareToken > first.after()
                     ? spareTokens(locks)
                     : connection.tokens(connection.prepare(begin, locks), locks);
@@ -199,16 +202,17 @@ final class LockRequests {
         if (request instanceof Request.Ask) {
             return check(connection.prepare(Sql.ASK, channel));
         }
-        if (request instanceof Request.Run run) {
+        if (request instanceof Request.AnnounceTerms run) {
             String rest = run.words(settings.lease());
-            String tokens = Query.array(run.terms(), Request.Term::token);
-            return new Reply.Did(connection.places(connection.prepare(Sql.RUN, channel, rest, locks, tokens), locks));
+            String tokens = Query.array(run.terms(), Request.LockToken::token);
+            return new Reply.Applied(
+                    connection.places(connection.prepare(Sql.RUN, channel, rest, locks, tokens), locks));
         }
         if (request instanceof Request.Beat beat) {
             return beat(beat);
         }
         if (request instanceof Request.Clean clean) {
-            String tokens = Query.array(clean.terms(), Request.Term::token);
+            String tokens = Query.array(clean.terms(), Request.LockToken::token);
             return givenBack(connection.places(connection.prepare(Sql.CLEAN, channel, channel, locks, tokens), locks));
         }
         return givenBack(connection.places(connection.prepare(Sql.UNLOCK, channel, locks), locks));
@@ -261,7 +265,7 @@ final class LockRequests {
 
     private Reply givenBack(Set<LockId> locks) {
         held.removeAll(locks);
-        return new Reply.Did(locks);
+        return new Reply.Applied(locks);
     }
 
     /** The answer to {@link Sql#PLACES}. */
@@ -275,7 +279,7 @@ final class LockRequests {
     /** Learns how many locks the server has room for. */
     void seePlaces(Places shown) {
         share = shown.share;
-        places = shown.all;
+        lockTableSize = shown.all;
         database = shown.database;
         room = 0;
     }
@@ -292,7 +296,7 @@ final class LockRequests {
      * remaining free entries, because other nodes may be taking locks at the same moment.
      */
     private void seeTaken(long taken) {
-        long free = places * 3 / 4 - taken;
+        long free = lockTableSize * 3 / 4 - taken;
         room = Math.max(Math.min(free / 4, PostgresProtocol.BATCH), free / 8);
     }
 
@@ -320,7 +324,7 @@ final class LockRequests {
             }
         }
         held.addAll(got);
-        return new Reply.Got(got, !inRecovery, marks);
+        return new Reply.Acquired(got, !inRecovery, marks);
     }
 
     /** Takes up to {@code most} of the locks and adds them to {@code got}. Returns the locks that it has not tried. */

@@ -2,7 +2,7 @@ package dev.highlander.postgres.internal.session;
 
 import dev.highlander.internal.lifeline.Announcement;
 import dev.highlander.internal.lifeline.AnnouncementFormat;
-import dev.highlander.internal.lifeline.RunId;
+import dev.highlander.internal.lifeline.ProcessInstanceId;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.internal.thread.Untraced;
 import dev.highlander.internal.thread.WrongThread;
@@ -240,13 +240,13 @@ public final class PostgresSession implements Runnable {
         @Override
         public void dead(String announcement) {
             assert isCurrent() : WrongThread.record();
-            runner.certified(AnnouncementFormat.parseAll(announcement).get(0).run());
+            runner.certified(AnnouncementFormat.parseAll(announcement).get(0).process());
         }
 
         @Override
         public void hungUp(String run) {
             assert isCurrent() : WrongThread.record();
-            runner.hungUp(RunId.parse(run));
+            runner.hungUp(ProcessInstanceId.parse(run));
         }
 
         @Override
@@ -580,7 +580,7 @@ public final class PostgresSession implements Runnable {
     /** Loads the code of a takeover. The reported hang-up has no effect, because no process has that random run id. */
     private void rehearse() {
         if (listens) {
-            post(() -> runner.hungUp(RunId.random()));
+            post(() -> runner.hungUp(ProcessInstanceId.random()));
         }
         TakeoverRehearsal.once(time, listens);
     }
@@ -659,9 +659,10 @@ public final class PostgresSession implements Runnable {
         List<LockId> interrupted = runner.interruptedOf(request);
         boolean forbidsNewKeys = nodeNotes.forbidsNewKeys() || poolerCheck.isUnfinished();
         if (request instanceof Request.Try && interrupted.isEmpty() && forbidsNewKeys) {
-            return new Reply.Got(Set.of(), true, 0); // these locks count as held by another session
+            return new Reply.Acquired(Set.of(), true, 0); // these locks count as held by another session
         }
-        if (request instanceof Request.Begin || (request instanceof Request.Run && !interrupted.isEmpty())) {
+        if (request instanceof Request.IssueTokens
+                || (request instanceof Request.AnnounceTerms && !interrupted.isEmpty())) {
             Set<LockId> elsewhere =
                     neighbours.held(present.plain(), interrupted.isEmpty() ? request.locks() : interrupted);
             if (!elsewhere.isEmpty()) {
@@ -673,7 +674,7 @@ public final class PostgresSession implements Runnable {
             Optional<Problem> met = present.requests().takeObstacle();
             if (met.isPresent()) {
                 obstacle.met(met.get(), time.nanos());
-            } else if (request instanceof Request.Run && interrupted.isEmpty() && runner.isAnnouncing()) {
+            } else if (request instanceof Request.AnnounceTerms && interrupted.isEmpty() && runner.isAnnouncing()) {
                 obstacle.overcome();
                 showCondition();
             }

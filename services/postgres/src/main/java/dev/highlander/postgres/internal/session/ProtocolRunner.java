@@ -1,7 +1,7 @@
 package dev.highlander.postgres.internal.session;
 
 import dev.highlander.internal.lifeline.Announcement;
-import dev.highlander.internal.lifeline.RunId;
+import dev.highlander.internal.lifeline.ProcessInstanceId;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Condition.Problem;
@@ -238,12 +238,12 @@ public final class ProtocolRunner {
         return taken;
     }
 
-    public void hungUp(RunId run) {
-        on(new Event.HungUp(run));
+    public void hungUp(ProcessInstanceId process) {
+        on(new Event.HungUp(process));
     }
 
-    public void certified(RunId run) {
-        on(new Event.Certified(run));
+    public void certified(ProcessInstanceId process) {
+        on(new Event.Certified(process));
     }
 
     public boolean isFinished() {
@@ -352,7 +352,7 @@ public final class ProtocolRunner {
         reportOverdue();
         on(new Event.Replied(request, reply, sent));
         heard(came);
-        if (reply instanceof Reply.Got got) {
+        if (reply instanceof Reply.Acquired got) {
             for (LockId lock : request.locks()) {
                 if (refused.size() < MOST_REFUSED && !got.locks().contains(lock)) {
                     refused.add(lock);

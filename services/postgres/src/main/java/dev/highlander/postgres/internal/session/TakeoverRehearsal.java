@@ -7,7 +7,7 @@ import dev.highlander.internal.lifeline.Certificates;
 import dev.highlander.internal.lifeline.Certificates.Event;
 import dev.highlander.internal.lifeline.LifelineProof;
 import dev.highlander.internal.lifeline.ListenAddress;
-import dev.highlander.internal.lifeline.RunId;
+import dev.highlander.internal.lifeline.ProcessInstanceId;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Condition;
@@ -65,7 +65,7 @@ final class TakeoverRehearsal implements Claimant {
     /** @param listens whether this node asks others whether they live */
     TakeoverRehearsal(Time time, boolean listens) {
         this.time = time;
-        this.other = listens ? new Announcement(RunId.random(), ListenAddress.of(HERE)) : null;
+        this.other = listens ? new Announcement(ProcessInstanceId.random(), ListenAddress.of(HERE)) : null;
         PostgresProtocol protocol = new PostgresProtocol(Lease.DEFAULT, LockId.of(0), () -> 0);
         this.runner = new ProtocolRunner(Lease.DEFAULT, time, protocol, Runnable::run, () -> {});
     }
@@ -97,8 +97,8 @@ final class TakeoverRehearsal implements Claimant {
             hear(THEIRS, run + " beats");
         } else {
             hear(THEIRS, run + " " + AnnouncementFormat.wire(other));
-            runner.hungUp(other.run());
-            runner.certified(other.run());
+            runner.hungUp(other.process());
+            runner.certified(other.process());
         }
         hear(THEIRS, "clean " + lock.wire() + " 1");
         for (Request request = runner.next(); request != null && started < TIMES; request = runner.next()) {
@@ -119,13 +119,13 @@ final class TakeoverRehearsal implements Claimant {
         certificates.on(new Event.Watch(Set.of(other)), 0);
         for (Certificates.Action action : certificates.on(new Event.Connected(1, HERE), 0)) {
             if (action instanceof Certificates.Action.Challenge challenge) {
-                byte[] answer = LifelineProof.answer(other.run(), HERE, HERE, challenge.bytes());
+                byte[] answer = LifelineProof.answer(other.process(), HERE, HERE, challenge.bytes());
                 certificates.on(new Event.Answered(1, answer), 0);
             }
         }
         certificates.on(new Event.Ended(1, true), 0);
         certificates.on(new Event.Refused(2), 0);
-        return certificates.isCertified(other.run());
+        return certificates.isCertified(other.process());
     }
 
     /** Claims a key without a server, and closes the lock service. Returns the session's final condition. */
@@ -170,11 +170,11 @@ final class TakeoverRehearsal implements Claimant {
 
     private Reply answer(Request request) {
         if (request instanceof Request.Try) {
-            return new Reply.Got(Set.of(lock), true, started + 1);
-        } else if (request instanceof Request.Begin) {
+            return new Reply.Acquired(Set.of(lock), true, started + 1);
+        } else if (request instanceof Request.IssueTokens) {
             return new Reply.Began(Map.of(lock, started + 2L));
-        } else if (request instanceof Request.Run || request instanceof Request.Clean) {
-            return new Reply.Did(Set.of(lock));
+        } else if (request instanceof Request.AnnounceTerms || request instanceof Request.Clean) {
+            return new Reply.Applied(Set.of(lock));
         }
         return new Reply.Checked(true);
     }
@@ -183,7 +183,7 @@ final class TakeoverRehearsal implements Claimant {
         String key = lock.wire();
         if (request instanceof Request.Try) {
             return messages(OURS, "mark " + (started + 1));
-        } else if (request instanceof Request.Run) {
+        } else if (request instanceof Request.AnnounceTerms) {
             long millis = Lease.DEFAULT.length().toMillis();
             return messages(OURS, "run " + key + " " + (started + 2) + " " + millis);
         } else if (request instanceof Request.Clean) {

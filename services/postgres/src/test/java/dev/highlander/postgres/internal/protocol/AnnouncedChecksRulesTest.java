@@ -87,10 +87,10 @@ class AnnouncedChecksRulesTest {
     }
 
     private void assertRepeatsItsPromise() {
-        Request.Run run = node.take(Request.Run.class);
+        Request.AnnounceTerms run = node.take(Request.AnnounceTerms.class);
         assertThat(run.beats()).isTrue();
         assertThat(run.locks()).containsExactly(KEY);
-        node.answer(new Reply.Did(Set.of(KEY)));
+        node.answer(new Reply.Applied(Set.of(KEY)));
     }
 
     @Test

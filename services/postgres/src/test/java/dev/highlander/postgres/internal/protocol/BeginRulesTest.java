@@ -177,13 +177,13 @@ class BeginRulesTest {
     void terms_that_begin_together_come_after_the_greatest_of_their_earlier_tokens() {
         grantBothKeys();
 
-        assertThat(node.take(Request.Begin.class).after()).isEqualTo(6);
+        assertThat(node.take(Request.IssueTokens.class).after()).isEqualTo(6);
     }
 
     @Test
     void a_key_that_another_lock_service_holds_begins_a_poll_later_and_delays_no_other_key() {
         grantBothKeys();
-        node.take(Request.Begin.class);
+        node.take(Request.IssueTokens.class);
 
         node.answer(new Reply.HeldElsewhere(Set.of(KEY)));
 
@@ -192,6 +192,6 @@ class BeginRulesTest {
         node.turn(Intervals.poll(LEASE) - 1);
         assertThat(node.next()).isNull();
         node.turn(1);
-        assertThat(node.take(Request.Begin.class).locks()).containsExactly(KEY);
+        assertThat(node.take(Request.IssueTokens.class).locks()).containsExactly(KEY);
     }
 }

@@ -8,7 +8,7 @@ import dev.highlander.internal.lifeline.Certificates.Action;
 import dev.highlander.internal.lifeline.Certificates.Event;
 import dev.highlander.internal.lifeline.LifelineProof;
 import dev.highlander.internal.lifeline.ListenAddress;
-import dev.highlander.internal.lifeline.RunId;
+import dev.highlander.internal.lifeline.ProcessInstanceId;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.net.InetSocketAddress;
@@ -52,13 +52,16 @@ class CertificateExplorationTest {
     private static final ListenAddress AT = ListenAddress.parse("10.0.0.1:7000");
     private static final InetSocketAddress HERE = new InetSocketAddress("10.0.0.9", 40_000);
     private static final List<Announcement> RUNS = List.of(
-            new Announcement(RunId.parse("0000000000000000000000000000000a"), AT),
-            new Announcement(RunId.parse("0000000000000000000000000000000b"), AT));
+            new Announcement(ProcessInstanceId.parse("0000000000000000000000000000000a"), AT),
+            new Announcement(ProcessInstanceId.parse("0000000000000000000000000000000b"), AT));
 
     /** The answer of each process. All challenges are equal here. */
     private static final List<byte[]> ANSWERS = RUNS.stream()
             .map(one -> LifelineProof.answer(
-                    one.run(), LifelineProof.socket(AT), HERE, LifelineProof.challenge(new byte[LifelineProof.NONCE])))
+                    one.process(),
+                    LifelineProof.socket(AT),
+                    HERE,
+                    LifelineProof.challenge(new byte[LifelineProof.NONCE])))
             .toList();
 
     private static final Map<Class<?>, Field[]> FIELDS = new ConcurrentHashMap<>();
@@ -146,7 +149,7 @@ class CertificateExplorationTest {
             switch (step.move) {
                 case TIME -> {
                     now += STEP;
-                    on(new Event.Tick(), now);
+                    on(new Event.Wake(), now);
                 }
                 case SLEEP -> now += LEASE + STEP;
                 case ARRIVES, FAILS, RESET, HANGS_UP -> {
@@ -239,7 +242,7 @@ class CertificateExplorationTest {
                 call.challenge = null;
                 call.heardAt = now;
                 on(new Event.Answered(call.number, answer), now);
-                on(new Event.Tick(), now);
+                on(new Event.Wake(), now);
             }
             return true;
         }
@@ -279,7 +282,7 @@ class CertificateExplorationTest {
                 } else if (action instanceof Action.Certified found) {
                     certified = true;
                     for (int i = 0; i < RUNS.size(); i++) {
-                        if (RUNS.get(i).run().equals(found.run()) && !dead[i]) {
+                        if (RUNS.get(i).process().equals(found.process()) && !dead[i]) {
                             violation = "process " + i + " was found dead and lives";
                         }
                     }
@@ -338,7 +341,7 @@ class CertificateExplorationTest {
                 all.stream().map(Object::toString).sorted().forEach(image::append);
             } else if (value == null || value instanceof byte[]) {
                 image.append(value != null);
-            } else if (Set.of("Certificates", "KnownRuns")
+            } else if (Set.of("Certificates", "KnownProcesses")
                             .contains(value.getClass().getNestHost().getSimpleName())
                     && !(value instanceof Enum)) {
                 add(image, value, value.getClass());

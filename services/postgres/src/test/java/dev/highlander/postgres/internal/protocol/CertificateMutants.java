@@ -4,7 +4,7 @@ import dev.highlander.internal.lifeline.Announcement;
 import dev.highlander.internal.lifeline.CertificateRules;
 import dev.highlander.internal.lifeline.Certificates;
 import dev.highlander.internal.lifeline.ListenAddress;
-import dev.highlander.internal.lifeline.RunId;
+import dev.highlander.internal.lifeline.ProcessInstanceId;
 import dev.highlander.lock.Lease;
 import dev.highlander.postgres.internal.protocol.SimLifelines.Flaw;
 import dev.highlander.postgres.internal.protocol.SimLifelines.Listening;
@@ -148,15 +148,15 @@ final class CertificateMutants {
         }
 
         @Override
-        void certified(RunId run, long now) {
-            ever.stream().map(Announcement::run).forEach(each -> super.certified(each, now));
+        void certified(ProcessInstanceId process, long now) {
+            ever.stream().map(Announcement::process).forEach(each -> super.certified(each, now));
         }
     }
 
     /** So its death is taken for that of whoever may still run. */
     private static final class TellsTooEarly extends Tampered {
         private Supplier<Announcement> by;
-        private Request.Run early;
+        private Request.AnnounceTerms early;
         private Set<LockId> granted = Set.of();
 
         TellsTooEarly(Lease lease, LockId leaseLock, DoubleSupplier random) {
@@ -172,9 +172,9 @@ final class CertificateMutants {
         @Override
         Request next(long now) {
             if (!granted.isEmpty()) {
-                early = new Request.Run(
+                early = new Request.AnnounceTerms(
                         granted.stream()
-                                .map(lock -> new Request.Term(lock, ExploreMessages.NO_TERM))
+                                .map(lock -> new Request.LockToken(lock, ExploreMessages.NO_TERM))
                                 .toList(),
                         by.get(),
                         false);
@@ -190,7 +190,7 @@ final class CertificateMutants {
                 return;
             }
             super.reply(request, reply, sent, now);
-            if (reply instanceof Reply.Got got) {
+            if (reply instanceof Reply.Acquired got) {
                 granted = got.locks();
             }
         }
@@ -198,7 +198,7 @@ final class CertificateMutants {
 
     /** "Nobody is there any more." */
     private static final class ByAddress extends Tampered {
-        private final Map<RunId, ListenAddress> places = new HashMap<>();
+        private final Map<ProcessInstanceId, ListenAddress> places = new HashMap<>();
         private final Set<ListenAddress> refused = new HashSet<>();
 
         ByAddress(Lease lease, LockId leaseLock, DoubleSupplier random) {
@@ -209,17 +209,17 @@ final class CertificateMutants {
         void heard(int sender, String payload, long now) {
             super.heard(sender, payload, now);
             if (Message.parse(payload) instanceof Message.Run run && run.by() != null) {
-                places.put(run.by().run(), run.by().at());
+                places.put(run.by().process(), run.by().at());
                 if (refused.contains(run.by().at())) {
-                    super.certified(run.by().run(), now);
+                    super.certified(run.by().process(), now);
                 }
             }
         }
 
         @Override
-        void certified(RunId run, long now) {
-            refused.add(places.get(run));
-            super.certified(run, now);
+        void certified(ProcessInstanceId process, long now) {
+            refused.add(places.get(process));
+            super.certified(process, now);
         }
     }
 }

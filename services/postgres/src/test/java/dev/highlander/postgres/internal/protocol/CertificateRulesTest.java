@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.internal.lifeline.Announcement;
 import dev.highlander.internal.lifeline.AnnouncementFormat;
 import dev.highlander.internal.lifeline.ListenAddress;
-import dev.highlander.internal.lifeline.RunId;
+import dev.highlander.internal.lifeline.ProcessInstanceId;
 import dev.highlander.lock.Loss;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -29,7 +29,7 @@ class CertificateRulesTest {
     private final HandTurned node = new HandTurned();
 
     private static Announcement announced(String run, String at) {
-        return new Announcement(RunId.parse(run), ListenAddress.parse(at));
+        return new Announcement(ProcessInstanceId.parse(run), ListenAddress.parse(at));
     }
 
     @BeforeEach
@@ -52,7 +52,7 @@ class CertificateRulesTest {
     }
 
     private boolean asksToRun() {
-        return node.next() instanceof Request.Begin;
+        return node.next() instanceof Request.IssueTokens;
     }
 
     private void assertSettlesInFull(Action.Grant granted) {
@@ -63,7 +63,7 @@ class CertificateRulesTest {
     @Test
     void a_hold_whose_last_run_is_dead_may_start_without_a_settle_after_its_own_mark_and_run() {
         hearRun(7, KEY, 5, ONE);
-        node.on(new Event.Certified(ONE.run()));
+        node.on(new Event.Certified(ONE.process()));
         node.claim(1, KEY);
         node.got(KEY);
         assertThat(asksToRun()).as("before its mark").isFalse();
@@ -80,7 +80,7 @@ class CertificateRulesTest {
         granted();
         assertThat(asksToRun()).isFalse();
 
-        node.on(new Event.Certified(ONE.run()));
+        node.on(new Event.Certified(ONE.process()));
 
         assertThat(node.protocol.wakeAt()).isLessThanOrEqualTo(node.now);
         assertThat(asksToRun()).isTrue();
@@ -92,10 +92,10 @@ class CertificateRulesTest {
         hearRun(8, KEY, 6, TWO);
         long hold = granted().hold();
 
-        node.on(new Event.Certified(ONE.run()));
+        node.on(new Event.Certified(ONE.process()));
         assertThat(node.protocol.endedToken(hold)).isZero();
 
-        node.on(new Event.Certified(TWO.run()));
+        node.on(new Event.Certified(TWO.process()));
         node.ran(7);
         assertThat(node.protocol.endedToken(hold)).isEqualTo(6);
     }
@@ -104,10 +104,10 @@ class CertificateRulesTest {
     void the_death_of_an_earlier_holder_says_nothing() {
         hearRun(7, KEY, 5, ONE);
         hearRun(8, KEY, 6, TWO);
-        node.on(new Event.Certified(ONE.run()));
+        node.on(new Event.Certified(ONE.process()));
 
         assertSettlesInFull(granted());
-        node.on(new Event.Certified(ONE.run()));
+        node.on(new Event.Certified(ONE.process()));
         assertThat(asksToRun()).isFalse();
     }
 
@@ -115,7 +115,7 @@ class CertificateRulesTest {
     void the_death_of_who_runs_another_key_says_nothing() {
         hearRun(7, KEY, 5, ONE);
         hearRun(8, OTHER_KEY, 6, TWO);
-        node.on(new Event.Certified(TWO.run()));
+        node.on(new Event.Certified(TWO.process()));
 
         assertSettlesInFull(granted());
     }
@@ -124,7 +124,7 @@ class CertificateRulesTest {
     void a_last_run_that_names_nobody_says_nothing() {
         hearRun(7, KEY, 5, ONE);
         node.hearRun(8, KEY, 6);
-        node.on(new Event.Certified(ONE.run()));
+        node.on(new Event.Certified(ONE.process()));
 
         assertSettlesInFull(granted());
     }
@@ -132,7 +132,7 @@ class CertificateRulesTest {
     @Test
     void what_was_heard_on_an_earlier_session_is_worth_nothing() {
         hearRun(7, KEY, 5, ONE);
-        node.on(new Event.Certified(ONE.run()));
+        node.on(new Event.Certified(ONE.process()));
         node.disconnected(Loss.DISCONNECTED);
         node.connect(BACKEND);
         node.take(Request.Ask.class);
@@ -143,7 +143,7 @@ class CertificateRulesTest {
 
     @Test
     void nobody_was_heard_of() {
-        node.on(new Event.Certified(ONE.run()));
+        node.on(new Event.Certified(ONE.process()));
         assertSettlesInFull(granted());
     }
 
@@ -153,8 +153,8 @@ class CertificateRulesTest {
         granted();
         hearRun(8, KEY, 6, TWO);
 
-        node.on(new Event.Certified(ONE.run()));
-        node.on(new Event.Certified(TWO.run()));
+        node.on(new Event.Certified(ONE.process()));
+        node.on(new Event.Certified(TWO.process()));
 
         assertThat(asksToRun()).isFalse();
     }
@@ -164,7 +164,7 @@ class CertificateRulesTest {
         hearRun(7, KEY, 5, ONE);
         Action.Grant granted = granted();
         node.release(granted.hold());
-        node.on(new Event.Certified(ONE.run()));
+        node.on(new Event.Certified(ONE.process()));
 
         assertThat(node.next()).isInstanceOf(Request.Unlock.class);
     }
@@ -178,7 +178,7 @@ class CertificateRulesTest {
         node.got();
         long hungUpAt = node.now;
 
-        node.on(new Event.HungUp(ONE.run()));
+        node.on(new Event.HungUp(ONE.process()));
 
         List<Long> tries = new ArrayList<>();
         for (long end = node.now + LEASE.nanos(); node.now < end; ) {
@@ -204,7 +204,7 @@ class CertificateRulesTest {
         node.claim(1, KEY);
         node.claim(2, OTHER_KEY);
         node.got();
-        node.on(new Event.HungUp(ONE.run()));
+        node.on(new Event.HungUp(ONE.process()));
 
         node.gotAll();
         node.marked();
@@ -241,7 +241,7 @@ class CertificateRulesTest {
         hearRun(7, KEY, 5, ONE);
         node.claim(1, KEY);
         node.got();
-        node.on(new Event.HungUp(ONE.run()));
+        node.on(new Event.HungUp(ONE.process()));
         node.got();
 
         hearRun(8, KEY, 6, TWO);
@@ -278,15 +278,15 @@ class CertificateRulesTest {
         node.pass(LEASE.settle());
 
         node.began(5);
-        Request.Run ofKey = new Request.Run(List.of(new Request.Term(KEY, 5)), OWN, false);
-        assertThat(node.take(Request.Run.class)).isEqualTo(ofKey);
-        node.answer(new Reply.Did(Set.of(KEY)));
-        assertThat(node.take(Request.Run.class))
-                .isEqualTo(new Request.Run(List.of(new Request.Term(OTHER_KEY, 5)), null, false));
-        node.answer(new Reply.Did(Set.of(OTHER_KEY)));
+        Request.AnnounceTerms ofKey = new Request.AnnounceTerms(List.of(new Request.LockToken(KEY, 5)), OWN, false);
+        assertThat(node.take(Request.AnnounceTerms.class)).isEqualTo(ofKey);
+        node.answer(new Reply.Applied(Set.of(KEY)));
+        assertThat(node.take(Request.AnnounceTerms.class))
+                .isEqualTo(new Request.AnnounceTerms(List.of(new Request.LockToken(OTHER_KEY, 5)), null, false));
+        node.answer(new Reply.Applied(Set.of(OTHER_KEY)));
 
         node.hear(7, "ask");
-        assertThat(node.take(Request.Run.class)).isEqualTo(ofKey);
+        assertThat(node.take(Request.AnnounceTerms.class)).isEqualTo(ofKey);
     }
 
     @Test
@@ -295,9 +295,9 @@ class CertificateRulesTest {
         node.hear(7, "ask");
         node.hear(8, "ask");
 
-        Request.Run tell = node.take(Request.Run.class);
-        node.answer(new Reply.Did(Set.of(KEY)));
-        assertThat(tell.terms()).containsExactly(new Request.Term(KEY, 5));
+        Request.AnnounceTerms tell = node.take(Request.AnnounceTerms.class);
+        node.answer(new Reply.Applied(Set.of(KEY)));
+        assertThat(tell.terms()).containsExactly(new Request.LockToken(KEY, 5));
         assertThat(node.next()).isNull();
     }
 
@@ -316,19 +316,19 @@ class CertificateRulesTest {
 
         Set<LockId> told = new LinkedHashSet<>();
         for (int size : new int[] {PostgresProtocol.BATCH, 1}) {
-            List<LockId> some = node.take(Request.Run.class).terms().stream()
-                    .map(Request.Term::lock)
+            List<LockId> some = node.take(Request.AnnounceTerms.class).terms().stream()
+                    .map(Request.LockToken::lock)
                     .toList();
             assertThat(some).hasSize(size);
             told.addAll(some);
-            node.answer(new Reply.Did(Set.copyOf(some)));
+            node.answer(new Reply.Applied(Set.copyOf(some)));
         }
         assertThat(told).isEqualTo(running);
         assertThat(node.next()).isNull();
     }
 
     private boolean tells() {
-        return node.next() instanceof Request.Run;
+        return node.next() instanceof Request.AnnounceTerms;
     }
 
     @Test
@@ -361,8 +361,8 @@ class CertificateRulesTest {
     void a_tell_that_says_nothing_means_that_the_lock_is_lost() {
         node.startable(1, KEY, 5);
         node.hear(7, "ask");
-        node.take(Request.Run.class);
-        node.answer(new Reply.Did(Set.of()));
+        node.take(Request.AnnounceTerms.class);
+        node.answer(new Reply.Applied(Set.of()));
 
         assertThat(node.the(Action.Lose.class).why()).isEqualTo(Loss.REVOKED);
     }
@@ -382,7 +382,7 @@ class CertificateRulesTest {
         assertThat(Message.parse(run + AnnouncementFormat.wire(ONE)))
                 .isEqualTo(new Message.Run(KEY, 5, 10_000, ONE, false));
         for (String wrong : new String[] {
-            "x y", ONE.run().hex() + " db.example:7000", ONE.run().hex()
+            "x y", ONE.process().hex() + " db.example:7000", ONE.process().hex()
         }) {
             assertThat(Message.parse(run + wrong)).isEqualTo(new Message.Run(KEY, 5, 10_000));
         }
@@ -393,7 +393,7 @@ class CertificateRulesTest {
     void terms_that_began_together_do_not_share_the_process_that_only_one_has_named() {
         hearRun(7, OTHER_KEY, 5, ONE);
         node.hearRun(7, KEY, 5);
-        node.on(new Event.Certified(ONE.run()));
+        node.on(new Event.Certified(ONE.process()));
         assertSettlesInFull(granted());
     }
 
@@ -401,7 +401,7 @@ class CertificateRulesTest {
     void a_certificate_proves_the_end_of_the_latest_term_of_a_session() {
         hearRun(7, KEY, 5, ONE);
         hearRun(7, KEY, 6, ONE);
-        node.on(new Event.Certified(ONE.run()));
+        node.on(new Event.Certified(ONE.process()));
         assertThat(node.protocol.endedToken(granted().hold())).isEqualTo(6);
     }
 

@@ -2,7 +2,7 @@ package dev.highlander.postgres.internal.protocol;
 
 import dev.highlander.explore.Image;
 import dev.highlander.internal.lifeline.ListenAddress;
-import dev.highlander.internal.lifeline.RunId;
+import dev.highlander.internal.lifeline.ProcessInstanceId;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
@@ -104,10 +104,10 @@ final class ExploreImage extends Image {
         rule(when(ExploreImage::isTimed, PLAIN), "ExploreNode.sent");
         // Counters: the next number is one that nobody has.
         rule(SKIP, "PostgresProtocol.lastHold", "ExploreNode.lastClaim", "Claimants.lastClaim");
-        rule(NUMBER, "PostgresProtocol.awaitedMark");
+        rule(NUMBER, "PostgresProtocol.awaitedBarrier");
         // Whether a token is made in time to be used changes nothing but the time that it takes.
-        rule(SKIP, "PostgresProtocol.latestToken", "Begin.after");
-        rule(when(owner -> (Long) get(owner, "awaitedMark") > 0, DUE), "PostgresProtocol.markBy");
+        rule(SKIP, "PostgresProtocol.latestToken", "IssueTokens.after");
+        rule(when(owner -> (Long) get(owner, "awaitedMark") > 0, DUE), "PostgresProtocol.barrierDeadline");
         rule(DUE, "PostgresProtocol.beatAt", "TrySchedule.pollAt");
         rule(when(ExploreImage::isNew, PLAIN), "Tenure.settlesFrom", "Tenure.sent");
         rule(when(held -> phaseOf(held).equals("SETTLING"), DUE), "Tenure.startNotBefore");
@@ -115,7 +115,7 @@ final class ExploreImage extends Image {
         rule(HOLD, "Tenure.id", "Granted.number");
         rule(VALUES, "Tenures.tenures", "ProtocolRunner.grantsByHold", "Claimants.holds");
         rule(when(post -> get(post, "hold") == null, PLAIN), "Post.number");
-        rule(NUMBER, "Tenure.token", "Term.token", "ServiceHold.token");
+        rule(NUMBER, "Tenure.token", "LockToken.token", "ServiceHold.token");
         rule(when(said -> !(Boolean) get(said, "clean"), NUMBER), "Said.token");
         rule(when(said -> !(Boolean) get(said, "clean"), PLAIN), "Said.backend");
         // The end of a hold's lease is all that becomes of its grant and the session's checks, once it is made.
@@ -221,8 +221,8 @@ final class ExploreImage extends Image {
             write(optional.orElse(-1));
         } else if (value instanceof AtomicBoolean truth) {
             write(truth.get() ? 1 : 0);
-        } else if (value instanceof RunId run) {
-            write((byte) HexFormat.fromHexDigits(run.hex(), 30, 32));
+        } else if (value instanceof ProcessInstanceId process) {
+            write((byte) HexFormat.fromHexDigits(process.hex(), 30, 32));
         } else if (value instanceof ListenAddress at) {
             write(at.address().getAddress()[3]);
         } else if (value instanceof LockId || value instanceof Key || value instanceof Lease) {

@@ -3,7 +3,7 @@ package dev.highlander.postgres.internal.protocol;
 import dev.highlander.internal.lifeline.Announcement;
 import dev.highlander.internal.lifeline.AnnouncementFormat;
 import dev.highlander.internal.lifeline.ListenAddress;
-import dev.highlander.internal.lifeline.RunId;
+import dev.highlander.internal.lifeline.ProcessInstanceId;
 import dev.highlander.lock.Lease;
 import dev.highlander.postgres.internal.session.SessionConnection;
 import java.util.HashSet;
@@ -106,7 +106,7 @@ final class ExploreMessages {
         if (request instanceof Request.Clean clean) {
             return CLEAN + (int) clean.terms().get(0).token();
         }
-        if (request instanceof Request.Run run) {
+        if (request instanceof Request.AnnounceTerms run) {
             return (run.beats() ? RUN_WITH_BEATS : RUN)
                     + (int) run.terms().get(0).token();
         }
@@ -116,7 +116,7 @@ final class ExploreMessages {
         if (request instanceof Request.Ask) {
             return ASK;
         }
-        if (request instanceof Request.Begin) {
+        if (request instanceof Request.IssueTokens) {
             return BEGIN;
         }
         if (request instanceof Request.Try) {
@@ -152,7 +152,8 @@ final class ExploreMessages {
     /** The process that had the term of that token, at the address of the node that is so many after the one that hears. */
     static Announcement announced(int token, int away) {
         return new Announcement(
-                RunId.parse(String.format("%032x", token)), ListenAddress.parse("10.0.0." + (1 + away) + ":7000"));
+                ProcessInstanceId.parse(String.format("%032x", token)),
+                ListenAddress.parse("10.0.0." + (1 + away) + ":7000"));
     }
 
     /** A process to itself. */
@@ -176,14 +177,14 @@ final class ExploreMessages {
             return new Reply.Read(ExploreLedger.view(number - READ, lease));
         }
         return switch (number) {
-            case GOT -> new Reply.Got(Set.copyOf(LOCKS), true, ANY_MARK);
-            case NOT_GOT -> new Reply.Got(Set.of(), true, ANY_MARK);
+            case GOT -> new Reply.Acquired(Set.copyOf(LOCKS), true, ANY_MARK);
+            case NOT_GOT -> new Reply.Acquired(Set.of(), true, ANY_MARK);
             case GOOD -> new Reply.Checked(true);
             case GOOD_WITH_ROOM -> new Reply.Checked(true, true);
             case NOT_NOW -> new Reply.NotNow();
             case BAD -> new Reply.Checked(false);
-            case DID -> new Reply.Did(Set.copyOf(LOCKS));
-            case DID_NOT -> new Reply.Did(Set.of());
+            case DID -> new Reply.Applied(Set.copyOf(LOCKS));
+            case DID_NOT -> new Reply.Applied(Set.of());
             case BEGAN_NOTHING -> new Reply.Began(Map.of());
             default -> new Reply.Began(Map.of(ExploreNode.LOCK, (long) (number - BEGAN)));
         };

@@ -239,9 +239,9 @@ final class ExploreNode implements ExploreSingleton.Outside {
     void certified(int token) {
         say("hears that whoever had term " + token + " is dead");
         boolean settles = protocol.phase(LOCK) == Phase.SETTLING && sends == null;
-        conversation.certified(ExploreMessages.announced(token, 0).run());
+        conversation.certified(ExploreMessages.announced(token, 0).process());
         talkOn();
-        if (settles && sends instanceof Request.Begin) {
+        if (settles && sends instanceof Request.IssueTokens) {
             seen.add(Seen.SETTLE_CUT_SHORT);
         }
     }
@@ -274,7 +274,7 @@ final class ExploreNode implements ExploreSingleton.Outside {
         sent = Sent.now(time);
         sends = request;
         say("sends " + SimText.of(request));
-        if (request instanceof Request.Run && makes(Mistake.STARTS_WHEN_RUN_IS_SENT) && latest != null) {
+        if (request instanceof Request.AnnounceTerms && makes(Mistake.STARTS_WHEN_RUN_IS_SENT) && latest != null) {
             latest.startsEarly();
             claimant.startable(latest);
         }
@@ -512,7 +512,7 @@ final class ExploreNode implements ExploreSingleton.Outside {
     int watched() {
         int bits = 0;
         for (Announcement one : watched) {
-            bits |= 1 << (byte) HexFormat.fromHexDigits(one.run().hex(), 30, 32);
+            bits |= 1 << (byte) HexFormat.fromHexDigits(one.process().hex(), 30, 32);
         }
         return bits;
     }

@@ -211,12 +211,12 @@ final class HandTurned {
         answer(got(new LinkedHashSet<>(take(Request.Try.class).locks())));
     }
 
-    Reply.Got got(Set<LockId> locks) {
-        return new Reply.Got(locks, true, ++marks);
+    Reply.Acquired got(Set<LockId> locks) {
+        return new Reply.Acquired(locks, true, ++marks);
     }
 
-    Reply.Got gotNothing() {
-        return new Reply.Got(Set.of(), true, marks);
+    Reply.Acquired gotNothing() {
+        return new Reply.Acquired(Set.of(), true, marks);
     }
 
     /** The number of the mark that was said with the latest grant. */
@@ -236,14 +236,14 @@ final class HandTurned {
 
     void ran(long token) {
         began(token);
-        Request.Run run = take(Request.Run.class);
+        Request.AnnounceTerms run = take(Request.AnnounceTerms.class);
         answer(did(run.locks()));
         run.terms().forEach(term -> hearRun(BACKEND, term.lock(), term.token()));
     }
 
     void began(long token) {
         Map<LockId, Long> tokens = new LinkedHashMap<>();
-        take(Request.Begin.class).locks().forEach(lock -> tokens.put(lock, token));
+        take(Request.IssueTokens.class).locks().forEach(lock -> tokens.put(lock, token));
         answer(new Reply.Began(tokens));
     }
 
@@ -263,7 +263,7 @@ final class HandTurned {
     }
 
     private static Reply did(Collection<LockId> locks) {
-        return new Reply.Did(Set.copyOf(locks));
+        return new Reply.Applied(Set.copyOf(locks));
     }
 
     /** Claims the key, is granted it, and has read up to its mark. */

@@ -22,7 +22,7 @@ class MessageTest {
 
         assertThat(AnnouncementFormat.wire(both)).as("what a standby watches").isEqualTo(guard + "," + node);
         for (boolean beats : List.of(false, true)) {
-            String words = new Request.Run(List.of(), both, beats).words(Lease.DEFAULT);
+            String words = new Request.AnnounceTerms(List.of(), both, beats).words(Lease.DEFAULT);
             assertThat(words).isEqualTo("10000 " + guard + (beats ? " beats" : "") + " guards " + node);
             assertThat(Message.parse("run " + LOCK.wire() + " 5 " + words))
                     .isEqualTo(new Message.Run(LOCK, 5, 10_000, both, beats));
@@ -31,7 +31,7 @@ class MessageTest {
 
     @Test
     void each_kind_is_read() {
-        assertThat(Message.parse("mark 7")).isEqualTo(new Message.Mark(7));
+        assertThat(Message.parse("mark 7")).isEqualTo(new Message.Barrier(7));
         assertThat(Message.parse("who 7")).isEqualTo(new Message.Who(7));
         assertThat(Message.parse("run 000000000000002a 17592186044420 10000"))
                 .isEqualTo(new Message.Run(LOCK, 17_592_186_044_420L, 10_000));

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.internal.lifeline.Announcement;
 import dev.highlander.internal.lifeline.ListenAddress;
-import dev.highlander.internal.lifeline.RunId;
+import dev.highlander.internal.lifeline.ProcessInstanceId;
 import dev.highlander.lock.Loss;
 import dev.highlander.postgres.internal.protocol.Presence.Standing;
 import java.util.List;
@@ -50,7 +50,7 @@ final class NotNowTest {
     void what_was_to_begin_begins_later() {
         Action.Grant granted = node.granted(1, KEY);
         node.pass(granted.startNotBefore() - node.now);
-        node.take(Request.Begin.class);
+        node.take(Request.IssueTokens.class);
         node.answer(NOT_NOW);
         assertThat(node.nothingTold()).isTrue();
         assertThat(node.protocol.standing(KEY)).isEqualTo(Standing.HOLDING);
@@ -66,14 +66,14 @@ final class NotNowTest {
         Action.Grant granted = node.granted(1, KEY);
         node.pass(granted.startNotBefore() - node.now);
         node.began(7);
-        node.take(Request.Run.class);
+        node.take(Request.AnnounceTerms.class);
         node.answer(NOT_NOW);
         assertThat(node.nothingTold()).isTrue();
 
         awaitCheck();
 
-        assertThat(node.take(Request.Run.class).terms()).containsExactly(new Request.Term(KEY, 7));
-        node.answer(new Reply.Did(Set.of(KEY)));
+        assertThat(node.take(Request.AnnounceTerms.class).terms()).containsExactly(new Request.LockToken(KEY, 7));
+        node.answer(new Reply.Applied(Set.of(KEY)));
         assertThat(node.the(Action.Start.class).token()).isEqualTo(7);
     }
 
@@ -83,19 +83,19 @@ final class NotNowTest {
         Action.Grant granted = node.granted(1, KEY);
         node.pass(granted.startNotBefore() - node.now);
         node.began(7);
-        node.take(Request.Run.class);
+        node.take(Request.AnnounceTerms.class);
         node.answer(NOT_NOW);
 
         node.release(granted.hold());
 
-        assertThat(node.take(Request.Clean.class).terms()).containsExactly(new Request.Term(KEY, 7));
+        assertThat(node.take(Request.Clean.class).terms()).containsExactly(new Request.LockToken(KEY, 7));
     }
 
     @Test
     void what_is_given_up_meanwhile_is_given_back_at_once() {
         Action.Grant granted = node.granted(1, KEY);
         node.pass(granted.startNotBefore() - node.now);
-        node.take(Request.Begin.class);
+        node.take(Request.IssueTokens.class);
         node.answer(NOT_NOW);
 
         node.release(granted.hold());
@@ -108,7 +108,7 @@ final class NotNowTest {
 
     @Test
     void who_runs_something_is_asked_again_and_told_again() {
-        Announcement own = new Announcement(RunId.random(), ListenAddress.parse("10.0.0.1:7000"));
+        Announcement own = new Announcement(ProcessInstanceId.random(), ListenAddress.parse("10.0.0.1:7000"));
         HandTurned listening = new HandTurned();
         listening.protocol.announcing(() -> own);
         listening.connect();
@@ -122,12 +122,13 @@ final class NotNowTest {
         listening.startable(1, KEY, 5);
 
         listening.hear(BACKEND + 1, "ask");
-        listening.take(Request.Run.class);
+        listening.take(Request.AnnounceTerms.class);
         listening.answer(NOT_NOW);
         listening.nextBeat();
         listening.answer(new Reply.Checked(true));
 
-        assertThat(listening.take(Request.Run.class).terms()).isEqualTo(List.of(new Request.Term(KEY, 5)));
+        assertThat(listening.take(Request.AnnounceTerms.class).terms())
+                .isEqualTo(List.of(new Request.LockToken(KEY, 5)));
     }
 
     @Test
@@ -149,7 +150,7 @@ final class NotNowTest {
         node.claim(1, KEY);
         Action.Grant granted = node.granted(1, KEY);
         node.pass(LEASE.settle());
-        node.take(Request.Begin.class);
+        node.take(Request.IssueTokens.class);
         node.answer(NOT_NOW);
         node.disconnected(Loss.DISCONNECTED);
         node.release(granted.hold());

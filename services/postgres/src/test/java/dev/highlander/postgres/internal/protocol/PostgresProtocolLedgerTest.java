@@ -55,7 +55,7 @@ class PostgresProtocolLedgerTest {
     @Test
     void a_clean_row_of_the_present_history_starts_at_once() {
         assertThat(settleAfter(says(Outcome.CLEAN, HERE))).isEqualTo(HandTurned.MILLI);
-        assertThat(node.next()).isInstanceOf(Request.Begin.class);
+        assertThat(node.next()).isInstanceOf(Request.IssueTokens.class);
     }
 
     @Test
@@ -70,7 +70,7 @@ class PostgresProtocolLedgerTest {
         assertThat(node.next()).isNull();
 
         node.turn(1);
-        assertThat(node.next()).isInstanceOf(Request.Begin.class);
+        assertThat(node.next()).isInstanceOf(Request.IssueTokens.class);
     }
 
     @Test
@@ -90,7 +90,7 @@ class PostgresProtocolLedgerTest {
         Action.Grant granted = node.granted(1, KEY);
 
         assertThat(granted.startNotBefore()).isEqualTo(node.now);
-        assertThat(node.next()).isInstanceOf(Request.Begin.class);
+        assertThat(node.next()).isInstanceOf(Request.IssueTokens.class);
     }
 
     @Test

@@ -195,7 +195,7 @@ class PostgresProtocolRulesTest {
             hear("7 run 5, 7 clean 5");
             node.granted(1, KEY);
 
-            assertThat(node.take(Request.Begin.class).locks()).containsExactly(KEY);
+            assertThat(node.take(Request.IssueTokens.class).locks()).containsExactly(KEY);
         }
 
         @Test
@@ -207,7 +207,7 @@ class PostgresProtocolRulesTest {
             assertThat(node.protocol.wakeAt()).isEqualTo(granted.startNotBefore());
 
             node.turn(1);
-            assertThat(node.take(Request.Begin.class).locks()).containsExactly(KEY);
+            assertThat(node.take(Request.IssueTokens.class).locks()).containsExactly(KEY);
         }
 
         @Test
@@ -216,11 +216,11 @@ class PostgresProtocolRulesTest {
             Action.Grant granted = node.granted(1, KEY);
             node.began(6);
             assertThat(node.nothingTold()).as("what has begun").isTrue();
-            node.take(Request.Run.class);
+            node.take(Request.AnnounceTerms.class);
             node.hearRun(BACKEND, KEY, 6);
             assertThat(node.nothingTold()).isTrue();
 
-            node.answer(new Reply.Did(Set.of(KEY)));
+            node.answer(new Reply.Applied(Set.of(KEY)));
             assertThat(node.told()).containsExactly(new Action.Start(granted.hold(), 6));
         }
 
@@ -229,7 +229,7 @@ class PostgresProtocolRulesTest {
             hear("7 run 5, 7 clean 5");
             Action.Grant granted = node.granted(1, KEY);
             node.began(6);
-            node.take(Request.Run.class);
+            node.take(Request.AnnounceTerms.class);
             node.loseAnswer();
             node.disconnected(Loss.DISCONNECTED);
 
@@ -252,9 +252,9 @@ class PostgresProtocolRulesTest {
         void a_term_that_ran_says_clean_with_its_token_and_is_given_back_by_that() {
             Action.Start term = node.startable(1, KEY, 5);
             node.release(term.hold());
-            assertThat(node.take(Request.Clean.class).terms()).containsExactly(new Request.Term(KEY, 5));
+            assertThat(node.take(Request.Clean.class).terms()).containsExactly(new Request.LockToken(KEY, 5));
 
-            node.answer(new Reply.Did(Set.of(KEY)));
+            node.answer(new Reply.Applied(Set.of(KEY)));
             assertThat(node.next()).isInstanceOf(Request.Try.class);
         }
 
@@ -288,12 +288,12 @@ class PostgresProtocolRulesTest {
             hear("7 run 5, 7 clean 5");
             Action.Grant granted = node.granted(1, KEY);
             node.began(6);
-            node.take(Request.Run.class);
+            node.take(Request.AnnounceTerms.class);
             node.release(granted.hold());
-            node.answer(new Reply.Did(Set.of(KEY)));
+            node.answer(new Reply.Applied(Set.of(KEY)));
 
             assertThat(node.nothingTold()).isTrue();
-            assertThat(node.take(Request.Clean.class).terms()).containsExactly(new Request.Term(KEY, 6));
+            assertThat(node.take(Request.Clean.class).terms()).containsExactly(new Request.LockToken(KEY, 6));
         }
 
         @Test
@@ -324,7 +324,7 @@ class PostgresProtocolRulesTest {
         void a_term_that_did_not_begin_ends_the_session() {
             hear("7 run 5, 7 clean 5");
             Action.Grant granted = node.granted(1, KEY);
-            node.take(Request.Begin.class);
+            node.take(Request.IssueTokens.class);
             node.answer(new Reply.Began(Map.of()));
 
             assertThat(node.told())
@@ -338,8 +338,8 @@ class PostgresProtocolRulesTest {
             hear("7 run 5, 7 clean 5");
             Action.Grant granted = node.granted(1, KEY);
             node.began(6);
-            node.take(Request.Run.class);
-            node.answer(new Reply.Did(Set.of()));
+            node.take(Request.AnnounceTerms.class);
+            node.answer(new Reply.Applied(Set.of()));
 
             assertThat(node.told())
                     .containsExactly(
@@ -356,8 +356,8 @@ class PostgresProtocolRulesTest {
             node.marked();
             node.told();
             node.began(6);
-            node.take(Request.Run.class);
-            node.answer(new Reply.Did(Set.of(KEY)));
+            node.take(Request.AnnounceTerms.class);
+            node.answer(new Reply.Applied(Set.of(KEY)));
 
             assertThat(node.told())
                     .hasSize(3)
@@ -370,7 +370,7 @@ class PostgresProtocolRulesTest {
             Action.Start term = node.startable(1, KEY, 5);
             node.release(term.hold());
             node.take(Request.Clean.class);
-            node.answer(new Reply.Did(Set.of()));
+            node.answer(new Reply.Applied(Set.of()));
 
             assertThat(node.told()).containsExactly(new Action.Distrust(ProtocolProblems.lockGone()));
             assertThat(node.next()).isNull();
@@ -381,7 +381,7 @@ class PostgresProtocolRulesTest {
             Action.Grant granted = node.granted(1, KEY);
             node.release(granted.hold());
             node.take(Request.Unlock.class);
-            node.answer(new Reply.Did(Set.of()));
+            node.answer(new Reply.Applied(Set.of()));
 
             assertThat(node.told()).containsExactly(new Action.Distrust(ProtocolProblems.lockGone()));
         }
@@ -448,7 +448,7 @@ class PostgresProtocolRulesTest {
             assertThat(second.startNotBefore() - first.startNotBefore()).isEqualTo(2 * SECOND);
 
             node.pass(first.startNotBefore() - node.now);
-            assertThat(node.take(Request.Begin.class).locks()).containsExactly(KEY);
+            assertThat(node.take(Request.IssueTokens.class).locks()).containsExactly(KEY);
         }
     }
 

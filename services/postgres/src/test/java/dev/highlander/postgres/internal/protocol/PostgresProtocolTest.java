@@ -114,7 +114,7 @@ class PostgresProtocolTest {
 
             node.got(KEY);
             node.marked();
-            assertThat(node.take(Request.Begin.class).locks())
+            assertThat(node.take(Request.IssueTokens.class).locks())
                     .as("its own clean is evidence")
                     .containsExactly(KEY);
         }
@@ -137,7 +137,7 @@ class PostgresProtocolTest {
             node.take(Request.Clean.class);
             node.release(term.hold());
             node.withdraw(1);
-            node.answer(new Reply.Did(Set.of(KEY)));
+            node.answer(new Reply.Applied(Set.of(KEY)));
 
             assertThat(node.next()).isNull();
         }
@@ -152,7 +152,7 @@ class PostgresProtocolTest {
             node.release(term.hold());
 
             node.cleaned();
-            assertThat(node.next()).isInstanceOf(Request.Begin.class);
+            assertThat(node.next()).isInstanceOf(Request.IssueTokens.class);
         }
     }
 
@@ -221,7 +221,7 @@ class PostgresProtocolTest {
             node.startable(1, KEY, 5);
             node.claim(2, OTHER_KEY);
             node.take(Request.Try.class);
-            node.answer(new Reply.Got(Set.of(OTHER_KEY), false, 0));
+            node.answer(new Reply.Acquired(Set.of(OTHER_KEY), false, 0));
 
             List<Action> told = node.told();
             assertThat(told).hasSize(2).contains(new Action.Distrust(ProtocolProblems.inRecovery()));
@@ -480,7 +480,7 @@ class PostgresProtocolTest {
 
             node.pass(LEASE.settle());
             List<Integer> terms = new ArrayList<>();
-            while (node.next() instanceof Request.Begin begin) {
+            while (node.next() instanceof Request.IssueTokens begin) {
                 terms.add(begin.locks().size());
                 node.ran(5);
             }
@@ -519,7 +519,7 @@ class PostgresProtocolTest {
                     .toList();
             assertThat(holds).hasSize(keys);
             many.pass(LEASE.settle());
-            while (many.next() instanceof Request.Begin) {
+            while (many.next() instanceof Request.IssueTokens) {
                 many.ran(5);
                 statements += 2;
             }
@@ -585,7 +585,7 @@ class PostgresProtocolTest {
             node.release(other.hold());
             node.take(Request.Unlock.class);
             node.turn(LEASE.heartbeat());
-            node.answer(new Reply.Did(Set.of(OTHER_KEY)));
+            node.answer(new Reply.Applied(Set.of(OTHER_KEY)));
             assertThat(node.take(Request.Beat.class).digest()).isEqualTo(digestOf(KEY));
         }
 
@@ -681,9 +681,9 @@ class PostgresProtocolTest {
             assertThat(node.protocol.standing(KEY)).isEqualTo(Standing.HOLDING);
             node.pass(granted.startNotBefore() - node.now);
             node.began(5);
-            node.take(Request.Run.class);
+            node.take(Request.AnnounceTerms.class);
             assertThat(node.protocol.standing(KEY)).as("no reply yet").isEqualTo(Standing.HOLDING);
-            node.answer(new Reply.Did(Set.of(KEY)));
+            node.answer(new Reply.Applied(Set.of(KEY)));
             assertThat(node.protocol.standing(KEY)).isEqualTo(Standing.RUNNING);
         }
 
@@ -736,23 +736,23 @@ class PostgresProtocolTest {
                 new Request.Beat("", Request.Says.NOTHING),
                 new Request.Open(),
                 new Request.Try(List.of(KEY)),
-                new Request.Begin(List.of(KEY), 0),
-                new Request.Run(List.of(new Request.Term(KEY, 1)), null, false),
-                new Request.Clean(List.of(new Request.Term(KEY, 1))),
+                new Request.IssueTokens(List.of(KEY), 0),
+                new Request.AnnounceTerms(List.of(new Request.LockToken(KEY, 1)), null, false),
+                new Request.Clean(List.of(new Request.LockToken(KEY, 1))),
                 new Request.Unlock(List.of(KEY)));
         Map<Class<? extends Reply>, Reply> replies = Map.of(
                 Reply.Checked.class, new Reply.Checked(true),
-                Reply.Got.class, new Reply.Got(Set.of(KEY), true, 1),
+                Reply.Acquired.class, new Reply.Acquired(Set.of(KEY), true, 1),
                 Reply.Began.class, new Reply.Began(Map.of(KEY, 1L)),
-                Reply.Did.class, new Reply.Did(Set.of(KEY)));
+                Reply.Applied.class, new Reply.Applied(Set.of(KEY)));
         List<Class<? extends Reply>> answers = List.of(
                 Reply.Checked.class,
                 Reply.Checked.class,
-                Reply.Got.class,
+                Reply.Acquired.class,
                 Reply.Began.class,
-                Reply.Did.class,
-                Reply.Did.class,
-                Reply.Did.class);
+                Reply.Applied.class,
+                Reply.Applied.class,
+                Reply.Applied.class);
         for (int i = 0; i < requests.size(); i++) {
             Request request = requests.get(i);
             Map<Class<? extends Reply>, Reply> others = new HashMap<>(replies);
@@ -769,7 +769,7 @@ class PostgresProtocolTest {
     void an_unlock_that_is_answered_for_a_lock_nobody_knows_changes_nothing() {
         node.granted(1, KEY);
         node.on(new Event.Replied(
-                new Request.Unlock(List.of(OTHER_KEY)), new Reply.Did(Set.of(OTHER_KEY)), new Sent(node.now, 0)));
+                new Request.Unlock(List.of(OTHER_KEY)), new Reply.Applied(Set.of(OTHER_KEY)), new Sent(node.now, 0)));
 
         assertThat(node.protocol.standing(KEY)).isEqualTo(Standing.HOLDING);
         assertThat(node.nothingTold()).isTrue();

@@ -52,7 +52,7 @@ final class SimBeatMutants {
 
         @Override
         void reply(Request request, Reply reply, Sent sent, long now) {
-            awaitsMark = reply instanceof Reply.Got got && !got.locks().isEmpty();
+            awaitsMark = reply instanceof Reply.Acquired got && !got.locks().isEmpty();
             super.reply(request, reply, sent, now);
         }
 

@@ -55,10 +55,10 @@ final class SimCertifier {
                     network.hangUp(line);
                 }
             } else if (action instanceof Certificates.Action.HungUp gone) {
-                talk.post(conversation -> conversation.hungUp(gone.run()));
+                talk.post(conversation -> conversation.hungUp(gone.process()));
             } else if (action instanceof Certificates.Action.Certified certified) {
-                network.certified(process, certified.run());
-                talk.post(conversation -> conversation.certified(certified.run()));
+                network.certified(process, certified.process());
+                talk.post(conversation -> conversation.certified(certified.process()));
             }
         }
         wakeUp();
@@ -72,7 +72,7 @@ final class SimCertifier {
         if (wake != Long.MAX_VALUE) {
             long left = Math.max(SimWorld.MILLI, wake - now());
             timer = world.byTheClock(Time.plus(process.local(), left), 0, process, () -> {
-                on(new Event.Tick());
+                on(new Event.Wake());
             });
         }
     }

@@ -54,10 +54,10 @@ final class SimFault {
             if (request instanceof Request.Read) {
                 return READ;
             }
-            if (request instanceof Request.Begin) {
+            if (request instanceof Request.IssueTokens) {
                 return BEGUN;
             }
-            if (request instanceof Request.Run) {
+            if (request instanceof Request.AnnounceTerms) {
                 return ANNOUNCED;
             }
             if (request instanceof Request.Beat || request instanceof Request.Ask) {

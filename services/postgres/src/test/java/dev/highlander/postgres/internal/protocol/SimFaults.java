@@ -112,7 +112,7 @@ final class SimFaults {
             }
 
             @Override
-            public void announced(SimServer.Backend session, Request.Term term) {
+            public void announced(SimServer.Backend session, Request.LockToken term) {
                 judge.announced(session, term);
             }
 

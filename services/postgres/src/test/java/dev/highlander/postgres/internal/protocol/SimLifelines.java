@@ -4,7 +4,7 @@ import dev.highlander.internal.lifeline.Announcement;
 import dev.highlander.internal.lifeline.Certificates;
 import dev.highlander.internal.lifeline.LifelineProof;
 import dev.highlander.internal.lifeline.ListenAddress;
-import dev.highlander.internal.lifeline.RunId;
+import dev.highlander.internal.lifeline.ProcessInstanceId;
 import dev.highlander.lock.Lease;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -55,7 +55,7 @@ final class SimLifelines {
         private final SimNode node;
         private final ListenAddress address;
         private SimProcess process;
-        private RunId run;
+        private ProcessInstanceId instanceId;
         private boolean listens;
         private boolean machineIsGone;
         private boolean moves;
@@ -294,8 +294,9 @@ final class SimLifelines {
         station.process = process;
         station.listens = true;
         station.machineIsGone = false;
-        station.run = RunId.parse(String.format("%016x%016x", chance.upTo(Long.MAX_VALUE - 1), ++runs));
-        return new Announcement(station.run, station.address);
+        station.instanceId =
+                ProcessInstanceId.parse(String.format("%016x%016x", chance.upTo(Long.MAX_VALUE - 1), ++runs));
+        return new Announcement(station.instanceId, station.address);
     }
 
     void died(SimProcess process, boolean machineToo) {
@@ -333,10 +334,10 @@ final class SimLifelines {
         });
     }
 
-    void certified(SimProcess by, RunId run) {
+    void certified(SimProcess by, ProcessInstanceId instanceId) {
         certificates++;
         if (world.isTracing()) {
-            world.say(by.name(), "CERTIFIED dead: " + run);
+            world.say(by.name(), "CERTIFIED dead: " + instanceId);
         }
     }
 
@@ -385,10 +386,11 @@ final class SimLifelines {
             SimProcess listener = line.answers;
             if (listener != null && !listener.isDead()) {
                 line.unread = true;
-                RunId run = to.run;
+                ProcessInstanceId instanceId = to.instanceId;
                 world.at(world.now(), listener, () -> {
                     line.unread = false;
-                    byte[] answer = LifelineProof.answer(run, LifelineProof.socket(to.address), line.seen, challenge);
+                    byte[] answer =
+                            LifelineProof.answer(instanceId, LifelineProof.socket(to.address), line.seen, challenge);
                     tell(line, () -> line.tells.answered(answer));
                     hangUpOnceIdle(line, listener, ++line.challenges);
                 });

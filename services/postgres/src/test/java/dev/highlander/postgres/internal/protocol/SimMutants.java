@@ -199,7 +199,7 @@ final class SimMutants {
 
         @Override
         void sees(Event event, long now) {
-            if (event instanceof Event.Replied replied && replied.request() instanceof Request.Begin) {
+            if (event instanceof Event.Replied replied && replied.request() instanceof Request.IssueTokens) {
                 first = Long.MAX_VALUE;
             }
         }
@@ -242,7 +242,7 @@ final class SimMutants {
         @Override
         void reply(Request request, Reply reply, Sent sent, long now) {
             super.reply(request, reply, sent, now);
-            if (reply instanceof Reply.Got got && !got.locks().isEmpty()) {
+            if (reply instanceof Reply.Acquired got && !got.locks().isEmpty()) {
                 heard(backend, "mark " + got.mark(), now);
             }
         }
@@ -318,7 +318,7 @@ final class SimMutants {
 
     /** It has lost its session and stopped its child; what it has to say of that, it says on the next session. */
     private static final class CleanOnAnotherSession extends Tampered {
-        private final Map<LockId, Request.Term> ran = new LinkedHashMap<>();
+        private final Map<LockId, Request.LockToken> ran = new LinkedHashMap<>();
         private Request.Clean late;
 
         CleanOnAnotherSession(Lease lease, LockId leaseLock, DoubleSupplier random) {
@@ -347,9 +347,9 @@ final class SimMutants {
                 return;
             }
             if (reply instanceof Reply.Began begun) {
-                begun.tokens().forEach((lock, token) -> ran.put(lock, new Request.Term(lock, token)));
-            } else if (reply instanceof Reply.Got got) {
-                List<Request.Term> terms = ran.values().stream()
+                begun.tokens().forEach((lock, token) -> ran.put(lock, new Request.LockToken(lock, token)));
+            } else if (reply instanceof Reply.Acquired got) {
+                List<Request.LockToken> terms = ran.values().stream()
                         .filter(term -> got.locks().contains(term.lock()))
                         .toList();
                 late = terms.isEmpty() ? null : new Request.Clean(terms);
@@ -391,11 +391,12 @@ final class SimMutants {
         @Override
         void reply(Request request, Reply reply, Sent sent, long now) {
             if (request instanceof Request.Try attempt && held.containsAll(attempt.locks())) {
-                boolean good = reply instanceof Reply.Got got && got.locks().containsAll(attempt.locks());
+                boolean good =
+                        reply instanceof Reply.Acquired got && got.locks().containsAll(attempt.locks());
                 super.reply(new Request.Beat("", Request.Says.NOTHING), new Reply.Checked(good), sent, now);
                 return;
             }
-            if (reply instanceof Reply.Got got) {
+            if (reply instanceof Reply.Acquired got) {
                 held.addAll(got.locks());
             } else if (request instanceof Request.Clean || request instanceof Request.Unlock) {
                 request.locks().forEach(held::remove);
@@ -429,7 +430,7 @@ final class SimMutants {
             if (request == extra) {
                 return;
             }
-            if (request instanceof Request.Begin begin) {
+            if (request instanceof Request.IssueTokens begin) {
                 lost.addAll(begin.locks());
             }
             super.reply(request, reply, sent, now);

@@ -165,7 +165,7 @@ final class SimNode {
     }
 
     private void asking(Request request) {
-        if (request instanceof Request.Run run && makes(Mistake.STARTS_WHEN_RUN_IS_SENT)) {
+        if (request instanceof Request.AnnounceTerms run && makes(Mistake.STARTS_WHEN_RUN_IS_SENT)) {
             singletons.stream()
                     .map(SimSingleton::latestHold)
                     .filter(hold -> hold != null

@@ -45,7 +45,7 @@ final class SimServer {
         Mishap executed(Backend session, Request request);
 
         /** A term was announced. */
-        void announced(Backend session, Request.Term term);
+        void announced(Backend session, Request.LockToken term);
 
         /** A lock was given back, or said to be clean. */
         void givenBack(Backend session, LockId lock);
@@ -146,7 +146,8 @@ final class SimServer {
             if (!alive) {
                 return;
             }
-            if (world.now() < standbysBackAt && (request instanceof Request.Begin || request instanceof Request.Open)) {
+            if (world.now() < standbysBackAt
+                    && (request instanceof Request.IssueTokens || request instanceof Request.Open)) {
                 waits = true;
                 world.at(standbysBackAt, () -> {
                     waits = false;
@@ -172,7 +173,7 @@ final class SimServer {
             Mishap worse = watcher.executed(this, request);
             next = Mishap.NONE;
             boolean told = !(request instanceof Request.Beat beat && beat.says() == Request.Says.NOTHING)
-                    && !(reply instanceof Reply.Got got && got.locks().isEmpty());
+                    && !(reply instanceof Reply.Acquired got && got.locks().isEmpty());
             toNode.accept(SimPacket.reply(
                     told ? takeUndelivered() : List.of(), reply, worse == Mishap.NONE ? mishap : worse, asked));
         }
@@ -193,11 +194,11 @@ final class SimServer {
                 } else if (!member.ledger() && world.now() >= standbysBackAt && own.chance(0.5)) {
                     spareToken = tokenOf(written());
                 }
-                return new Reply.Got(got, true, marks);
+                return new Reply.Acquired(got, true, marks);
             }
             if (halfway && request instanceof Request.Clean) { // rolled back, but an unlock is not
                 request.locks().forEach(this::unlock);
-                return new Reply.Did(Set.copyOf(request.locks()));
+                return new Reply.Applied(Set.copyOf(request.locks()));
             }
             if (halfway) { // rolled back
                 return request instanceof Request.Beat || request instanceof Request.Unlock
@@ -207,7 +208,7 @@ final class SimServer {
             if (request instanceof Request.Read read) {
                 return new Reply.Read(home.ledger.view(home.lineage, read.locks()));
             }
-            if (request instanceof Request.Begin begin) {
+            if (request instanceof Request.IssueTokens begin) {
                 return begin(begin);
             }
             if (request instanceof Request.Back back) {
@@ -235,19 +236,19 @@ final class SimServer {
                 return new Reply.Checked(true);
             }
             Set<LockId> did = new LinkedHashSet<>();
-            if (request instanceof Request.Run run) {
-                for (Request.Term term : run.terms()) {
+            if (request instanceof Request.AnnounceTerms run) {
+                for (Request.LockToken term : run.terms()) {
                     if (holds(term.lock()) || !options.guarded()) {
                         watcher.announced(this, term);
                         commit("run " + term.lock().wire() + " " + term.token() + " " + run.words(member.lease()));
                         did.add(term.lock());
                     }
                 }
-                return new Reply.Did(did);
+                return new Reply.Applied(did);
             }
             if (request instanceof Request.Clean clean) {
                 long transaction = member.ledger() ? writtenLazily() : 0;
-                for (Request.Term term : clean.terms()) {
+                for (Request.LockToken term : clean.terms()) {
                     boolean may = holds(term.lock()) || !options.guarded();
                     unlock(term.lock());
                     if (may && (!member.ledger() || clean(transaction, term))) {
@@ -257,7 +258,7 @@ final class SimServer {
                         did.add(term.lock());
                     }
                 }
-                return new Reply.Did(did);
+                return new Reply.Applied(did);
             }
             for (LockId lock : ((Request.Unlock) request).locks()) {
                 if (unlock(lock) || !options.guarded()) {
@@ -265,7 +266,7 @@ final class SimServer {
                 }
                 commit("free " + lock.wire());
             }
-            return new Reply.Did(did);
+            return new Reply.Applied(did);
         }
 
         private Reply check(Request.Beat beat) {
@@ -279,7 +280,7 @@ final class SimServer {
             return new Reply.Checked(beat.digest().equals(digest()), room >= CROWDED);
         }
 
-        private Reply begin(Request.Begin begin) {
+        private Reply begin(Request.IssueTokens begin) {
             boolean any = options.mistake() == Mistake.SPARE_TOKEN_WHATEVER_RAN && spareToken > 0;
             if (any || (spareToken > begin.after() && options.mistake() == Mistake.NONE)) {
                 return new Reply.Began(
@@ -291,7 +292,7 @@ final class SimServer {
             for (LockId lock : begin.locks()) {
                 if (holds(lock) || !options.guarded()) {
                     long token = tokenOf(lock, transaction);
-                    watcher.announced(this, new Request.Term(lock, token));
+                    watcher.announced(this, new Request.LockToken(lock, token));
                     if (member.ledger()) {
                         write(lock, token, transaction);
                     }
@@ -314,7 +315,7 @@ final class SimServer {
             return home.lastTransaction;
         }
 
-        private boolean clean(long transaction, Request.Term term) {
+        private boolean clean(long transaction, Request.LockToken term) {
             boolean any = options.mistake() == Mistake.CLEAN_OF_WHATEVER_TERM_IS_LAST;
             long token = any ? home.ledger.lastToken(term.lock()) : term.token();
             return home.ledger.clean(transaction, term.lock(), token) || any;

@@ -41,8 +41,9 @@ final class SimTakeBackMutants {
         @Override
         Request next(long now) {
             Request request = super.next(now);
-            if (request instanceof Request.Run && request.locks().stream().allMatch(this::isUnconfirmed)) {
-                reply(request, new Reply.Did(Set.copyOf(request.locks())), new Sent(now, 0), now);
+            if (request instanceof Request.AnnounceTerms
+                    && request.locks().stream().allMatch(this::isUnconfirmed)) {
+                reply(request, new Reply.Applied(Set.copyOf(request.locks())), new Sent(now, 0), now);
                 return next(now);
             }
             return request;
@@ -57,7 +58,8 @@ final class SimTakeBackMutants {
         @Override
         void reply(Request request, Reply reply, Sent sent, long now) {
             super.reply(request, reply, sent, now);
-            if (request instanceof Request.Run && request.locks().stream().anyMatch(this::isUnconfirmed)) {
+            if (request instanceof Request.AnnounceTerms
+                    && request.locks().stream().anyMatch(this::isUnconfirmed)) {
                 super.reply(new Request.Beat("", Request.Says.NOTHING), new Reply.Checked(true), sent, now);
             }
         }

@@ -92,7 +92,7 @@ final class SimTalk {
     private long connections;
     private int failures;
     private boolean isOld;
-    private final Map<Request.Term, SimTruth.Checked> terms = new HashMap<>();
+    private final Map<Request.LockToken, SimTruth.Checked> terms = new HashMap<>();
 
     /** {@code asking} is told each request just before it is sent. */
     SimTalk(
@@ -150,10 +150,10 @@ final class SimTalk {
         if (asked instanceof Request.Read) {
             return Activity.READ;
         }
-        if (asked instanceof Request.Begin) {
+        if (asked instanceof Request.IssueTokens) {
             return Activity.BEGIN;
         }
-        if (asked instanceof Request.Run) {
+        if (asked instanceof Request.AnnounceTerms) {
             return Activity.RUN;
         }
         if (asked instanceof Request.Beat) {
@@ -298,11 +298,11 @@ final class SimTalk {
                 || (asked instanceof Request.Read && reply instanceof Reply.Read)
                 || (asked instanceof Request.Open && reply instanceof Reply.Checked)
                 || (asked instanceof Request.Ask && reply instanceof Reply.Checked)
-                || (asked instanceof Request.Try && reply instanceof Reply.Got)
-                || (asked instanceof Request.Begin && reply instanceof Reply.Began)
-                || (asked instanceof Request.Run && reply instanceof Reply.Did)
-                || (asked instanceof Request.Clean && reply instanceof Reply.Did)
-                || (asked instanceof Request.Unlock && reply instanceof Reply.Did);
+                || (asked instanceof Request.Try && reply instanceof Reply.Acquired)
+                || (asked instanceof Request.IssueTokens && reply instanceof Reply.Began)
+                || (asked instanceof Request.AnnounceTerms && reply instanceof Reply.Applied)
+                || (asked instanceof Request.Clean && reply instanceof Reply.Applied)
+                || (asked instanceof Request.Unlock && reply instanceof Reply.Applied);
     }
 
     private List<SessionConnection.Notification> takeUnheard() {

@@ -13,15 +13,16 @@ final class SimText {
         if (request instanceof Request.Read read) {
             return "read " + keys(read.locks());
         }
-        if (request instanceof Request.Begin begin) {
+        if (request instanceof Request.IssueTokens begin) {
             return "begin " + keys(begin.locks());
         }
-        if (request instanceof Request.Run run) {
-            return "run " + keys(run.terms().stream().map(Request.Term::lock).toList());
+        if (request instanceof Request.AnnounceTerms run) {
+            return "run "
+                    + keys(run.terms().stream().map(Request.LockToken::lock).toList());
         }
         if (request instanceof Request.Clean clean) {
             return "clean "
-                    + keys(clean.terms().stream().map(Request.Term::lock).toList());
+                    + keys(clean.terms().stream().map(Request.LockToken::lock).toList());
         }
         if (request instanceof Request.Back back) {
             return "back " + keys(back.locks());
@@ -36,7 +37,7 @@ final class SimText {
     }
 
     static String of(Reply reply) {
-        if (reply instanceof Reply.Got got) {
+        if (reply instanceof Reply.Acquired got) {
             return "got " + keys(List.copyOf(got.locks()));
         }
         if (reply instanceof Reply.Began began) {
@@ -45,7 +46,7 @@ final class SimText {
         if (reply instanceof Reply.NotNow) {
             return "not now";
         }
-        return reply instanceof Reply.Did did ? "did " + keys(List.copyOf(did.locks())) : "good";
+        return reply instanceof Reply.Applied did ? "did " + keys(List.copyOf(did.locks())) : "good";
     }
 
     private static String keys(List<LockId> locks) {

@@ -6,8 +6,8 @@ import java.util.Map;
 /** What is really known about the holds of one connection, in true time; no mistake of a node changes it. */
 final class SimTruth {
     private final Map<LockId, Long> grants = new HashMap<>();
-    private final Map<Request.Term, Checked> terms;
-    private final Map<LockId, Request.Term> announced = new HashMap<>();
+    private final Map<Request.LockToken, Checked> terms;
+    private final Map<LockId, Request.LockToken> announced = new HashMap<>();
     private SimServer.Backend backend;
     private long latestCheck = Long.MIN_VALUE / 2;
 
@@ -15,12 +15,12 @@ final class SimTruth {
     record Checked(long at, SimServer.Backend by) {}
 
     /** All connections of a process share {@code terms}. */
-    SimTruth(Map<Request.Term, Checked> terms) {
+    SimTruth(Map<Request.LockToken, Checked> terms) {
         this.terms = terms;
     }
 
     /** The latest check that proves a term which began on this connection. */
-    Checked latestCheck(Request.Term term) {
+    Checked latestCheck(Request.LockToken term) {
         Checked later = terms.get(term);
         return later != null && later.at > latestCheck ? later : new Checked(latestCheck, backend);
     }
@@ -34,9 +34,9 @@ final class SimTruth {
         if (request instanceof Request.Beat && reply instanceof Reply.Checked checked && checked.good()) {
             latestCheck = Math.max(latestCheck, asked);
             announced.values().forEach(term -> terms.put(term, new Checked(asked, backend)));
-        } else if (request instanceof Request.Run run && reply instanceof Reply.Did) {
+        } else if (request instanceof Request.AnnounceTerms run && reply instanceof Reply.Applied) {
             run.terms().forEach(term -> announced.put(term.lock(), term));
-        } else if (reply instanceof Reply.Got got) {
+        } else if (reply instanceof Reply.Acquired got) {
             for (LockId lock : got.locks()) {
                 if (grants.put(lock, asked) != null) {
                     latestCheck = Math.max(latestCheck, asked); // it was ours before

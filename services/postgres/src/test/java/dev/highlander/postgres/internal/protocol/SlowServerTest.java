@@ -39,12 +39,12 @@ final class SlowServerTest {
         if (request instanceof Request.Try attempt) {
             Set<LockId> free = new HashSet<>(attempt.locks());
             free.remove(OTHER_KEY); // somebody else's
-            return new Reply.Got(free, true, 1);
+            return new Reply.Acquired(free, true, 1);
         }
-        if (request instanceof Request.Begin begin) {
+        if (request instanceof Request.IssueTokens begin) {
             return new Reply.Began(begin.locks().stream().collect(Collectors.toMap(lock -> lock, lock -> 5L)));
         }
-        return request instanceof Request.Beat ? new Reply.Checked(true) : new Reply.Did(Set.of(KEY));
+        return request instanceof Request.Beat ? new Reply.Checked(true) : new Reply.Applied(Set.of(KEY));
     }
 
     private void turnUntil(Phase wanted) {

@@ -51,9 +51,9 @@ class TakeBackRulesTest {
         node.hear(NEXT_BACKEND, "mark " + node.mark());
     }
 
-    private Request.Run answerRun() {
-        Request.Run run = node.take(Request.Run.class);
-        node.answer(new Reply.Did(Set.copyOf(run.locks())));
+    private Request.AnnounceTerms answerRun() {
+        Request.AnnounceTerms run = node.take(Request.AnnounceTerms.class);
+        node.answer(new Reply.Applied(Set.copyOf(run.locks())));
         return run;
     }
 
@@ -191,7 +191,7 @@ class TakeBackRulesTest {
             reconnect();
             getLocksAgain(KEY);
 
-            assertThat(answerRun().terms()).containsExactly(new Request.Term(KEY, TOKEN));
+            assertThat(answerRun().terms()).containsExactly(new Request.LockToken(KEY, TOKEN));
             assertThat(node.told()).isEmpty();
         }
 
@@ -356,7 +356,7 @@ class TakeBackRulesTest {
             start(2, OTHER_KEY);
             reconnect();
             getLocksAgain(KEY, OTHER_KEY);
-            node.take(Request.Run.class);
+            node.take(Request.AnnounceTerms.class);
 
             node.answer(new Reply.HeldElsewhere(Set.of(KEY)));
 
@@ -368,7 +368,7 @@ class TakeBackRulesTest {
         void answers_back_from_an_earlier_holder_with_its_run() {
             hearBack(OTHER_NODE);
 
-            assertThat(answerRun().terms()).containsExactly(new Request.Term(KEY, TOKEN));
+            assertThat(answerRun().terms()).containsExactly(new Request.LockToken(KEY, TOKEN));
             assertThat(node.told()).isEmpty();
         }
 
@@ -402,7 +402,7 @@ class TakeBackRulesTest {
         void goes_on_if_the_last_row_is_its_own_and_has_no_end() {
             read(Map.of(KEY, new LedgerRow(TOKEN, Outcome.HELD, LEASE, history)));
 
-            assertThat(answerRun().terms()).containsExactly(new Request.Term(KEY, TOKEN));
+            assertThat(answerRun().terms()).containsExactly(new Request.LockToken(KEY, TOKEN));
             assertThat(node.told()).isEmpty();
         }
 
@@ -528,7 +528,7 @@ class TakeBackRulesTest {
             node.hear(OTHER_NODE, "run " + KEY.wire() + " 5 10000 " + AnnouncementFormat.wire(GUARD));
             hearBack(OTHER_NODE);
 
-            node.on(new Event.HungUp(GUARD.run()));
+            node.on(new Event.HungUp(GUARD.process()));
 
             assertThat(node.next()).isEqualTo(new Request.Try(List.of(KEY)));
         }

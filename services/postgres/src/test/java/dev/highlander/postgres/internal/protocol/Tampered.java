@@ -1,7 +1,7 @@
 package dev.highlander.postgres.internal.protocol;
 
 import dev.highlander.internal.lifeline.Announcement;
-import dev.highlander.internal.lifeline.RunId;
+import dev.highlander.internal.lifeline.ProcessInstanceId;
 import dev.highlander.lock.Lease;
 import dev.highlander.spi.Sent;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ abstract class Tampered extends PostgresProtocol {
         } else if (event instanceof Event.Replied replied) {
             reply(replied.request(), replied.reply(), replied.sent(), now);
         } else if (event instanceof Event.Certified certified) {
-            certified(certified.run(), now);
+            certified(certified.process(), now);
         } else if (event instanceof Event.Ready) {
             Request request = next(now);
             if (request != null) {
@@ -76,8 +76,8 @@ abstract class Tampered extends PostgresProtocol {
         pass(new Event.Replied(request, reply, sent), now);
     }
 
-    void certified(RunId run, long now) {
-        pass(new Event.Certified(run), now);
+    void certified(ProcessInstanceId process, long now) {
+        pass(new Event.Certified(process), now);
     }
 
     Request next(long now) {

@@ -136,7 +136,7 @@ final class TimelinesTest {
             }
             if (event instanceof Event.Heard heard) {
                 return "hears " + heard.payload().replaceFirst(" .*", "");
-            } else if (event instanceof Event.Replied replied && replied.reply() instanceof Reply.Got got) {
+            } else if (event instanceof Event.Replied replied && replied.reply() instanceof Reply.Acquired got) {
                 return got.locks().isEmpty() ? "does not get the lock" : "gets the lock";
             }
             return switch (event.getClass().getSimpleName()) {

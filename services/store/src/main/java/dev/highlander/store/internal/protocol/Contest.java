@@ -58,7 +58,7 @@ final class Contest {
 
         boolean isLost;
 
-        Tenure(long id, Contest contest, Reading key, Moment from) {
+        Tenure(long id, Contest contest, ParsedRecord key, Moment from) {
             this.id = id;
             this.claim = contest.claims.element();
             this.contest = contest;

@@ -40,13 +40,13 @@ class Deaths {
     }
 
     /** Another claim may have come first since the take, or a guard may have been replaced. */
-    boolean isAnnouncedFor(long claim, Reading key) {
+    boolean isAnnouncedFor(long claim, ParsedRecord key) {
         return announced(key).equals(announcement(claim));
     }
 
     /** An unsealed key may have the announcement of an older term: a copy does, and another elector leaves it in place. */
-    String announced(Reading key) {
-        return key.isSealed() ? key.content().fact(Reading.ANNOUNCEMENT) : "";
+    String announced(ParsedRecord key) {
+        return key.isSealed() ? key.content().fact(ParsedRecord.ANNOUNCEMENT) : "";
     }
 
     /** Watches the announcements of the keys that this node waits for, and forgets all others. */
@@ -69,7 +69,7 @@ class Deaths {
     }
 
     /** Whether the child of the term in {@code key} is down. This says nothing about the other keys of its life. */
-    boolean hasEnded(Reading key) {
+    boolean hasEnded(ParsedRecord key) {
         return dead.contains(announced(key));
     }
 }

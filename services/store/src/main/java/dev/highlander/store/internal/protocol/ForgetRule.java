@@ -9,19 +9,19 @@ public final class ForgetRule {
     private ForgetRule() {}
 
     /** Other namespaces may use a numeric key, and another elector uses a record that has any other name. */
-    public static boolean isUnshared(Reading record, Key key, Namespace namespace) {
+    public static boolean isUnshared(ParsedRecord record, Key key, Namespace namespace) {
         return key.normal() instanceof Key.Named && record.name().equals(RecordNames.ofKey(key, namespace));
     }
 
     /** Whether this version of {@code key} may go. {@code all} has the records of the same list, by their names. */
-    public static boolean mayDelete(Reading key, Map<String, Reading> all, long wallMillis) {
-        Reading life = all.get(key.life());
+    public static boolean mayDelete(ParsedRecord key, Map<String, ParsedRecord> all, long wallMillis) {
+        ParsedRecord life = all.get(key.life());
         boolean isFree = key.isSealed() ? key.life().isEmpty() || (life != null && life.isOver()) : key.isNew();
         return isFree && key.token() <= wallMillis && all.values().stream().noneMatch(other -> isBehind(other, key));
     }
 
     /** Without the record, the next token comes from a node's clock, which advances by over a lease while the new record stands still. */
-    private static boolean isBehind(Reading life, Reading key) {
+    private static boolean isBehind(ParsedRecord life, ParsedRecord key) {
         return RecordNames.isLife(life.name())
                 && life.namespace().equals(key.namespace())
                 && !life.isOver()

@@ -153,7 +153,7 @@ class Holds {
             if (held.isLost) {
                 continue;
             }
-            Reading key = view.get(held.contest.name);
+            ParsedRecord key = view.get(held.contest.name);
             if (shows(key, held, life)) {
                 extend(held, key, life, now);
             } else if (key == null || mayReplace(key, held)) {
@@ -167,8 +167,8 @@ class Holds {
         }
     }
 
-    /** Whether the key is sealed, and names this life and the hold's token. {@link Reading#life} is empty for an unsealed key. */
-    boolean shows(@Nullable Reading key, Tenure held, Life life) {
+    /** Whether the key is sealed, and names this life and the hold's token. {@link ParsedRecord#life} is empty for an unsealed key. */
+    boolean shows(@Nullable ParsedRecord key, Tenure held, Life life) {
         return key != null && key.life().equals(life.name) && key.token() == held.token;
     }
 
@@ -176,7 +176,7 @@ class Holds {
      * Whether a take-back may replace this version of the key: it is newly created, or has the hold's token and a life that the hold was
      * written to. Anything else is an edit or a later term.
      */
-    boolean mayReplace(Reading key, Tenure held) {
+    boolean mayReplace(ParsedRecord key, Tenure held) {
         return key.isNew() || (key.token() == held.token && held.lives.contains(key.life()));
     }
 
@@ -185,7 +185,7 @@ class Holds {
      * the view shows. A creation names no version, so it could arrive after another node's term has begun and its record was deleted too.
      * If it were sealed, it would hide that term.
      */
-    Action.Write takeBack(Tenure held, @Nullable Reading key, Life life, Moment now) {
+    Action.Write takeBack(Tenure held, @Nullable ParsedRecord key, Life life, Moment now) {
         if (key == null) {
             return writes.newKey(held.contest, now);
         }
@@ -193,7 +193,7 @@ class Holds {
         return writes.takeBack(key, held.taken, life, now);
     }
 
-    private void extend(Tenure held, @Nullable Reading key, Life life, Moment now) {
+    private void extend(Tenure held, @Nullable ParsedRecord key, Life life, Moment now) {
         if (held.isMissing) {
             // The take-back has succeeded. Writes for earlier lives name older versions, so none can succeed any more.
             held.isMissing = false;
@@ -216,7 +216,7 @@ class Holds {
      * key, and trusts the older of the two writes.
      */
     @Nullable
-    Moment trustFrom(Contest contest, @Nullable Reading key, Life life, Moment now) {
+    Moment trustFrom(Contest contest, @Nullable ParsedRecord key, Life life, Moment now) {
         Moment beat = showsLatestHeartbeat(life) ? life.confirmed : null;
         if (!contest.isShared || beat == null || key == null) {
             return beat;
@@ -230,12 +230,12 @@ class Holds {
      * primary and be older. Its keys then say nothing about the time of that heartbeat, so it must extend no hold (rule 3).
      */
     boolean showsLatestHeartbeat(Life life) {
-        Reading shown = view.get(life.name);
+        ParsedRecord shown = view.get(life.name);
         return shown != null && shown.content().written() == life.confirmedWrite;
     }
 
     /** Rewrites a shared key once per heartbeat interval. The hold depends on this write, so it does not queue behind others. */
-    private void renew(Reading key, Moment now) {
+    private void renew(ParsedRecord key, Moment now) {
         Moment renewed = writes.sent(key);
         long due = renewed == null ? 0 : renewed.at() + rules.lease().heartbeat();
         if (actions.hasCome(due, now.at()) && actions.mayRepeat(key.name(), key, now.at())) {

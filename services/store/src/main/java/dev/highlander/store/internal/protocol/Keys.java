@@ -108,7 +108,7 @@ class Keys {
             if (contest.held != null || contest.claims.isEmpty()) {
                 continue;
             }
-            Reading key = view.get(contest.name);
+            ParsedRecord key = view.get(contest.name);
             if (key == null) {
                 if (mayCreate && actions.mayWriteInBatch(contest.name, null, now.at())) {
                     actions.writeInBatch(writes.newKey(contest, now), null);
@@ -127,7 +127,7 @@ class Keys {
         deaths.watch(announcements);
     }
 
-    private void grant(Contest contest, Reading key, Life life, Moment now) {
+    private void grant(Contest contest, ParsedRecord key, Life life, Moment now) {
         Moment from = holds.trustFrom(contest, key, life, now);
         if (from == null || !isGrantable(contest, key)) {
             return;
@@ -142,19 +142,19 @@ class Keys {
         actions.add(new Action.Grant(held.claim, held.id, held.token, previous, contest.ended, from));
     }
 
-    private boolean isGrantable(Contest contest, Reading key) {
+    private boolean isGrantable(Contest contest, ParsedRecord key) {
         return !contest.claims.isEmpty()
                 && isUnused(contest, key)
                 && deaths.isAnnouncedFor(contest.claims.element(), key);
     }
 
     /** A token that was released or lost never runs again. */
-    boolean isUnused(Contest contest, Reading key) {
+    boolean isUnused(Contest contest, ParsedRecord key) {
         return contest.firstTaken > 0 && key.token() >= contest.firstTaken;
     }
 
     /** Whether the view proves that all earlier children of the key are down. A missing record proves nothing. */
-    boolean mayTake(Contest contest, Reading key, Moment now) {
+    boolean mayTake(Contest contest, ParsedRecord key, Moment now) {
         if (deaths.hasEnded(key)) {
             return true;
         }
@@ -164,14 +164,14 @@ class Keys {
         if (key.life().isEmpty()) {
             return true;
         }
-        Reading holder = view.get(key.life());
+        ParsedRecord holder = view.get(key.life());
         if (holder == null && actions.mayWrite(key.life(), null, now.at())) {
             actions.write(writes.standIn(key, now), null);
         }
         return holder != null && holder.isOver();
     }
 
-    private boolean standsStill(Contest contest, Reading key, long now) {
+    private boolean standsStill(Contest contest, ParsedRecord key, long now) {
         long foreign =
                 contest.isShared ? Math.min(key.content().seconds(), LONGEST_FOREIGN_SECONDS) * 1_000_000_000L : 0;
         long until = Math.max(key.seenAt() + rules.stillAfter(foreign), view.leases.stillAt(key, usersOf(contest)));
@@ -193,7 +193,7 @@ class Keys {
         return other -> contest.isShared || contest.isNumeric || other.equals(namespace);
     }
 
-    private void take(Contest contest, Reading key, Life life, Moment now) {
+    private void take(Contest contest, ParsedRecord key, Life life, Moment now) {
         long token = rules.nextToken(key.token(), Math.max(contest.lastGranted, contest.firstTaken), now);
         long previous = !key.isSealed() ? 0 : key.life().isEmpty() ? key.previous() : key.token();
         contest.firstTaken = contest.firstTaken == 0 ? token : contest.firstTaken;
@@ -204,7 +204,7 @@ class Keys {
     }
 
     /** Only its holder frees a key. A life that is over proves less, because a run that has reserved its key outlasts the life. */
-    boolean provesEnd(Reading key) {
+    boolean provesEnd(ParsedRecord key) {
         return deaths.hasEnded(key) || (key.isSealed() && key.life().isEmpty());
     }
 
@@ -212,7 +212,7 @@ class Keys {
     void release(Life life, Moment now) {
         for (String name : view.keysOf(life.name)) {
             Contest contest = contests.get(name);
-            Reading key = Objects.requireNonNull(view.get(name));
+            ParsedRecord key = Objects.requireNonNull(view.get(name));
             if (mayRelease(contest, key, life, now) && actions.mayWrite(name, key, now.at())) {
                 boolean neverRan = contest != null && (isUnused(contest, key) || key.token() == contest.notStarted);
                 if (contest != null) {
@@ -226,7 +226,7 @@ class Keys {
         }
     }
 
-    boolean mayRelease(@Nullable Contest contest, Reading key, Life life, Moment now) {
+    boolean mayRelease(@Nullable Contest contest, ParsedRecord key, Life life, Moment now) {
         return contest == null
                 || (contest.held == null
                         && (!isGrantable(contest, key) || holds.trustFrom(contest, key, life, now) == null));
@@ -240,7 +240,7 @@ class Keys {
     }
 
     private boolean isTakeUnseen(Contest contest) {
-        Reading key = view.get(contest.name);
+        ParsedRecord key = view.get(contest.name);
         return key != null && key.item().version().equals(contest.takenVersion);
     }
 

@@ -38,7 +38,7 @@ final class Life {
         this.began = began;
     }
 
-    boolean isRecordOf(@Nullable Reading reading) {
-        return reading != null && latest != null && reading.item().birth().equals(latest.birth()) && !reading.isOver();
+    boolean isRecordOf(@Nullable ParsedRecord parsed) {
+        return parsed != null && latest != null && parsed.item().birth().equals(latest.birth()) && !parsed.isOver();
     }
 }

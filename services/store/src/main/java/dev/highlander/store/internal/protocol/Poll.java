@@ -94,8 +94,8 @@ public final class Poll {
         return lives.stream()
                 .map(life -> List.of(
                         life.name(),
-                        life.content().fact(Reading.SAID),
-                        life.content().fact(Reading.OVER)))
+                        life.content().fact(ParsedRecord.SAID),
+                        life.content().fact(ParsedRecord.OVER)))
                 .collect(Collectors.toSet());
     }
 

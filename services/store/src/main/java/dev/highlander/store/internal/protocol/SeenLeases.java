@@ -46,7 +46,7 @@ final class SeenLeases {
      * Notes a version of a life. It keeps the first namespace and the longest lease that were seen, because a later version may have been
      * edited. A visitor, such as {@code highlander status}, holds no key, so its lease does not count.
      */
-    void saw(Reading life, String namespace) {
+    void saw(ParsedRecord life, String namespace) {
         if (life.isOver()) {
             byLife.remove(life.name());
         } else if (!life.isVisitor()) {
@@ -68,7 +68,7 @@ final class SeenLeases {
      * Returns when this node may mark a life as over, unless a new version appears first. The lease in an unsealed life can't be believed,
      * because an edit may have shortened it. So the leases of all lives in its namespace count too.
      */
-    long stillAt(Reading life) {
+    long stillAt(ParsedRecord life) {
         Seen seen = byLife.get(life.name());
         return life.isSealed()
                 ? life.seenAt() + rules.stillAfter(life.lease())
@@ -80,7 +80,7 @@ final class SeenLeases {
      *
      * @param namespaces tells whether the nodes of a namespace may have used the record
      */
-    long stillAt(Reading record, Predicate<String> namespaces) {
+    long stillAt(ParsedRecord record, Predicate<String> namespaces) {
         long until = record.seenAt() + rules.stillAfter(Math.max(rules.lease().nanos(), record.lease()));
         for (Seen seen : byLife.values()) {
             if (namespaces.test(seen.namespace)) {

@@ -24,7 +24,7 @@ final class StepActions {
     private boolean isInAHurry;
 
     /** A write to one version of a record. It is not repeated before {@code again}, because the view lags behind the reply. */
-    private record Attempt(@Nullable Reading about, long again, boolean isBatched) {}
+    private record Attempt(@Nullable ParsedRecord about, long again, boolean isBatched) {}
 
     StepActions(StoreRules rules) {
         this.rules = rules;
@@ -59,30 +59,30 @@ final class StepActions {
     }
 
     /** Whether a write other than a heartbeat may be sent. {@code about} is the record in the view, or null if it has none. */
-    boolean mayWrite(String name, @Nullable Reading about, long now) {
+    boolean mayWrite(String name, @Nullable ParsedRecord about, long now) {
         return requests.size() < StoreRules.MOST_WRITES && hasCome(pausedUntil, now) && mayRepeat(name, about, now);
     }
 
     /** Like {@link #mayWrite}, for {@link #writeInBatch}. */
-    boolean mayWriteInBatch(String name, @Nullable Reading about, long now) {
+    boolean mayWriteInBatch(String name, @Nullable ParsedRecord about, long now) {
         return batch.isEmpty() ? mayWrite(name, about, now) : mayRepeat(name, about, now);
     }
 
     /** Like {@link #mayWrite}, for a write that is too urgent to wait for others. */
     @SuppressWarnings("ReferenceEquality") // a view keeps the object of an unchanged version
-    boolean mayRepeat(String name, @Nullable Reading about, long now) {
+    boolean mayRepeat(String name, @Nullable ParsedRecord about, long now) {
         Attempt last = attempts.get(name);
         return !inFlight.contains(name) && (last == null || last.about != about || hasCome(last.again, now));
     }
 
-    void write(Action.Write write, @Nullable Reading about) {
+    void write(Action.Write write, @Nullable ParsedRecord about) {
         begin(write, about);
         requests.add(write.name());
         actions.add(write);
     }
 
     /** Lets a write to a key share its request with others of this step. */
-    void writeInBatch(Action.Write write, @Nullable Reading about) {
+    void writeInBatch(Action.Write write, @Nullable ParsedRecord about) {
         begin(write, about);
         batch.add(write);
         requests.add(batch.get(0).name());
@@ -91,7 +91,7 @@ final class StepActions {
         }
     }
 
-    private void begin(Action.Write write, @Nullable Reading about) {
+    private void begin(Action.Write write, @Nullable ParsedRecord about) {
         inFlight.add(write.name());
         attempts.put(write.name(), new Attempt(about, Long.MAX_VALUE, false));
     }

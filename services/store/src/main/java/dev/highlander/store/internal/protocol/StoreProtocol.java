@@ -30,7 +30,7 @@ public class StoreProtocol {
     private final Deaths deaths;
     private final Keys keys;
     private final Holds holds;
-    private final Mail mail = new Mail();
+    private final Mailbox mailbox = new Mailbox();
 
     /** Events of an earlier view may still arrive, and would mix old keys with new heartbeats. So each names its view. */
     private long viewNumber;
@@ -113,7 +113,7 @@ public class StoreProtocol {
     }
 
     public void say(String text) {
-        mail.say(text);
+        mailbox.say(text);
     }
 
     /** A node that does not know the notes yet takes no key. It keeps those that it holds. */
@@ -153,13 +153,13 @@ public class StoreProtocol {
     private void hear(List<Item> items) {
         for (Item item : items) {
             if (item.content()
-                    .fact(Reading.NAMESPACE)
+                    .fact(ParsedRecord.NAMESPACE)
                     .equals(identity.namespace().name())) {
-                List<String> texts = mail.hear(item.name(), item.content().fact(Reading.SAID));
+                List<String> texts = mailbox.hear(item.name(), item.content().fact(ParsedRecord.SAID));
                 texts.stream().filter(any -> hasListed).forEach(text -> actions.add(new Action.Told(text)));
             }
         }
-        mail.forgetLives(name -> view.get(name) == null);
+        mailbox.forgetLives(name -> view.get(name) == null);
     }
 
     /** The store no longer reports changes. A view that has worked is followed again at once. */
@@ -187,7 +187,7 @@ public class StoreProtocol {
             if (result.isPresent()) {
                 present.latest = result.get();
                 present.showsBy = Math.min(present.showsBy, now + actions.patience());
-                mail.written();
+                mailbox.written();
             } else {
                 notWritten(present, actions.patience(), now);
             }
@@ -305,18 +305,18 @@ public class StoreProtocol {
 
     /** Ends the life, or extends its holds by the latest heartbeat in the view. */
     private void check(Life present, Moment now) {
-        Reading reading = view.get(present.name);
+        ParsedRecord parsed = view.get(present.name);
         if (hasExpired(present, now)) {
             holds.loseAll(Loss.EXPIRED);
             end(present, now);
-        } else if (reading != null && isAlive(present, reading)) {
-            confirm(present, reading, now);
+        } else if (parsed != null && isAlive(present, parsed)) {
+            confirm(present, parsed, now);
             holds.check(present, now);
-        } else if (reading != null && reading.isOver()) {
+        } else if (parsed != null && parsed.isOver()) {
             // Any node may take the keys of this life now, so none is taken back.
             holds.loseAll(Loss.REVOKED);
             end(present, now);
-        } else if (reading != null || present.confirmed != null || present.isListed) {
+        } else if (parsed != null || present.confirmed != null || present.isListed) {
             // Rule 12: the record is lost. Others must wait for a stand-in, which leaves time to take the keys back in
             // a new life.
             holds.missAll(now);
@@ -334,22 +334,22 @@ public class StoreProtocol {
     }
 
     /** A record of another birth is a copy or a stand-in (rule 8), so its name alone proves nothing. */
-    boolean isAlive(Life present, Reading reading) {
-        return present.isRecordOf(reading);
+    boolean isAlive(Life present, ParsedRecord parsed) {
+        return present.isRecordOf(parsed);
     }
 
     /**
      * Rule 3: trust counts from the sending of the heartbeat that the view shows. Other nodes can't have seen that version earlier, so
      * their wait ends after this trust, however late the view arrives.
      */
-    private void confirm(Life present, Reading reading, Moment now) {
-        long written = reading.content().written();
+    private void confirm(Life present, ParsedRecord parsed, Moment now) {
+        long written = parsed.content().written();
         Item latest = present.latest;
-        Moment sent = writes.sent(reading);
+        Moment sent = writes.sent(parsed);
         // The next heartbeat must name the stored version, which only the view knows after a lost reply or an edit.
         if (latest != null
-                && (written >= latest.content().written() || (sent == null && reading.seenAt() >= followedAt))) {
-            present.latest = reading.item();
+                && (written >= latest.content().written() || (sent == null && parsed.seenAt() >= followedAt))) {
+            present.latest = parsed.item();
             present.showsBy = NEVER;
         }
         if (sent != null && written > present.confirmedWrite) {
@@ -365,7 +365,7 @@ public class StoreProtocol {
     }
 
     private void end(Life present, Moment now) {
-        mail.clear();
+        mailbox.clear();
         ended.add(present);
         life = null;
         followAt = needsLife() ? Math.min(followAt, now.at()) : followAt;
@@ -376,16 +376,16 @@ public class StoreProtocol {
      * before.
      */
     private void act(Life present, Item latest, Moment now) {
-        boolean isBeatDue = actions.hasCome(mail.isPending() ? present.textsAt : present.beatAt, now.at());
+        boolean isBeatDue = actions.hasCome(mailbox.isPending() ? present.textsAt : present.beatAt, now.at());
         if (isBeatDue && !actions.isWriting(present.name)) {
             present.beatAt = now.at() + rules.lease().heartbeat();
-            String said = mail.post(now.at(), rules.lease());
+            String said = mailbox.post(now.at(), rules.lease());
             actions.write(writes.heartbeat(present, latest, said, now), null);
         }
         boolean leaves = isClosing && holds.isEmpty();
         // A text may name the next holder, so it has to arrive before the key is free. One "over" frees many keys.
         boolean overFrees = leaves && view.keysOf(present.name).size() > StoreRules.MOST_WRITES;
-        if (!mail.isPending() && !overFrees) {
+        if (!mailbox.isPending() && !overFrees) {
             keys.release(present, now);
         }
         // Without a recent heartbeat of this node, the view may be what stands still, and a new child would have to
@@ -409,7 +409,7 @@ public class StoreProtocol {
      * rely on the wall clock, because a missing life frees no key.
      */
     private void tendOthers(Life present, Moment now) {
-        for (Reading other : view.lives()) {
+        for (ParsedRecord other : view.lives()) {
             if (other.name().equals(present.name)) {
                 continue;
             }
@@ -435,20 +435,19 @@ public class StoreProtocol {
      */
     private void markEnded(Moment now) {
         for (Life old : List.copyOf(ended)) {
-            Reading reading = view.get(old.name);
+            ParsedRecord parsed = view.get(old.name);
             Item latest = old.latest;
             if (latest == null
-                    || (!old.isRecordOf(reading) && (reading != null || old.confirmed != null || !isClosing))) {
+                    || (!old.isRecordOf(parsed) && (parsed != null || old.confirmed != null || !isClosing))) {
                 ended.remove(old);
-            } else if (isDown(old) && actions.mayRepeat(old.name, reading, now.at())) {
-                Item item = reading != null
-                                && reading.content().written()
+            } else if (isDown(old) && actions.mayRepeat(old.name, parsed, now.at())) {
+                Item item = parsed != null
+                                && parsed.content().written()
                                         >= latest.content().written()
-                        ? reading.item()
+                        ? parsed.item()
                         : latest;
                 boolean hasLeft = isClosing && !view.keysOf(old.name).isEmpty();
-                actions.write(
-                        identity.isVisitor() ? new Action.Delete(item) : writes.over(item, hasLeft, now), reading);
+                actions.write(identity.isVisitor() ? new Action.Delete(item) : writes.over(item, hasLeft, now), parsed);
             }
         }
     }
@@ -480,7 +479,7 @@ public class StoreProtocol {
                 .filter(other -> other.namespace().equals(identity.namespace().name()))
                 .filter(other -> !other.isMarked() && !other.isVisitor())
                 .filter(other -> !other.isOver() && now.at() < view.leases.stillAt(other))
-                .map(Reading::node)
+                .map(ParsedRecord::node)
                 .distinct()
                 .sorted()
                 .toList());

@@ -87,17 +87,19 @@ public class StoreRules {
                 birth,
                 content.holder(),
                 Long.toString(content.written()),
-                content.fact(Reading.LIFE),
-                content.fact(Reading.LEASE),
-                content.fact(Reading.TOKEN),
-                content.fact(Reading.PREVIOUS),
-                content.fact(Reading.ANNOUNCEMENT),
-                content.fact(Reading.OVER)));
+                content.fact(ParsedRecord.LIFE),
+                content.fact(ParsedRecord.LEASE),
+                content.fact(ParsedRecord.TOKEN),
+                content.fact(ParsedRecord.PREVIOUS),
+                content.fact(ParsedRecord.ANNOUNCEMENT),
+                content.fact(ParsedRecord.OVER)));
     }
 
-    public Reading read(Item item, long now) {
-        return new Reading(
-                item, item.content().fact(Reading.SEAL).equals(seal(item.name(), item.birth(), item.content())), now);
+    public ParsedRecord read(Item item, long now) {
+        return new ParsedRecord(
+                item,
+                item.content().fact(ParsedRecord.SEAL).equals(seal(item.name(), item.birth(), item.content())),
+                now);
     }
 
     /** The clock makes tokens rise even after a key was deleted. */

@@ -16,8 +16,8 @@ final class View {
     final SeenLeases leases;
 
     private final StoreRules rules;
-    private final Map<String, Reading> lives = new LinkedHashMap<>();
-    private final Map<String, Reading> keys = new HashMap<>();
+    private final Map<String, ParsedRecord> lives = new LinkedHashMap<>();
+    private final Map<String, ParsedRecord> keys = new HashMap<>();
     private final Map<String, Set<String>> keysOfLife = new HashMap<>();
 
     View(StoreRules rules) {
@@ -36,14 +36,14 @@ final class View {
         deleted.stream().filter(lives::containsKey).forEach(life -> leases.vanished(life, now));
         deleted.forEach(this::remove);
         for (Item item : items) {
-            Reading known = get(item.name());
+            ParsedRecord known = get(item.name());
             if (known == null || !isSame(known.item(), item)) {
                 remove(item.name());
                 add(rules.read(item, now));
             }
         }
         for (Item item : items) {
-            Reading life = lives.get(item.name());
+            ParsedRecord life = lives.get(item.name());
             if (life != null) {
                 leases.saw(life, namespaceOf(life));
             }
@@ -51,12 +51,12 @@ final class View {
     }
 
     /** A stand-in has no namespace, but the keys that name it do. */
-    private String namespaceOf(Reading life) {
+    private String namespaceOf(ParsedRecord life) {
         return life.namespace().isEmpty()
                 ? keysOf(life.name()).stream()
                         .findAny()
                         .map(keys::get)
-                        .map(Reading::namespace)
+                        .map(ParsedRecord::namespace)
                         .orElse("")
                 : life.namespace();
     }
@@ -67,19 +67,19 @@ final class View {
                 && one.content().written() == other.content().written();
     }
 
-    private void add(Reading reading) {
-        boolean isLife = RecordNames.isLife(reading.name());
-        (isLife ? lives : keys).put(reading.name(), reading);
-        if (!isLife && !reading.life().isEmpty()) {
+    private void add(ParsedRecord parsed) {
+        boolean isLife = RecordNames.isLife(parsed.name());
+        (isLife ? lives : keys).put(parsed.name(), parsed);
+        if (!isLife && !parsed.life().isEmpty()) {
             keysOfLife
-                    .computeIfAbsent(reading.life(), any -> new LinkedHashSet<>())
-                    .add(reading.name());
+                    .computeIfAbsent(parsed.life(), any -> new LinkedHashSet<>())
+                    .add(parsed.name());
         }
     }
 
     private void remove(String name) {
         lives.remove(name);
-        Reading key = keys.remove(name);
+        ParsedRecord key = keys.remove(name);
         if (key != null) {
             keysOfLife.computeIfPresent(
                     key.life(), (life, names) -> names.remove(name) && names.isEmpty() ? null : names);
@@ -87,11 +87,11 @@ final class View {
     }
 
     @Nullable
-    Reading get(String name) {
+    ParsedRecord get(String name) {
         return (RecordNames.isLife(name) ? lives : keys).get(name);
     }
 
-    Collection<Reading> lives() {
+    Collection<ParsedRecord> lives() {
         return lives.values();
     }
 

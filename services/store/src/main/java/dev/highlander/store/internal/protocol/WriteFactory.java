@@ -23,10 +23,10 @@ final class WriteFactory {
         this.identity = identity;
     }
 
-    /** When this node sent the write that left {@code reading}; null if that was more than a lease ago. */
+    /** When this node sent the write that left {@code parsed}; null if that was more than a lease ago. */
     @Nullable
-    Moment sent(Reading reading) {
-        return sent.get(reading.content().written());
+    Moment sent(ParsedRecord parsed) {
+        return sent.get(parsed.content().written());
     }
 
     Create newLife(Life life, Moment now) {
@@ -36,7 +36,7 @@ final class WriteFactory {
     Replace heartbeat(Life life, Item old, String said, Moment now) {
         Map<String, String> facts = ofLife();
         if (!said.isEmpty()) {
-            facts.put(Reading.SAID, said);
+            facts.put(ParsedRecord.SAID, said);
         }
         return sealed(old, content(holder(life), old.content().since(), facts, now));
     }
@@ -48,16 +48,16 @@ final class WriteFactory {
 
     Replace over(Item old, boolean hasLeft, Moment now) {
         Map<String, String> facts = new HashMap<>(old.content().facts());
-        facts.put(Reading.OVER, "true");
+        facts.put(ParsedRecord.OVER, "true");
         if (hasLeft) {
-            facts.put(Reading.LEFT, "true");
+            facts.put(ParsedRecord.LEFT, "true");
         }
         return sealed(old, content("", old.content().since(), facts, now));
     }
 
     /** Takes the place of a missing life, so that something can stand still. */
-    Create standIn(Reading key, Moment now) {
-        Map<String, String> facts = Map.of(Reading.LEASE, key.content().fact(Reading.LEASE));
+    Create standIn(ParsedRecord key, Moment now) {
+        Map<String, String> facts = Map.of(ParsedRecord.LEASE, key.content().fact(ParsedRecord.LEASE));
         return new Create(key.life(), content(key.content().holder(), now.wallMicros(), facts, now));
     }
 
@@ -65,36 +65,37 @@ final class WriteFactory {
         return new Create(contest.name, content("", now.wallMicros(), ofKey(contest.key), now));
     }
 
-    Replace take(Reading old, Contest contest, Life life, long token, long previous, String announcement, Moment now) {
+    Replace take(
+            ParsedRecord old, Contest contest, Life life, long token, long previous, String announcement, Moment now) {
         Map<String, String> facts = ofKey(contest.key);
         if (!announcement.isEmpty()) {
-            facts.put(Reading.ANNOUNCEMENT, announcement);
+            facts.put(ParsedRecord.ANNOUNCEMENT, announcement);
         }
-        facts.put(Reading.NODE, identity.node());
-        facts.put(Reading.LIFE, life.id);
-        facts.put(Reading.LEASE, leaseMillis());
-        facts.put(Reading.TOKEN, Long.toString(token));
-        facts.put(Reading.PREVIOUS, Long.toString(previous));
+        facts.put(ParsedRecord.NODE, identity.node());
+        facts.put(ParsedRecord.LIFE, life.id);
+        facts.put(ParsedRecord.LEASE, leaseMillis());
+        facts.put(ParsedRecord.TOKEN, Long.toString(token));
+        facts.put(ParsedRecord.PREVIOUS, Long.toString(previous));
         return sealed(old.item(), content(holder(life), now.wallMicros(), facts, now));
     }
 
     /** Repeats a take for {@code life}, with the same token and the same announcement. */
-    Replace takeBack(Reading old, Content taken, Life life, Moment now) {
+    Replace takeBack(ParsedRecord old, Content taken, Life life, Moment now) {
         Map<String, String> facts = new HashMap<>(taken.facts());
-        facts.put(Reading.LIFE, life.id);
+        facts.put(ParsedRecord.LIFE, life.id);
         return sealed(old.item(), content(holder(life), taken.since(), facts, now));
     }
 
-    Replace renewal(Reading old, Moment now) {
+    Replace renewal(ParsedRecord old, Moment now) {
         Content held = old.content();
         return sealed(old.item(), content(held.holder(), held.since(), held.facts(), now));
     }
 
-    Replace release(Reading old, long previous, Moment now) {
+    Replace release(ParsedRecord old, long previous, Moment now) {
         Map<String, String> facts = ofKey(old.key());
-        facts.put(Reading.NODE, identity.node());
-        facts.put(Reading.TOKEN, Long.toString(old.token()));
-        facts.put(Reading.PREVIOUS, Long.toString(previous));
+        facts.put(ParsedRecord.NODE, identity.node());
+        facts.put(ParsedRecord.TOKEN, Long.toString(old.token()));
+        facts.put(ParsedRecord.PREVIOUS, Long.toString(previous));
         return sealed(old.item(), content("", old.content().since(), facts, now));
     }
 
@@ -108,21 +109,24 @@ final class WriteFactory {
 
     private Map<String, String> ofLife() {
         Map<String, String> facts = new HashMap<>();
-        facts.put(Reading.NODE, identity.node());
-        facts.put(Reading.NAMESPACE, identity.namespace().name());
-        facts.put(Reading.LEASE, leaseMillis());
+        facts.put(ParsedRecord.NODE, identity.node());
+        facts.put(ParsedRecord.NAMESPACE, identity.namespace().name());
+        facts.put(ParsedRecord.LEASE, leaseMillis());
         if (identity.isMarked()) {
-            facts.put(Reading.MARK, "true");
+            facts.put(ParsedRecord.MARK, "true");
         }
         if (identity.isVisitor()) {
-            facts.put(Reading.VISITOR, "true");
+            facts.put(ParsedRecord.VISITOR, "true");
         }
         return facts;
     }
 
     private Map<String, String> ofKey(String key) {
-        return new HashMap<>(
-                Map.of(Reading.KEY, key, Reading.NAMESPACE, identity.namespace().name()));
+        return new HashMap<>(Map.of(
+                ParsedRecord.KEY,
+                key,
+                ParsedRecord.NAMESPACE,
+                identity.namespace().name()));
     }
 
     private Content content(String holder, long since, Map<String, String> facts, Moment now) {
@@ -137,7 +141,7 @@ final class WriteFactory {
 
     private Replace sealed(Item old, Content content) {
         Map<String, String> facts = new HashMap<>(content.facts());
-        facts.put(Reading.SEAL, rules.seal(old.name(), old.birth(), content));
+        facts.put(ParsedRecord.SEAL, rules.seal(old.name(), old.birth(), content));
         return new Replace(
                 old, new Content(content.holder(), content.since(), content.written(), content.seconds(), facts));
     }

@@ -1,6 +1,6 @@
 package dev.highlander.store.internal.session;
 
-import dev.highlander.store.internal.protocol.Reading;
+import dev.highlander.store.internal.protocol.ParsedRecord;
 import dev.highlander.store.internal.protocol.RecordNames;
 import dev.highlander.store.spi.Item;
 import java.time.Instant;
@@ -29,7 +29,7 @@ final class SilentLives {
     }
 
     /** Whether this life of a holder is still silent. The first such answer is logged, because it explains a wait. */
-    boolean has(Reading life) {
+    boolean has(ParsedRecord life) {
         boolean isSilent = silent.contains(life.name() + life.item().version());
         if (isSilent && logged.add(life.name())) {
             Troubles.LOG.log(

@@ -8,7 +8,7 @@ import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
 import dev.highlander.store.internal.protocol.ForgetRule;
-import dev.highlander.store.internal.protocol.Reading;
+import dev.highlander.store.internal.protocol.ParsedRecord;
 import dev.highlander.store.internal.protocol.RecordNames;
 import dev.highlander.store.internal.protocol.StoreRules;
 import dev.highlander.store.spi.Item;
@@ -43,7 +43,7 @@ public final class StoreDirectory implements KeyDirectory, LeasedDirectory {
     private final Time time;
 
     /** The previous list. It remembers since when each version is known, so that only the first reading waits for a dead holder. */
-    private volatile Map<String, Reading> known = Map.of();
+    private volatile Map<String, ParsedRecord> known = Map.of();
 
     public StoreDirectory(Supplier<List<Item>> lists, Predicate<Item> delete, Namespace namespace, Time time) {
         this.lists = lists;
@@ -53,7 +53,7 @@ public final class StoreDirectory implements KeyDirectory, LeasedDirectory {
     }
 
     /** Returns the holder of a key. {@code life} is the record of the life that the key names, or null if that is missing. */
-    static Optional<Holder> holder(Reading key, @Nullable Reading life) {
+    static Optional<Holder> holder(ParsedRecord key, @Nullable ParsedRecord life) {
         if (life != null && life.isOver()) {
             return Optional.empty();
         }
@@ -64,16 +64,16 @@ public final class StoreDirectory implements KeyDirectory, LeasedDirectory {
         return Optional.empty();
     }
 
-    static Reading read(Item item) {
+    static ParsedRecord read(Item item) {
         return RULES.read(item, 0);
     }
 
-    private Map<String, Reading> list() {
-        Map<String, Reading> all = new HashMap<>();
+    private Map<String, ParsedRecord> list() {
+        Map<String, ParsedRecord> all = new HashMap<>();
         List<Item> items = lists.get();
         long now = time.nanos();
         for (Item item : items) {
-            Reading before = known.get(item.name());
+            ParsedRecord before = known.get(item.name());
             all.put(item.name(), before != null && before.item().equals(item) ? before : RULES.read(item, now));
         }
         known = all;
@@ -83,9 +83,9 @@ public final class StoreDirectory implements KeyDirectory, LeasedDirectory {
     /** Waits until each holder that seems silent has sent a heartbeat, or has stood still and so counts as dead. */
     @Override
     public List<Entry> read() throws InterruptedException {
-        Map<String, Reading> first = list();
+        Map<String, ParsedRecord> first = list();
 
-        for (Map<String, Reading> all = first; ; all = list()) {
+        for (Map<String, ParsedRecord> all = first; ; all = list()) {
             List<Entry> entries = entries(first, all);
             if (entries.stream().noneMatch(entry -> entry.state() == State.SILENT)) {
                 return entries;
@@ -96,20 +96,20 @@ public final class StoreDirectory implements KeyDirectory, LeasedDirectory {
 
     @Override
     public List<Entry> glance() {
-        Map<String, Reading> all = list();
+        Map<String, ParsedRecord> all = list();
         return entries(all, all);
     }
 
-    private List<Entry> entries(Map<String, Reading> first, Map<String, Reading> all) {
+    private List<Entry> entries(Map<String, ParsedRecord> first, Map<String, ParsedRecord> all) {
         List<Entry> entries = new ArrayList<>();
-        for (Reading record : all.values()) {
+        for (ParsedRecord record : all.values()) {
             Key key = keyOf(record).orElse(null);
-            Reading life = all.get(record.life());
+            ParsedRecord life = all.get(record.life());
             Optional<Holder> holder = holder(record, life);
             if (key == null || holder.isEmpty()) {
                 continue;
             }
-            Reading before = first.get(record.life());
+            ParsedRecord before = first.get(record.life());
             if (life != null
                     && (isRecent(life)
                             || before == null
@@ -122,7 +122,7 @@ public final class StoreDirectory implements KeyDirectory, LeasedDirectory {
         return entries;
     }
 
-    private boolean standsStill(Reading record) {
+    private boolean standsStill(ParsedRecord record) {
         return time.nanos() - record.seenAt() >= RULES.stillAfter(record.lease());
     }
 
@@ -134,14 +134,14 @@ public final class StoreDirectory implements KeyDirectory, LeasedDirectory {
     /** Lists again after a conflict, because all instances of an application may forget a key at the same time. */
     @Override
     public boolean deleteIfFree(Key key) {
-        Map<String, Reading> all = list();
+        Map<String, ParsedRecord> all = list();
         return recordsOf(key, all)
                 .allMatch(record -> ForgetRule.isUnshared(record, key, namespace)
                         && ForgetRule.mayDelete(record, all, time.instant().toEpochMilli())
                         && (delete.test(record.item()) || !list().containsKey(record.name())));
     }
 
-    private Stream<Reading> recordsOf(Key key, Map<String, Reading> all) {
+    private Stream<ParsedRecord> recordsOf(Key key, Map<String, ParsedRecord> all) {
         return all.values().stream()
                 .filter(record -> keyOf(record).map(Key::normal).equals(Optional.of(key.normal())));
     }
@@ -157,7 +157,7 @@ public final class StoreDirectory implements KeyDirectory, LeasedDirectory {
 
     @Override
     public Optional<List<LastTerm>> lastTerms() {
-        Map<String, Reading> all = list();
+        Map<String, ParsedRecord> all = list();
         return Optional.of(all.values().stream()
                 .filter(record -> record.isSealed() && record.token() > 0)
                 .flatMap(record ->
@@ -168,8 +168,8 @@ public final class StoreDirectory implements KeyDirectory, LeasedDirectory {
     }
 
     /** {@code life} is the key's own record if the key is free, or if its life is missing. */
-    private static LastTerm lastTerm(Key key, Reading record, Reading life) {
-        Reading sign =
+    private static LastTerm lastTerm(Key key, ParsedRecord record, ParsedRecord life) {
+        ParsedRecord sign =
                 life.isOver() && !life.hasLeft() ? record : life; // another node has ended that life, at any later time
         return new LastTerm(
                 key,
@@ -180,13 +180,13 @@ public final class StoreDirectory implements KeyDirectory, LeasedDirectory {
                 Optional.of(Duration.ofNanos(record.lease())).filter(lease -> !lease.isZero()));
     }
 
-    private boolean isRecent(Reading life) {
+    private boolean isRecent(ParsedRecord life) {
         long ageMillis = time.instant().toEpochMilli() - life.content().written() / 1000;
         return !life.node().isEmpty() && Math.abs(ageMillis) < life.lease() / 2_000_000;
     }
 
     /** Empty for a life, for a key of another namespace, and for a record that is damaged. */
-    private Optional<Key> keyOf(Reading record) {
+    private Optional<Key> keyOf(ParsedRecord record) {
         try {
             return record.key().isEmpty()
                     ? Optional.empty()
@@ -196,7 +196,7 @@ public final class StoreDirectory implements KeyDirectory, LeasedDirectory {
         }
     }
 
-    private boolean isOurs(Reading record) {
+    private boolean isOurs(ParsedRecord record) {
         return record.namespace().equals(namespace.name());
     }
 
@@ -205,7 +205,7 @@ public final class StoreDirectory implements KeyDirectory, LeasedDirectory {
         List<String> connected = new ArrayList<>();
         Set<String> nodes = new HashSet<>();
         Set<Key> keys = new HashSet<>();
-        for (Reading record : list().values()) {
+        for (ParsedRecord record : list().values()) {
             keyOf(record).ifPresent(keys::add);
             if (isOurs(record) && !record.isVisitor() && !record.node().isEmpty()) {
                 nodes.add(record.node());

@@ -19,7 +19,7 @@ import dev.highlander.lock.Node;
 import dev.highlander.lock.Notes;
 import dev.highlander.lock.Subscription;
 import dev.highlander.store.internal.protocol.Identity;
-import dev.highlander.store.internal.protocol.Reading;
+import dev.highlander.store.internal.protocol.ParsedRecord;
 import dev.highlander.store.internal.protocol.RecordNames;
 import dev.highlander.store.internal.protocol.StoreRules;
 import dev.highlander.store.spi.Store;
@@ -103,12 +103,12 @@ public final class StoreLocks implements Locks {
                 () -> read(name).flatMap(this::holderOf), work -> time.fork("highlander-holder", work));
     }
 
-    private Optional<Holder> holderOf(Reading key) {
-        Reading life = key.life().isEmpty() ? null : read(key.life()).orElse(null);
+    private Optional<Holder> holderOf(ParsedRecord key) {
+        ParsedRecord life = key.life().isEmpty() ? null : read(key.life()).orElse(null);
         return StoreDirectory.holder(key, life).filter(any -> life == null || !session.silentLives.has(life));
     }
 
-    private Optional<Reading> read(String name) {
+    private Optional<ParsedRecord> read(String name) {
         return session.store().read(Store.LOCKS, name).map(StoreDirectory::read);
     }
 

@@ -156,7 +156,7 @@ final class ExploreWorld implements Search.World<int[]> {
         for (int i = 0; i < writes.size() && isAwake(from, n); i++) {
             if (writes.get(i) instanceof Action.Replace replace
                     && RecordNames.isLife(replace.name())
-                    && replace.content().fact(Reading.OVER).isEmpty()) {
+                    && replace.content().fact(ParsedRecord.OVER).isEmpty()) {
                 write(from, n, i, next);
                 return true;
             }
@@ -300,8 +300,8 @@ final class ExploreWorld implements Search.World<int[]> {
                 offer(Move.DELETION, 0, i, to, next);
             }
             if (kind == Move.EDIT) {
-                Content edited =
-                        SimRecords.edited(SimRecords.edited(item.content(), Reading.LIFE, ""), Reading.LEASE, "1");
+                Content edited = SimRecords.edited(
+                        SimRecords.edited(item.content(), ParsedRecord.LIFE, ""), ParsedRecord.LEASE, "1");
                 int[] to = struck(from);
                 to[RECORDS] =
                         records.of(present.with(new Item(item.name(), item.birth(), item.version() + "e", edited)));

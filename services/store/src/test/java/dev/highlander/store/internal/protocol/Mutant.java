@@ -206,8 +206,8 @@ enum Mutant {
             }
 
             @Override
-            boolean isAlive(Life present, Reading reading) {
-                return (mistakes.contains(BEAT_IGNORES_OVER) && reading.isOver()) || super.isAlive(present, reading);
+            boolean isAlive(Life present, ParsedRecord parsed) {
+                return (mistakes.contains(BEAT_IGNORES_OVER) && parsed.isOver()) || super.isAlive(present, parsed);
             }
 
             @Override
@@ -233,7 +233,7 @@ enum Mutant {
             String seal(String name, String birth, Content content) {
                 long written = mistakes.contains(SEAL_WITHOUT_TIME) ? 0 : content.written();
                 Content covered = mistakes.contains(SEAL_WITHOUT_ANNOUNCEMENT)
-                        ? SimRecords.edited(content, Reading.ANNOUNCEMENT, "")
+                        ? SimRecords.edited(content, ParsedRecord.ANNOUNCEMENT, "")
                         : content;
                 return super.seal(
                         name,
@@ -242,8 +242,8 @@ enum Mutant {
             }
 
             @Override
-            public Reading read(Item item, long now) {
-                return mistakes.contains(NO_SEAL) ? new Reading(item, !isNew(item), now) : super.read(item, now);
+            public ParsedRecord read(Item item, long now) {
+                return mistakes.contains(NO_SEAL) ? new ParsedRecord(item, !isNew(item), now) : super.read(item, now);
             }
 
             @Override
@@ -284,12 +284,12 @@ enum Mutant {
                     }
 
                     @Override
-                    boolean isUnused(Contest contest, Reading key) {
+                    boolean isUnused(Contest contest, ParsedRecord key) {
                         return mistakes.contains(TOKEN_RUNS_AGAIN) || super.isUnused(contest, key);
                     }
 
                     @Override
-                    boolean mayTake(Contest contest, Reading key, Moment now) {
+                    boolean mayTake(Contest contest, ParsedRecord key, Moment now) {
                         return (mistakes.contains(NEW_KEY_IS_FREE) && isNew(key.item()))
                                 || (mistakes.contains(ABSENCE_FREES) && key.isSealed() && view.get(key.life()) == null)
                                 || (mistakes.contains(CERTIFICATE_ENDS_RUN) && hasLostATerm(key.life()))
@@ -297,7 +297,7 @@ enum Mutant {
                     }
 
                     @Override
-                    boolean provesEnd(Reading key) {
+                    boolean provesEnd(ParsedRecord key) {
                         return super.provesEnd(key)
                                 || mistakes.contains(key.isSealed() ? EXPIRY_PROVES_END : UNSEALED_KEY_PROVES_END);
                     }
@@ -307,7 +307,7 @@ enum Mutant {
                     }
 
                     @Override
-                    boolean mayRelease(Contest contest, Reading key, Life life, Moment now) {
+                    boolean mayRelease(Contest contest, ParsedRecord key, Life life, Moment now) {
                         return super.mayRelease(contest, key, life, now)
                                 || (mistakes.contains(RELEASE_EARLY) && contest.claims.isEmpty());
                     }
@@ -323,7 +323,7 @@ enum Mutant {
             Deaths deaths) {
         return new Holds(rules, view, writes, actions) {
             @Override
-            boolean shows(Reading key, Contest.Tenure held, Life life) {
+            boolean shows(ParsedRecord key, Contest.Tenure held, Life life) {
                 return mistakes.contains(HEARTBEAT_ALONE) || super.shows(key, held, life);
             }
 
@@ -338,12 +338,12 @@ enum Mutant {
             }
 
             @Override
-            Action.Write takeBack(Contest.Tenure held, Reading key, Life life, Moment now) {
+            Action.Write takeBack(Contest.Tenure held, ParsedRecord key, Life life, Moment now) {
                 if (mistakes.contains(TAKE_BACK_EXTENDS)) {
                     actions.add(new Action.Extend(held.id, now));
                 }
                 if (key == null && mistakes.contains(CREATES_SEALED)) {
-                    Reading none = rules.read(new Item(held.contest.name, "", "", held.taken), 0);
+                    ParsedRecord none = rules.read(new Item(held.contest.name, "", "", held.taken), 0);
                     return new Action.Create(
                             none.name(),
                             writes.takeBack(none, held.taken, life, now).content());
@@ -353,7 +353,8 @@ enum Mutant {
                 }
                 if (key != null && mistakes.contains(TAKE_BACK_ANNOUNCES_ANEW)) {
                     String other = deaths.announcement(held.contest.claims.getLast());
-                    return writes.takeBack(key, SimRecords.edited(held.taken, Reading.ANNOUNCEMENT, other), life, now);
+                    return writes.takeBack(
+                            key, SimRecords.edited(held.taken, ParsedRecord.ANNOUNCEMENT, other), life, now);
                 }
                 return super.takeBack(held, key, life, now);
             }
@@ -370,7 +371,7 @@ enum Mutant {
             }
 
             @Override
-            boolean isAnnouncedFor(long claim, Reading key) {
+            boolean isAnnouncedFor(long claim, ParsedRecord key) {
                 boolean isSameKind =
                         super.announced(key).isEmpty() == announcement(claim).isEmpty();
                 return (mistakes.contains(GRANT_IGNORES_ANNOUNCEMENT) && !isSameKind)
@@ -379,9 +380,9 @@ enum Mutant {
             }
 
             @Override
-            String announced(Reading key) {
+            String announced(ParsedRecord key) {
                 String announced = mistakes.contains(CERTIFICATE_FREES_UNSEALED_KEY)
-                        ? key.content().fact(Reading.ANNOUNCEMENT)
+                        ? key.content().fact(ParsedRecord.ANNOUNCEMENT)
                         : super.announced(key);
                 boolean remembers = (mistakes.contains(CERTIFICATE_FREES_NEW_KEY) && isNew(key.item()))
                         || (mistakes.contains(CERTIFICATE_OUTLIVES_ITS_TERM) && key.isSealed() && announced.isEmpty());
@@ -394,6 +395,6 @@ enum Mutant {
     }
 
     private static boolean isNew(Item item) {
-        return item.content().fact(Reading.SEAL).isEmpty();
+        return item.content().fact(ParsedRecord.SEAL).isEmpty();
     }
 }

@@ -55,7 +55,7 @@ final class OneNodeTest {
                 .containsSubsequence(Action.Interrupt.class, Action.Extend.class)
                 .doesNotContain(Action.Lose.class, Action.Grant.class);
         Content back = records.get(KEY).content();
-        assertThat(List.of(Reading.TOKEN, Reading.PREVIOUS, Reading.ANNOUNCEMENT))
+        assertThat(List.of(ParsedRecord.TOKEN, ParsedRecord.PREVIOUS, ParsedRecord.ANNOUNCEMENT))
                 .allSatisfy(fact ->
                         assertThat(back.fact(fact)).isEqualTo(taken.fact(fact)).isNotEmpty());
         assertThat(back.since()).isEqualTo(taken.since());
@@ -195,7 +195,7 @@ final class OneNodeTest {
     @Test
     void a_later_term_stops_at_once() {
         hold(false);
-        Reading key = read(KEY);
+        ParsedRecord key = read(KEY);
         write(other.take(key, new Contest(KEY, KEY, false), new Life("b", moment()), key.token() + 1, 0, "", moment()));
         assertLostAtOnce();
     }
@@ -219,7 +219,8 @@ final class OneNodeTest {
     /** Such a stand-in is left when a neighbour has taken its key back. */
     @Test
     void a_named_key_does_not_wait_for_a_stand_in_that_no_key_names() {
-        write(new Action.Create(RecordNames.ofLife("b"), new Content("b", 0, 0, 0, Map.of(Reading.LEASE, "600000"))));
+        write(new Action.Create(
+                RecordNames.ofLife("b"), new Content("b", 0, 0, 0, Map.of(ParsedRecord.LEASE, "600000"))));
         node.claim(1, KEY, KEY, false, true);
         assertGrantedAfter(Q);
     }
@@ -286,7 +287,7 @@ final class OneNodeTest {
     void an_edited_key_proves_nothing_even_with_a_certificate() {
         Life holder = otherHolds("b process");
         pass(STEP);
-        edit(KEY, Reading.LIFE, "");
+        edit(KEY, ParsedRecord.LIFE, "");
         records = records.without(holder.name);
         node.certified("b process");
 
@@ -329,7 +330,7 @@ final class OneNodeTest {
             return false;
         };
         hold(false);
-        assertThat(read(KEY).content().fact(Reading.ANNOUNCEMENT)).isEqualTo("second guard");
+        assertThat(read(KEY).content().fact(ParsedRecord.ANNOUNCEMENT)).isEqualTo("second guard");
     }
 
     @Test
@@ -337,7 +338,7 @@ final class OneNodeTest {
         node.announce("a process");
         node.claim(1, KEY, KEY, false, false);
         assertGrantedAfter(Q);
-        assertThat(read(KEY).content().fact(Reading.ANNOUNCEMENT)).isEmpty();
+        assertThat(read(KEY).content().fact(ParsedRecord.ANNOUNCEMENT)).isEmpty();
     }
 
     @Test
@@ -460,8 +461,8 @@ final class OneNodeTest {
         }
         pass(tenthsOfALease * L / 10);
 
-        Reading life = read(read(KEY).life());
-        assertThat(new Mail().hear(life.name(), life.content().fact(Reading.SAID)))
+        ParsedRecord life = read(read(KEY).life());
+        assertThat(new Mailbox().hear(life.name(), life.content().fact(ParsedRecord.SAID)))
                 .hasSize(kept);
     }
 
@@ -471,7 +472,7 @@ final class OneNodeTest {
         node.claim(1, KEY, KEY, false, true);
         fails = write -> {
             if (write instanceof Action.Replace replace && write.name().equals(KEY)) {
-                boolean isRelease = replace.content().fact(Reading.LIFE).isEmpty();
+                boolean isRelease = replace.content().fact(ParsedRecord.LIFE).isEmpty();
                 node.announce(isRelease ? "first guard" : "second guard");
                 return isRelease;
             }
@@ -528,7 +529,7 @@ final class OneNodeTest {
     void a_new_claim_waits_for_the_lost_hold_of_a_withdrawn_one() {
         hold(false);
         node.withdraw(1);
-        edit(KEY, Reading.LIFE, "");
+        edit(KEY, ParsedRecord.LIFE, "");
         assertLostAtOnce();
 
         node.claim(2, KEY, KEY, false, true);
@@ -557,7 +558,7 @@ final class OneNodeTest {
     @Test
     void an_edited_key_waits_for_the_lease_in_it_even_if_its_life_was_never_seen() {
         Life holder = otherHolds("");
-        edit(KEY, Reading.LIFE, "");
+        edit(KEY, ParsedRecord.LIFE, "");
         records = records.without(holder.name);
         assertGrantedAfter(4 * Q);
     }
@@ -624,7 +625,7 @@ final class OneNodeTest {
         return new Moment(now, 0, now / 1000);
     }
 
-    private Reading read(String name) {
+    private ParsedRecord read(String name) {
         return new StoreRules(Lease.DEFAULT).read(records.get(name), now);
     }
 

@@ -107,7 +107,7 @@ final class PollTest implements Store.Viewer {
 
     private static Item life(int beat, String said) {
         return new Item(
-                RecordNames.ofLife("a"), "", "v" + beat, new Content("a", 0, beat, 0, Map.of(Reading.SAID, said)));
+                RecordNames.ofLife("a"), "", "v" + beat, new Content("a", 0, beat, 0, Map.of(ParsedRecord.SAID, said)));
     }
 
     private static Item key(String name, String holder) {

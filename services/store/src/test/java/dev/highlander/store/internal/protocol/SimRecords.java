@@ -70,8 +70,8 @@ record SimRecords(Map<String, Item> items) {
     }
 
     private boolean matches(Item present, Action.Replace replace, Set<Mutant> mistakes) {
-        boolean isFence = !replace.content().fact(Reading.OVER).isEmpty();
-        boolean isTake = !replace.content().fact(Reading.LIFE).isEmpty();
+        boolean isFence = !replace.content().fact(ParsedRecord.OVER).isEmpty();
+        boolean isTake = !replace.content().fact(ParsedRecord.LIFE).isEmpty();
         if (present == null) {
             return mistakes.contains(Mutant.BEAT_CREATES) && RecordNames.isLife(replace.name()) && !isFence;
         }
@@ -83,10 +83,10 @@ record SimRecords(Map<String, Item> items) {
 
     /** Only a certificate lets a node take an announced key whose run is not over. */
     private boolean isCertified(Item key) {
-        Item life = get(RecordNames.ofLife(key.content().fact(Reading.LIFE)));
-        return !key.content().fact(Reading.ANNOUNCEMENT).isEmpty()
+        Item life = get(RecordNames.ofLife(key.content().fact(ParsedRecord.LIFE)));
+        return !key.content().fact(ParsedRecord.ANNOUNCEMENT).isEmpty()
                 && life != null
-                && life.content().fact(Reading.OVER).isEmpty();
+                && life.content().fact(ParsedRecord.OVER).isEmpty();
     }
 
     /** Returns a content in which somebody has changed one fact. */

@@ -198,14 +198,14 @@ class SimStore {
     /** No edit raises a token or a lease. A node would obey that, and the judge would not know. */
     private Content edit(Content old, boolean isLife) {
         if (!isLife && !world.deadProcesses.isEmpty() && world.chance(0.3)) {
-            return SimRecords.edited(old, Reading.ANNOUNCEMENT, world.oneOf(List.copyOf(world.deadProcesses)));
+            return SimRecords.edited(old, ParsedRecord.ANNOUNCEMENT, world.oneOf(List.copyOf(world.deadProcesses)));
         }
         return switch (world.oneOf(List.of(0, 1, 2, 3, 4, 5))) {
             case 0 -> new Content("", old.since(), old.written(), old.seconds(), old.facts());
             case 1 -> new Content(old.holder(), 0, world.oneOf(List.of(0L, 1L, 2 * old.written())), 0, old.facts());
-            case 2 -> SimRecords.edited(old, Reading.LEASE, world.oneOf(List.of("1", "", "soon")));
-            case 3 -> SimRecords.edited(old, isLife ? Reading.OVER : Reading.LIFE, isLife ? "true" : "");
-            case 4 -> SimRecords.edited(old, world.oneOf(List.of(Reading.TOKEN, Reading.SEAL)), "1");
+            case 2 -> SimRecords.edited(old, ParsedRecord.LEASE, world.oneOf(List.of("1", "", "soon")));
+            case 3 -> SimRecords.edited(old, isLife ? ParsedRecord.OVER : ParsedRecord.LIFE, isLife ? "true" : "");
+            case 4 -> SimRecords.edited(old, world.oneOf(List.of(ParsedRecord.TOKEN, ParsedRecord.SEAL)), "1");
             default -> SimRecords.edited(old, "remark", "keeps the seal");
         };
     }

@@ -192,7 +192,7 @@ final class SimWorld {
     /** The asker's clock is ahead only while a living node has a right one. That is a stated condition. */
     private void forget(String name) {
         StoreRules rules = new StoreRules(Lease.DEFAULT);
-        Map<String, Reading> all = new TreeMap<>();
+        Map<String, ParsedRecord> all = new TreeMap<>();
         store.records().items().forEach((each, item) -> all.put(each, rules.read(item, 0)));
         boolean showsRightClock = all.values().stream()
                 .anyMatch(life -> RecordNames.isLife(life.name())
@@ -203,7 +203,7 @@ final class SimWorld {
         if (mistakes.contains(Mutant.FORGET_IGNORES_OTHER_CLOCKS)) {
             all.values().removeIf(life -> RecordNames.isLife(life.name()) && !life.isOver());
         }
-        Reading key = all.get(name);
+        ParsedRecord key = all.get(name);
         if (key != null && ForgetRule.mayDelete(key, all, isAhead ? Long.MAX_VALUE : now() / 1_000_000)) {
             at(trip(Fault.FORGET, 0.5), () -> {
                 Item present = store.records().get(name);
@@ -358,7 +358,12 @@ final class SimWorld {
             Content content = replace.content();
             var facts = new TreeMap<>(content.facts());
             facts.keySet()
-                    .retainAll(Set.of(Reading.LIFE, Reading.TOKEN, Reading.OVER, Reading.LEASE, Reading.ANNOUNCEMENT));
+                    .retainAll(Set.of(
+                            ParsedRecord.LIFE,
+                            ParsedRecord.TOKEN,
+                            ParsedRecord.OVER,
+                            ParsedRecord.LEASE,
+                            ParsedRecord.ANNOUNCEMENT));
             return "replace " + replace.name() + " at " + replace.old().version() + " by '" + content.holder() + "' "
                     + facts;
         }

@@ -4,7 +4,7 @@ import dev.highlander.Highlander;
 import dev.highlander.Receipt;
 import dev.highlander.Request;
 import dev.highlander.cli.input.FailedException;
-import dev.highlander.cli.place.Place;
+import dev.highlander.cli.place.LockServiceClient;
 import dev.highlander.internal.job.record.LastOutput;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * @param folder finds the output of a job of this machine
  * @param agent the agent that serves the page, if there is one
  */
-public record PlaceSource(Place place, Function<Key, OutputStore> folder, Optional<Highlander> agent)
+public record LockServiceSource(LockServiceClient place, Function<Key, OutputStore> folder, Optional<Highlander> agent)
         implements Source {
     @Override
     public Access open() {

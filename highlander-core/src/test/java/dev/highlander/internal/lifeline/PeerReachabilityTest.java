@@ -7,15 +7,16 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class ReachabilityTest {
+class PeerReachabilityTest {
     private static final long LEASE = 1_000;
-    private static final Announcement HOLDER = new Announcement(RunId.random(), ListenAddress.parse("10.0.0.5:7000"));
+    private static final Announcement HOLDER =
+            new Announcement(ProcessInstanceId.random(), ListenAddress.parse("10.0.0.5:7000"));
 
-    private final Reachability standby = new Reachability("web 2", LEASE);
-    private final Reachability holder = new Reachability("web 1", LEASE);
+    private final PeerReachability standby = new PeerReachability("web 2", LEASE);
+    private final PeerReachability holder = new PeerReachability("web 1", LEASE);
 
     private List<String> look(boolean answers, long now) {
-        List<String> messages = standby.look(Set.of(HOLDER), answers ? Set.of(HOLDER.run()) : Set.of(), now);
+        List<String> messages = standby.look(Set.of(HOLDER), answers ? Set.of(HOLDER.process()) : Set.of(), now);
         messages.forEach(text -> holder.heard(text, List.of(HOLDER), now));
         holder.look(Set.of(), Set.of(), now);
         return messages;
@@ -30,12 +31,12 @@ class ReachabilityTest {
         assertThat(look(false, 3 * LEASE))
                 .singleElement()
                 .asString()
-                .matches(Reachability::mayConcern)
-                .doesNotContain(HOLDER.run().hex());
+                .matches(PeerReachability::mayConcern)
+                .doesNotContain(HOLDER.process().hex());
         assertThat(standby.problem().map(Problem::code)).contains("PEER_NOT_REACHED");
         assertThat(holder.problem().orElseThrow().toString()).contains("web 2", "10.0.0.5:7000", "[NOT_REACHED]");
 
-        assertThat(look(true, 4 * LEASE)).singleElement().matches(Reachability::mayConcern);
+        assertThat(look(true, 4 * LEASE)).singleElement().matches(PeerReachability::mayConcern);
         assertThat(standby.problem()).isEmpty();
         assertThat(holder.problem()).isEmpty();
         assertThat(look(true, 40 * LEASE)).isEmpty();
@@ -61,7 +62,10 @@ class ReachabilityTest {
         standby.look(Set.of(HOLDER), Set.of(), 0);
         String complaint = standby.look(Set.of(HOLDER), Set.of(), 3 * LEASE).get(0);
 
-        holder.heard(complaint + ";unreached;reached %", List.of(new Announcement(RunId.random(), HOLDER.at())), 0);
+        holder.heard(
+                complaint + ";unreached;reached %",
+                List.of(new Announcement(ProcessInstanceId.random(), HOLDER.at())),
+                0);
 
         assertThat(holder.problem()).isEmpty();
     }

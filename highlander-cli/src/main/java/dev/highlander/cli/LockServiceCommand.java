@@ -1,21 +1,21 @@
 package dev.highlander.cli;
 
 import dev.highlander.cli.log.Logging;
-import dev.highlander.cli.place.Place;
-import dev.highlander.cli.place.PlaceOptions;
+import dev.highlander.cli.place.LockServiceClient;
+import dev.highlander.cli.place.LockServiceOptions;
 import java.io.PrintStream;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 
 /** A command with the options that say where keys are kept. */
-abstract class PlaceCommand implements Callable<Integer> {
+abstract class LockServiceCommand implements Callable<Integer> {
     Map<String, String> environment = Map.of();
     PrintStream out = System.out;
     PrintStream err = System.err;
 
     @Mixin
-    final PlaceOptions where = new PlaceOptions();
+    final LockServiceOptions where = new LockServiceOptions();
 
     @Mixin
     final Logging logging = new Logging();
@@ -27,7 +27,7 @@ abstract class PlaceCommand implements Callable<Integer> {
         err = messages;
     }
 
-    Place place() {
+    LockServiceClient place() {
         logging.configure();
         return where.place(environment);
     }

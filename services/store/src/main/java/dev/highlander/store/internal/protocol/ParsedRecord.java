@@ -11,7 +11,7 @@ import java.util.Set;
  * @param isSealed whether a node has written exactly this content to this very record
  * @param seenAt when a view first showed this version, in nanoseconds
  */
-public record Reading(Item item, boolean isSealed, long seenAt) {
+public record ParsedRecord(Item item, boolean isSealed, long seenAt) {
     // The names of facts are part of the format.
     /** Of a key: the id of the life that holds it; absent if it is free. */
     static final String LIFE = "run";

@@ -8,19 +8,19 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Remembers for {@link Certificates} which runs have answered at each address, and which are dead. */
-final class KnownRuns {
+final class KnownProcesses {
     /** The limit on remembered addresses, on runs of one address, and on dead runs. The oldest are forgotten first. */
     private static final int MEMORY = 4096;
 
     /** The runs that have answered at an address. */
     private static final class Address {
-        private @Nullable RunId latest;
-        private final Set<RunId> earlier = new LinkedHashSet<>();
+        private @Nullable ProcessInstanceId latest;
+        private final Set<ProcessInstanceId> earlier = new LinkedHashSet<>();
         private boolean ambiguous;
     }
 
     private final Map<ListenAddress, Address> addresses = new LinkedHashMap<>();
-    private final Set<RunId> dead = new LinkedHashSet<>();
+    private final Set<ProcessInstanceId> dead = new LinkedHashSet<>();
 
     /** Returns false if there is no room. An address that is watched, or belongs to several machines, is never forgotten. */
     boolean add(ListenAddress at, Set<Announcement> watched) {
@@ -40,31 +40,31 @@ final class KnownRuns {
 
     void answered(Announcement by) {
         Address address = addresses.get(by.at());
-        if (address != null && !by.run().equals(address.latest)) {
-            address.ambiguous |= address.earlier.contains(by.run());
+        if (address != null && !by.process().equals(address.latest)) {
+            address.ambiguous |= address.earlier.contains(by.process());
             if (address.latest != null) {
                 remember(address.earlier, address.latest);
             }
-            address.latest = by.run();
+            address.latest = by.process();
         }
     }
 
     /** Whether the run was the last to answer at its address, and no runs have taken turns there. */
     boolean isAloneAt(Announcement one) {
         Address address = addresses.get(one.at());
-        return address != null && !address.ambiguous && one.run().equals(address.latest);
+        return address != null && !address.ambiguous && one.process().equals(address.latest);
     }
 
-    void died(RunId run) {
-        remember(dead, run);
+    void died(ProcessInstanceId process) {
+        remember(dead, process);
     }
 
-    boolean isDead(RunId run) {
-        return dead.contains(run);
+    boolean isDead(ProcessInstanceId process) {
+        return dead.contains(process);
     }
 
-    private static void remember(Set<RunId> runs, RunId run) {
-        runs.add(run);
+    private static void remember(Set<ProcessInstanceId> runs, ProcessInstanceId process) {
+        runs.add(process);
         if (runs.size() > MEMORY) {
             runs.remove(runs.iterator().next());
         }

@@ -20,13 +20,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Rules 13 to 15, step by step. Term 7 has died after the fifth version of its reservation, and the lease is 10 s. */
-class RestartMachineTest {
+class ReclaimMachineTest {
     private static final Key KEY = Key.of("report");
     private static final String PORT = "40000.here";
     private static final Reservation DEAD = record(7, 5, PORT);
     private static final Reservation FREED = DEAD.freed("r.1");
 
-    private final RestartMachine machine = new RestartMachine(KEY, "r", Lease.DEFAULT);
+    private final ReclaimMachine machine = new ReclaimMachine(KEY, "r", Lease.DEFAULT);
 
     @BeforeEach
     void readAtOnce() {

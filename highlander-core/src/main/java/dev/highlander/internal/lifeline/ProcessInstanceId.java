@@ -10,22 +10,22 @@ import org.jspecify.annotations.Nullable;
  * The random name of one run of one process: 128 bits that no other run has. Nodes learn it from the lock service. So a
  * process that knows it is either the right one, or can read the lock service. Keep it out of logs.
  */
-public final class RunId {
+public final class ProcessInstanceId {
     private static final int BYTES = 16;
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final byte[] bytes;
 
-    private RunId(byte[] bytes) {
+    private ProcessInstanceId(byte[] bytes) {
         this.bytes = bytes;
     }
 
     /** A new random id. */
-    public static RunId random() {
+    public static ProcessInstanceId random() {
         byte[] bytes = new byte[BYTES];
         RANDOM.nextBytes(bytes);
-        return new RunId(bytes);
+        return new ProcessInstanceId(bytes);
     }
 
     /**
@@ -33,12 +33,12 @@ public final class RunId {
      *
      * @throws IllegalArgumentException for anything but 32 hexadecimal digits; the message does not repeat them
      */
-    public static RunId parse(String hex) {
+    public static ProcessInstanceId parse(String hex) {
         if (hex.length() != 2 * BYTES) {
             throw new IllegalArgumentException("A run id has 32 hexadecimal digits, not " + hex.length() + ".");
         }
         try {
-            return new RunId(HexFormat.of().parseHex(hex));
+            return new ProcessInstanceId(HexFormat.of().parseHex(hex));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("A run id has hexadecimal digits only.");
         }
@@ -51,7 +51,7 @@ public final class RunId {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof RunId run && MessageDigest.isEqual(bytes, run.bytes);
+        return other instanceof ProcessInstanceId process && MessageDigest.isEqual(bytes, process.bytes);
     }
 
     @Override

@@ -7,4 +7,4 @@ package dev.highlander.jdbc.internal.sql;
  * @param prefix the quoted schema and a dot; empty if the server does not tell
  * @param incarnation the incarnation of the server, as the node has last read it
  */
-public record TablePlace(Dialect dialect, String prefix, String incarnation) {}
+public record TableLocation(Dialect dialect, String prefix, String incarnation) {}

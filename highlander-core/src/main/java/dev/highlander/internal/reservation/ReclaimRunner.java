@@ -6,28 +6,28 @@ import dev.highlander.time.Agenda;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the node's {@link ProcessPort} bound for one singleton with Java jobs, and runs the {@link RestartMachine} of its key on the
+ * Keeps the node's {@link ProcessPort} bound for one singleton with Java jobs, and runs the {@link ReclaimMachine} of its key on the
  * decisions thread.
  */
-public final class RestartRunner {
+public final class ReclaimRunner {
     private final Key key;
     private final String id;
     private final String fingerprint;
     private final NodeReservations node;
-    private final RestartMachine machine;
+    private final ReclaimMachine machine;
     private Agenda.@Nullable Timer timer;
 
-    private RestartRunner(Key key, String fingerprint, NodeReservations node) {
+    private ReclaimRunner(Key key, String fingerprint, NodeReservations node) {
         this.key = key;
         this.id = Reservation.idOf(key);
         this.fingerprint = fingerprint;
         this.node = node;
-        this.machine = new RestartMachine(key, node.newWriter(), node.lease);
+        this.machine = new ReclaimMachine(key, node.newWriter(), node.lease);
     }
 
     /** The caller has acquired the port, and got {@code fingerprint}. */
-    static RestartRunner start(Key key, String fingerprint, NodeReservations node) {
-        RestartRunner runner = new RestartRunner(key, fingerprint, node);
+    static ReclaimRunner start(Key key, String fingerprint, NodeReservations node) {
+        ReclaimRunner runner = new ReclaimRunner(key, fingerprint, node);
         node.restarts.add(runner);
         runner.post(() -> {});
         return runner;

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Call {@link #advance} before each event, and {@link #step} after it and at {@link #wakeAt}. This class is not final, so that tests
  * can drop each rule.
  */
-class RestartMachine implements ReservationAction.Answers {
+class ReclaimMachine implements ReservationAction.Answers {
     private static final long NEVER = Long.MAX_VALUE;
     private static final long AT_ONCE = Long.MIN_VALUE;
     private static final int MAX_NAMED_SESSIONS = 5;
@@ -64,7 +64,7 @@ class RestartMachine implements ReservationAction.Answers {
     private @Nullable Reservation sent;
 
     /** {@code writer} is unique to this machine. */
-    RestartMachine(Key key, String writer, Lease lease) {
+    ReclaimMachine(Key key, String writer, Lease lease) {
         this.key = key;
         this.writer = writer;
         this.lease = lease;

@@ -23,7 +23,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that say where keys are kept; the same for all commands. */
-public final class PlaceOptions implements Settings.Aware {
+public final class LockServiceOptions implements Settings.Aware {
     private Settings settings = Settings.none();
     private @Nullable LockServiceProvider provider;
 
@@ -230,12 +230,12 @@ public final class PlaceOptions implements Settings.Aware {
     }
 
     /** Returns the lock service for a command that claims no key. */
-    public Place place(Map<String, String> environment) {
+    public LockServiceClient place(Map<String, String> environment) {
         return place(environment, new NodeOptions());
     }
 
     /** Returns the lock service for a node that runs no command. It opens no port, even if the URL says so. */
-    public Place place(Map<String, String> environment, NodeOptions how) {
+    public LockServiceClient place(Map<String, String> environment, NodeOptions how) {
         return place(environment, how, Listen.OFF, configured -> Listen.OFF);
     }
 
@@ -245,7 +245,8 @@ public final class PlaceOptions implements Settings.Aware {
      * @param guarded adds the guard to the setting {@code listen}, if the option or the URL turns it on
      * @throws FailedException if the options name no lock service, contradict each other, or would expose a secret
      */
-    public Place place(Map<String, String> environment, NodeOptions how, Listen listen, UnaryOperator<Listen> guarded) {
+    public LockServiceClient place(
+            Map<String, String> environment, NodeOptions how, Listen listen, UnaryOperator<Listen> guarded) {
         refuseUnrelated();
         Addresses.forgetSoon();
         LockSettings all = withOptions(LockSettings.of(url(environment)).namespace(namespace), how);
@@ -262,12 +263,13 @@ public final class PlaceOptions implements Settings.Aware {
             service = postgres.with(Passwords.complete(postgres.url(), environment, settings::warn));
         }
         String jdbcUrl = is("jdbc") ? all.url().substring(all.url().indexOf("jdbc:")) : null;
-        Place place = new Place(provider().name(), namespace, service, new Drivers(driversFolder(), jdbcUrl));
-        if (how.lease().isPresent() && !settings.outranks(chosen(), "lease") && !place.usesLease(how)) {
+        LockServiceClient client =
+                new LockServiceClient(provider().name(), namespace, service, new Drivers(driversFolder(), jdbcUrl));
+        if (how.lease().isPresent() && !settings.outranks(chosen(), "lease") && !client.usesLease(how)) {
             throw FailedException.usage("--lease has no meaning with " + shown()
                     + ", where a key can't be lost while its process lives. Leave it out.");
         }
-        return place;
+        return client;
     }
 
     private LockService configure(LockSettings all, Map<String, String> environment, UnaryOperator<Listen> guarded) {
@@ -283,7 +285,7 @@ public final class PlaceOptions implements Settings.Aware {
     }
 
     /** Returns a placeholder Postgres, so that {@code explain} works without a lock service. */
-    public Place anyPostgres(NodeOptions how) {
+    public LockServiceClient anyPostgres(NodeOptions how) {
         return place(Map.of(DatabaseVariable.NAME, "jdbc:postgresql://localhost/any", "PGPASSWORD", "none"), how);
     }
 

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  * The texts between nodes. They travel in the record of their sender's life: the number of the first text, and then one text a line. A text
  * stays there for a while, because a view may skip versions.
  */
-final class Mail {
+final class Mailbox {
     private static final int MOST_CHARACTERS = 64_000;
     /** Each heartbeat writes all texts again, so only this much is kept for slow views. */
     private static final int MOST_OLD_CHARACTERS = 16_000;

@@ -15,7 +15,7 @@ import java.util.Set;
  * that never arrive, so a node tells a silent peer through the lock service. It has no threads, no I/O and no clock. No lock
  * depends on it.
  */
-final class Reachability {
+final class PeerReachability {
     private static final String UNREACHED = "unreached";
     private static final String REACHED = "reached";
     /** The leases for which a peer may be silent. By then a dead holder has been replaced, and is no longer watched. */
@@ -41,17 +41,17 @@ final class Reachability {
     /** The peers that do not reach this node, by their names. */
     private final Map<String, Complaint> complaints = new HashMap<>();
 
-    Reachability(String node, long leaseNanos) {
+    PeerReachability(String node, long leaseNanos) {
         this.node = node;
         this.patience = PATIENCE * leaseNanos;
     }
 
     /** Returns the messages to send. A complaint is repeated while it holds, because it expires. */
-    List<String> look(Set<Announcement> watched, Set<RunId> answering, long now) {
+    List<String> look(Set<Announcement> watched, Set<ProcessInstanceId> answering, long now) {
         List<String> messages = new ArrayList<>();
         silent.keySet().retainAll(watched);
         for (Announcement peer : watched) {
-            if (answering.contains(peer.run())) {
+            if (answering.contains(peer.process())) {
                 Silence over = silent.remove(peer);
                 if (over != null && over.reported) {
                     messages.add(message(REACHED, peer));
@@ -75,7 +75,7 @@ final class Reachability {
 
     /** Many machines have the same loopback address, so the name includes the first digits of the run id. */
     private static String name(Announcement process) {
-        return process.run().hex().substring(0, 6) + "@" + process.at();
+        return process.process().hex().substring(0, 6) + "@" + process.at();
     }
 
     static boolean mayConcern(String text) {

@@ -39,7 +39,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The lock service that the options name. Each of its failures becomes a {@link FailedException} with an exit status. */
-public final class Place {
+public final class LockServiceClient {
     /** Peers find each other within this time, if there are any. */
     private static final Duration BRIEF = Duration.ofSeconds(1);
 
@@ -57,7 +57,7 @@ public final class Place {
         T ask(Access access) throws InterruptedException;
     }
 
-    Place(String kind, Namespace namespace, LockService service, Drivers drivers) {
+    LockServiceClient(String kind, Namespace namespace, LockService service, Drivers drivers) {
         this.kind = kind;
         this.namespace = namespace;
         this.service = service;

@@ -21,7 +21,7 @@ import javax.net.ssl.SSLContext;
  * @param namespace a namespace of Kubernetes, not of Highlander
  * @param caFile without it, the JVM's own authorities are trusted
  */
-public record Access(String server, String namespace, Optional<Path> tokenFile, Optional<Path> caFile) {
+public record ApiServerConfig(String server, String namespace, Optional<Path> tokenFile, Optional<Path> caFile) {
     /** Kubernetes puts the files of a pod's service account here. */
     public static final Path ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
 
@@ -33,12 +33,12 @@ public record Access(String server, String namespace, Optional<Path> tokenFile, 
     private static final int LONGEST_FILE = 1 << 20;
 
     /** Reads a URL. Only a URL without a server uses the pod's {@code account}, so its token never goes to another server. */
-    public static Access of(ServiceUrl url, Map<String, String> environment, Path account) {
+    public static ApiServerConfig of(ServiceUrl url, Map<String, String> environment, Path account) {
         Optional<Path> token = url.get(TOKEN_FILE).map(Path::of);
         Optional<Path> ca = url.get(CA_FILE).map(Path::of);
-        Access access;
+        ApiServerConfig access;
         if (url.location().isEmpty() || url.location().equals("//")) {
-            access = new Access(
+            access = new ApiServerConfig(
                     serverOfPod(environment),
                     url.get(NAMESPACE).orElseGet(() -> read(account.resolve("namespace"), NAMESPACE)),
                     token.or(() -> Optional.of(account.resolve("token"))),
@@ -49,7 +49,7 @@ public record Access(String server, String namespace, Optional<Path> tokenFile, 
             String namespace = url.get(NAMESPACE)
                     .orElseThrow(() -> new IllegalArgumentException("The URL names an API server, but no namespace of"
                             + " Kubernetes. Add the parameter " + NAMESPACE + ", as in " + OUTSIDE + "."));
-            access = new Access(server, namespace, token, ca);
+            access = new ApiServerConfig(server, namespace, token, ca);
         }
         if (!access.namespace.matches("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?")) {
             throw url.invalid(NAMESPACE, "at most 63 lower-case letters, digits and dashes");
