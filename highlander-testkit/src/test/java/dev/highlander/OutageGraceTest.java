@@ -6,9 +6,9 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import dev.highlander.internal.reservation.Exposure;
 import dev.highlander.internal.reservation.Reservation;
-import dev.highlander.internal.reservation.Shortfall;
+import dev.highlander.internal.reservation.UnreservedReason;
+import dev.highlander.internal.reservation.UnreservedWarning;
 import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Schedule;
@@ -175,7 +175,7 @@ class OutageGraceTest {
 
     @ParameterizedTest
     @EnumSource(names = {"UNSUPPORTED", "SWITCHED_OFF", "NO_RECORDS", "STOP_ON_OUTAGE", "VOLATILE_STORE"})
-    void the_log_says_once_for_all_keys_why_it_has_no_effect(Shortfall why) {
+    void the_log_says_once_for_all_keys_why_it_has_no_effect(UnreservedReason why) {
         switch (why) {
             case UNSUPPORTED -> node = stage.highlander;
             case SWITCHED_OFF -> node = node.outlast(Duration.ZERO);
@@ -193,7 +193,7 @@ class OutageGraceTest {
         assertThat(warnings)
                 .singleElement()
                 .asString()
-                .contains("outageGrace", why == Shortfall.NO_RECORDS ? "JOBS_NOT_STORED" : why.advice(""));
+                .contains("outageGrace", why == UnreservedReason.NO_RECORDS ? "JOBS_NOT_STORED" : why.advice(""));
         assertThat(shelf.records).isEmpty();
     }
 
@@ -205,7 +205,8 @@ class OutageGraceTest {
         time.advance(Stage.LEASE);
 
         assertThat(record().isFree()).isTrue();
-        assertThat(singleton.runner().hints().exposure().map(Exposure::why)).contains(Shortfall.VOLATILE_STORE);
+        assertThat(singleton.runner().hints().exposure().map(UnreservedWarning::why))
+                .contains(UnreservedReason.VOLATILE_STORE);
     }
 
     @Test

@@ -13,16 +13,16 @@ import dev.highlander.internal.placement.Mobility;
 import dev.highlander.internal.placement.PlacementMachine.Stage;
 import dev.highlander.internal.request.ClaimsMessage;
 import dev.highlander.internal.request.Sentences;
-import dev.highlander.internal.reservation.Exposure;
 import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.internal.reservation.ReservationStatus.Kind;
 import dev.highlander.internal.reservation.Reserver;
-import dev.highlander.internal.reservation.Shortfall;
+import dev.highlander.internal.reservation.UnreservedReason;
+import dev.highlander.internal.reservation.UnreservedWarning;
 import dev.highlander.internal.reservation.WaitTally;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.Stamp;
-import dev.highlander.internal.singleton.OfAgent;
+import dev.highlander.internal.singleton.AgentJobStart;
 import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.internal.singleton.SameMachineGroup;
 import dev.highlander.job.JobSpec;
@@ -518,13 +518,13 @@ class ReservedRunTest {
     @ParameterizedTest
     @EnumSource
     @ResourceLock("the log of singletons")
-    void the_report_of_a_stuck_child_says_what_would_have_kept_its_key(Shortfall why) {
+    void the_report_of_a_stuck_child_says_what_would_have_kept_its_key(UnreservedReason why) {
         work.ignoresKill = true;
-        locks.storeJobRecords(why != Shortfall.NO_RECORDS);
-        shelf.stopsOnOutage = why == Shortfall.STOP_ON_OUTAGE;
-        shelf.refusesWrites = why == Shortfall.NOT_STORED;
-        shelf.isVolatile = why == Shortfall.VOLATILE_STORE;
-        shelf.unmarked = why == Shortfall.OLDER_NODE ? List.of("old") : List.of();
+        locks.storeJobRecords(why != UnreservedReason.NO_RECORDS);
+        shelf.stopsOnOutage = why == UnreservedReason.STOP_ON_OUTAGE;
+        shelf.refusesWrites = why == UnreservedReason.NOT_STORED;
+        shelf.isVolatile = why == UnreservedReason.VOLATILE_STORE;
+        shelf.unmarked = why == UnreservedReason.OLDER_NODE ? List.of("old") : List.of();
         Singleton singleton = switch (why) {
             case NO_JOB -> node.start(ChildSpec.of("export", () -> work));
             case UNSUPPORTED ->
@@ -544,7 +544,7 @@ class ReservedRunTest {
         time.advance(ofSeconds(2));
 
         assertThat(loggedIn(() -> away(ofMinutes(4))))
-                .contains(why.advice(why == Shortfall.OLDER_NODE ? "old" : "3 min"));
+                .contains(why.advice(why == UnreservedReason.OLDER_NODE ? "old" : "3 min"));
         ((OpenSingleton) singleton).beginToClose();
     }
 
@@ -558,7 +558,7 @@ class ReservedRunTest {
             start(node, Schedule.fixedRate(Duration.ofMillis(100)));
         });
 
-        assertThat(log).containsOnlyOnce(Shortfall.VOLATILE_STORE.advice(""));
+        assertThat(log).containsOnlyOnce(UnreservedReason.VOLATILE_STORE.advice(""));
     }
 
     @Test
@@ -599,11 +599,11 @@ class ReservedRunTest {
         "NO_RECORDS, false"
     })
     void between_runs_a_node_tells_why_it_can_not_reserve_unless_the_user_has_chosen_that(
-            Shortfall why, boolean tells) {
-        locks.storeJobRecords(why != Shortfall.NO_RECORDS);
-        shelf.stopsOnOutage = why == Shortfall.STOP_ON_OUTAGE;
-        shelf.isVolatile = why != Shortfall.OLDER_NODE;
-        start(why == Shortfall.SWITCHED_OFF ? node.outlast(ZERO) : node, HOURLY);
+            UnreservedReason why, boolean tells) {
+        locks.storeJobRecords(why != UnreservedReason.NO_RECORDS);
+        shelf.stopsOnOutage = why == UnreservedReason.STOP_ON_OUTAGE;
+        shelf.isVolatile = why != UnreservedReason.OLDER_NODE;
+        start(why == UnreservedReason.SWITCHED_OFF ? node.outlast(ZERO) : node, HOURLY);
         finish();
 
         shelf.unmarked = List.of("old");
@@ -614,13 +614,15 @@ class ReservedRunTest {
         assertThat(exposuresAfterAWhile()).isEmpty();
     }
 
-    private List<Shortfall> exposuresAfterAWhile() {
+    private List<UnreservedReason> exposuresAfterAWhile() {
         time.advance(ofSeconds(40));
         List<String> answers = new ArrayList<>();
         locks.messages().orElseThrow().listen(answers::add);
         locks.messages().orElseThrow().send(ClaimsMessage.QUESTION);
         time.runUntilIdle();
-        return Exposure.in(answers).stream().map(Exposure::why).toList();
+        return UnreservedWarning.in(answers).stream()
+                .map(UnreservedWarning::why)
+                .toList();
     }
 
     private static String loggedIn(Runnable action) {
@@ -640,8 +642,8 @@ class ReservedRunTest {
     private void startOnSameMachine() {
         SameMachineGroup group = new SameMachineGroup(Key.of("crontab"));
         ChildSpec jobs = node.jobs("export", JobSpec.of("export", HOURLY, this::run));
-        node.start(OfAgent.wrap(jobs, "file", Mobility.NONE, Optional.of(group)));
-        node.start(OfAgent.sharedKey(group, "file", Mobility.NONE));
+        node.start(AgentJobStart.wrap(jobs, "file", Mobility.NONE, Optional.of(group)));
+        node.start(AgentJobStart.sharedKey(group, "file", Mobility.NONE));
         time.advance(ofSeconds(2));
     }
 
@@ -900,7 +902,7 @@ class ReservedRunTest {
     void the_job_of_an_agent_stores_no_fingerprint_because_its_commands_can_outlive_it() {
         node.schedule("java", HOURLY, run -> {});
         ChildSpec jobs = node.jobs("export", JobSpec.of("export", HOURLY, this::run));
-        node.start(OfAgent.wrap(jobs, "file", Mobility.NONE, Optional.empty()));
+        node.start(AgentJobStart.wrap(jobs, "file", Mobility.NONE, Optional.empty()));
         time.advance(ofSeconds(2));
 
         assertThat(record().isFree()).isFalse();

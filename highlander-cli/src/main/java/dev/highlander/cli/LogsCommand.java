@@ -7,7 +7,7 @@ import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.input.PrintableText;
 import dev.highlander.cli.log.Terminal;
 import dev.highlander.cli.place.LockServiceClient;
-import dev.highlander.cli.report.Looks;
+import dev.highlander.cli.report.StatusViews;
 import dev.highlander.internal.job.record.FailedRuns;
 import dev.highlander.internal.job.record.LastOutput;
 import dev.highlander.internal.request.Sentences;
@@ -143,8 +143,8 @@ final class LogsCommand extends LockServiceCommand {
     }
 
     private static String similar(LockServiceClient client, Key key) {
-        return ifAvailable(() ->
-                        Optional.of(client.ask(access -> Looks.similar(key, LockServiceClient.reading(access, false)))))
+        return ifAvailable(() -> Optional.of(
+                        client.ask(access -> StatusViews.similar(key, LockServiceClient.reading(access, false)))))
                 .orElse("");
     }
 

@@ -48,7 +48,7 @@ final class PrepareCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         loadByName();
-        be();
+        runSampleCommands();
         connectToNobody();
         return ExitStatus.OK;
     }
@@ -79,7 +79,7 @@ final class PrepareCommand implements Callable<Integer> {
         }
     }
 
-    private void be() throws IOException {
+    private void runSampleCommands() throws IOException {
         Map<String, String> here = new HashMap<>(environment);
         here.keySet().retainAll(Set.of("PATH", "HOME")); // No variable may act as an option here.
         Path directory = Files.createTempDirectory("highlander-prepare");

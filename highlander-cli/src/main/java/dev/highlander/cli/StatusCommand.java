@@ -4,11 +4,11 @@ import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.log.Terminal;
 import dev.highlander.cli.place.LockServiceClient;
-import dev.highlander.cli.report.Looks;
 import dev.highlander.cli.report.StatusSource;
-import dev.highlander.cli.report.StatusSource.Look;
 import dev.highlander.cli.report.StatusSource.Row;
+import dev.highlander.cli.report.StatusSource.StatusView;
 import dev.highlander.cli.report.StatusText;
+import dev.highlander.cli.report.StatusViews;
 import dev.highlander.cli.report.StatusWatch;
 import dev.highlander.lock.Key;
 import dev.highlander.spi.Access;
@@ -86,7 +86,7 @@ final class StatusCommand extends LockServiceCommand {
                     "Show only problems, warnings and notes. Exit with 1 if there is a problem or a warning, or with 69 if the status is unknown.")
     private boolean check;
 
-    private record Answer(Look look, String similar) {}
+    private record Answer(StatusView look, String similar) {}
 
     @Override
     public Integer call() throws InterruptedException {
@@ -107,20 +107,20 @@ final class StatusCommand extends LockServiceCommand {
             return ExitStatus.OK;
         }
         Answer answer = client.ask(access -> settled(looks(access)));
-        Look look = answer.look;
-        List<Row> rows = look.rows();
+        StatusView view = answer.look;
+        List<Row> rows = view.rows();
         out.println(
                 json
-                        ? StatusText.json(where.namespace(), look)
-                        : check ? StatusText.verdict(look) : StatusText.table(look));
+                        ? StatusText.json(where.namespace(), view)
+                        : check ? StatusText.verdict(view) : StatusText.table(view));
         if (rows.isEmpty()
-                && (look.standstills().isEmpty() || !answer.similar.isEmpty())
-                && look.jobs().isEmpty()
+                && (view.standstills().isEmpty() || !answer.similar.isEmpty())
+                && view.jobs().isEmpty()
                 && !json) { // An empty table usually means a wrong key or namespace.
             tell("INFO", nobody() + "." + answer.similar + " Asked: " + client);
         }
         if (check) {
-            return switch (look.verdict()) {
+            return switch (view.verdict()) {
                 case WELL -> ExitStatus.OK;
                 case PROBLEM, WARNING -> ExitStatus.NOT_HELD;
                 case UNKNOWN -> ExitStatus.UNAVAILABLE;
@@ -131,19 +131,19 @@ final class StatusCommand extends LockServiceCommand {
                 : ExitStatus.OK;
     }
 
-    private Looks looks(Access access) {
-        return new Looks(() -> LockServiceClient.reading(access, watch), Optional.ofNullable(key));
+    private StatusViews looks(Access access) {
+        return new StatusViews(() -> LockServiceClient.reading(access, watch), Optional.ofNullable(key));
     }
 
     /** One reading can't show how long a takeover has lasted, so a check reads on until the takeover has ended or is late. */
-    private Answer settled(Looks looks) throws InterruptedException {
-        Look look = looks.look();
-        Optional<Instant> first = looks.pendingSince();
-        while (check && first.isPresent() && looks.pendingSince().equals(first)) {
+    private Answer settled(StatusViews views) throws InterruptedException {
+        StatusView view = views.look();
+        Optional<Instant> first = views.pendingSince();
+        while (check && first.isPresent() && views.pendingSince().equals(first)) {
             Thread.sleep(INTERVAL.toMillis());
-            look = looks.look();
+            view = views.look();
         }
-        return new Answer(look, looks.similar());
+        return new Answer(view, views.similar());
     }
 
     private String nobody() {

@@ -152,7 +152,11 @@ public final class LockServiceClient {
     /** Sends an operator's request, and waits for its effect. A drain that {@code hurries} also stops the scheduled runs of agents. */
     public Receipt request(Request request, String asker, boolean hurries) {
         return ask(access -> Requests.send(
-                request, access, List.of(), asker, nodes -> hurries ? Hurry.repeat(nodes, request.name()) : () -> {}));
+                request,
+                access,
+                List.of(),
+                asker,
+                nodes -> hurries ? DrainNowMessage.repeat(nodes, request.name()) : () -> {}));
     }
 
     /** Finds the entry of {@code key}, if a node holds it. Postgres shows only a key's number if its holder does not answer. */

@@ -18,7 +18,7 @@ import java.util.OptionalLong;
 /** Reads and judges a namespace. */
 public interface StatusSource {
     /** Throws {@link FailedException} if the lock service can't be asked. */
-    Look look();
+    StatusView look();
 
     /**
      * A {@link Verdict} in the form of the output.
@@ -27,7 +27,7 @@ public interface StatusSource {
      * @param jobs the last and next runs of scheduled jobs
      * @param files the job files of the running agents
      */
-    record Look(
+    record StatusView(
             List<Row> rows,
             List<Standstill> standstills,
             List<String> gaps,

@@ -2,8 +2,8 @@ package dev.highlander.cli.report;
 
 import dev.highlander.Standstill;
 import dev.highlander.cli.input.PrintableText;
-import dev.highlander.cli.report.StatusSource.Look;
 import dev.highlander.cli.report.StatusSource.Row;
+import dev.highlander.cli.report.StatusSource.StatusView;
 import dev.highlander.internal.request.Sentences;
 import dev.highlander.internal.verdict.Concern;
 import dev.highlander.lock.Namespace;
@@ -34,24 +34,24 @@ public final class StatusText {
     }
 
     /** The tables of keys and jobs, the standstills, and the concerns. The gravest come last, where a terminal leaves them in view. */
-    public static String table(Look look) {
+    public static String table(StatusView view) {
         String lines = Stream.concat(
-                        look.standstills().stream().map(StatusText::sentence),
-                        look.concerns().stream()
+                        view.standstills().stream().map(StatusText::sentence),
+                        view.concerns().stream()
                                 .sorted(Comparator.comparing(Concern::level).reversed())
                                 .map(StatusText::line))
                 .collect(Collectors.joining("\n"));
-        String jobs = look.jobs().isEmpty() ? "" : JobsText.summary(look.jobs());
-        return Stream.of(table(look.rows()), jobs, lines)
+        String jobs = view.jobs().isEmpty() ? "" : JobsText.summary(view.jobs());
+        return Stream.of(table(view.rows()), jobs, lines)
                 .filter(part -> !part.isEmpty())
                 .collect(Collectors.joining(jobs.isEmpty() ? "\n" : "\n\n"));
     }
 
     /** The headline, and a line for each concern. */
-    public static String verdict(Look look) {
-        return look.concerns().stream()
+    public static String verdict(StatusView view) {
+        return view.concerns().stream()
                 .map(concern -> "\n" + line(concern))
-                .collect(Collectors.joining("", look.headline() + ".", ""));
+                .collect(Collectors.joining("", view.headline() + ".", ""));
     }
 
     static String sentence(Standstill what) {
@@ -101,27 +101,27 @@ public final class StatusText {
         return Json.pretty(fields(namespace, rows));
     }
 
-    public static String json(Namespace namespace, Look look) {
-        Map<String, Object> fields = fields(namespace, look);
-        fields.put("jobs", JobsText.json(look.jobs(), 1));
-        fields.put("files", look.files());
+    public static String json(Namespace namespace, StatusView view) {
+        Map<String, Object> fields = fields(namespace, view);
+        fields.put("jobs", JobsText.json(view.jobs(), 1));
+        fields.put("files", view.files());
         return Json.pretty(fields);
     }
 
     /** Returns the JSON on one line, with the time of the reading. */
-    static String jsonLine(Namespace namespace, Look look, Instant at) {
-        Map<String, Object> fields = fields(namespace, look);
+    static String jsonLine(Namespace namespace, StatusView view, Instant at) {
+        Map<String, Object> fields = fields(namespace, view);
         fields.put("at", at);
         return Json.line(fields);
     }
 
-    private static Map<String, Object> fields(Namespace namespace, Look look) {
-        Map<String, Object> fields = fields(namespace, look.rows());
-        fields.put("standstills", look.standstills());
-        fields.put("gaps", look.gaps());
-        fields.put("verdict", look.verdict());
-        fields.put("headline", look.headline());
-        fields.put("concerns", look.concerns());
+    private static Map<String, Object> fields(Namespace namespace, StatusView view) {
+        Map<String, Object> fields = fields(namespace, view.rows());
+        fields.put("standstills", view.standstills());
+        fields.put("gaps", view.gaps());
+        fields.put("verdict", view.verdict());
+        fields.put("headline", view.headline());
+        fields.put("concerns", view.concerns());
         return fields;
     }
 

@@ -2,8 +2,8 @@ package dev.highlander.cli.report;
 
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.input.PrintableText;
-import dev.highlander.cli.report.StatusSource.Look;
 import dev.highlander.cli.report.StatusSource.Row;
+import dev.highlander.cli.report.StatusSource.StatusView;
 import dev.highlander.internal.verdict.JobFiles;
 import dev.highlander.internal.verdict.Verdict;
 import dev.highlander.lock.Namespace;
@@ -39,8 +39,8 @@ public final class StatusWatch {
     private final PrintStream err;
     private final Supplier<Instant> clock;
 
-    private Look last =
-            new Look(List.of(), List.of(), List.of(), List.of(), JobFiles.NONE, Verdict.Overall.UNKNOWN, "", List.of());
+    private StatusView last = new StatusView(
+            List.of(), List.of(), List.of(), List.of(), JobFiles.NONE, Verdict.Overall.UNKNOWN, "", List.of());
     private @Nullable String trouble;
 
     public StatusWatch(
@@ -86,37 +86,37 @@ public final class StatusWatch {
         return !out.checkError();
     }
 
-    private void show(Look look) {
+    private void show(StatusView view) {
         switch (form) {
-            case SCREEN -> out.print(CLEAR + StatusText.table(look) + "\n\n" + now() + "\n");
-            case JSON -> out.println(StatusText.jsonLine(namespace, look, clock.get()));
-            case LINES -> changes(look).forEach(line -> out.println(now() + " " + PrintableText.escaped(line)));
+            case SCREEN -> out.print(CLEAR + StatusText.table(view) + "\n\n" + now() + "\n");
+            case JSON -> out.println(StatusText.jsonLine(namespace, view, clock.get()));
+            case LINES -> changes(view).forEach(line -> out.println(now() + " " + PrintableText.escaped(line)));
         }
-        last = look;
+        last = view;
     }
 
-    private List<String> changes(Look look) {
+    private List<String> changes(StatusView view) {
         List<String> lines = new ArrayList<>();
         if (trouble != null) {
             lines.add("The lock service is reachable again.");
         }
-        without(look.rows(), last.rows()).forEach(row -> lines.add(StatusText.line(row)));
-        without(keys(last), keys(look)).forEach(key -> lines.add(key + " is no longer held"));
-        without(look.standstills(), last.standstills()).forEach(each -> lines.add(StatusText.sentence(each)));
-        String over = look.gaps().isEmpty() ? "This is over: " : "This is no longer reported: ";
-        without(last.standstills(), look.standstills()).forEach(each -> lines.add(over + each));
-        without(look.concerns(), last.concerns()).forEach(concern -> lines.add(StatusText.line(concern)));
-        if (look.verdict() == Verdict.Overall.WELL && last.verdict().compareTo(Verdict.Overall.UNKNOWN) < 0) {
-            lines.add(look.headline() + ".");
+        without(view.rows(), last.rows()).forEach(row -> lines.add(StatusText.line(row)));
+        without(keys(last), keys(view)).forEach(key -> lines.add(key + " is no longer held"));
+        without(view.standstills(), last.standstills()).forEach(each -> lines.add(StatusText.sentence(each)));
+        String over = view.gaps().isEmpty() ? "This is over: " : "This is no longer reported: ";
+        without(last.standstills(), view.standstills()).forEach(each -> lines.add(over + each));
+        without(view.concerns(), last.concerns()).forEach(concern -> lines.add(StatusText.line(concern)));
+        if (view.verdict() == Verdict.Overall.WELL && last.verdict().compareTo(Verdict.Overall.UNKNOWN) < 0) {
+            lines.add(view.headline() + ".");
         }
-        if (look.gaps().isEmpty() && !last.gaps().isEmpty()) {
+        if (view.gaps().isEmpty() && !last.gaps().isEmpty()) {
             lines.add("The status is complete again.");
         }
         return lines;
     }
 
-    private static List<String> keys(Look look) {
-        return look.rows().stream().map(Row::key).toList();
+    private static List<String> keys(StatusView view) {
+        return view.rows().stream().map(Row::key).toList();
     }
 
     private static <T> Set<T> without(List<T> all, List<T> others) {

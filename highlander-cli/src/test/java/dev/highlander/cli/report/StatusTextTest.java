@@ -49,11 +49,11 @@ class StatusTextTest {
             Optional.empty(),
             Optional.<List<String>>empty());
 
-    static StatusSource.Look look(List<Row> rows, List<Standstill> standstills, List<String> gaps) {
+    static StatusSource.StatusView look(List<Row> rows, List<Standstill> standstills, List<String> gaps) {
         List<Concern> concerns = gaps.stream()
                 .map(gap -> new Concern(Level.WARNING, "This status is incomplete.", gap, List.of(), true))
                 .toList();
-        return new StatusSource.Look(
+        return new StatusSource.StatusView(
                 rows, standstills, gaps, List.of(), JobFiles.NONE, Verdict.Overall.UNKNOWN, "", concerns);
     }
 
@@ -86,7 +86,7 @@ class StatusTextTest {
                 new Concern(Level.PROBLEM, "a\u2067b", "", List.of(), false),
                 new Concern(Level.NOTE, "c", "", List.of(), false));
 
-        String text = StatusText.table(new StatusSource.Look(
+        String text = StatusText.table(new StatusSource.StatusView(
                 List.of(turned),
                 List.of(),
                 List.of(),

@@ -6,10 +6,10 @@ import dev.highlander.internal.job.record.BackgroundWork;
 import dev.highlander.internal.job.record.FailedRuns;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.RunId;
-import dev.highlander.internal.job.schedule.ByHand;
 import dev.highlander.internal.job.schedule.JobAction;
 import dev.highlander.internal.job.schedule.JobMachine;
 import dev.highlander.internal.job.schedule.JobQueue;
+import dev.highlander.internal.job.schedule.ManualRunAnswer;
 import dev.highlander.internal.job.schedule.ResumePoint.Found;
 import dev.highlander.internal.job.schedule.Turn;
 import dev.highlander.internal.reservation.Reserver;
@@ -281,9 +281,10 @@ final class JobRunner {
         return inBackground.get() > 0;
     }
 
-    ByHand runNow(String asker) {
-        ByHand answer =
-                child.isLeaving() || child.isOver() ? ByHand.NOT_HERE : machine.runNow(asker, turnOf(group), now());
+    ManualRunAnswer runNow(String asker) {
+        ManualRunAnswer answer = child.isLeaving() || child.isOver()
+                ? ManualRunAnswer.NOT_HERE
+                : machine.runNow(asker, turnOf(group), now());
         on(() -> {});
         return answer;
     }

@@ -177,7 +177,7 @@ public final class NodeJobs {
                 open().forEach(this::reportIfOverdue);
                 boolean isAway = !reached || storage.failure().isPresent();
                 awaySince = isAway ? Optional.of(awaySince.orElseGet(locks.time()::instant)) : Optional.empty();
-                open().forEach(job -> job.watch(awaySince));
+                open().forEach(job -> job.reportSuspicions(awaySince));
             });
         }
 

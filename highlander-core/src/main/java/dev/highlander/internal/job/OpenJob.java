@@ -9,9 +9,9 @@ import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.LastOutput;
 import dev.highlander.internal.job.record.RunId;
 import dev.highlander.internal.job.record.Ticks;
-import dev.highlander.internal.job.schedule.ByHand;
 import dev.highlander.internal.job.schedule.JobTerm;
 import dev.highlander.internal.job.schedule.JobTerm.Pause;
+import dev.highlander.internal.job.schedule.ManualRunAnswer;
 import dev.highlander.internal.job.schedule.Outlast;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.supervisor.JvmExit;
@@ -402,11 +402,11 @@ public final class OpenJob {
     }
 
     /** Asks for a run outside the schedule. The result never completes if the last job of this node closes first. */
-    public CompletionStage<ByHand> runNow(String asker) {
+    public CompletionStage<ManualRunAnswer> runNow(String asker) {
         return CompletableFuture.supplyAsync(
                 () -> Optional.ofNullable(runner)
                         .map(here -> here.runNow(asker))
-                        .orElse(ByHand.NOT_HERE),
+                        .orElse(ManualRunAnswer.NOT_HERE),
                 storage.agenda()::execute);
     }
 
@@ -494,7 +494,7 @@ public final class OpenJob {
     }
 
     /** Reports work that may not happen. Call this every few seconds. */
-    void watch(Optional<Instant> awaySince) {
+    void reportSuspicions(Optional<Instant> awaySince) {
         JobRecord record = shown;
         boolean runs = presentRun().isPresent();
         if (runs && !isPaused()) {

@@ -4,7 +4,7 @@ import static dev.highlander.internal.shared.MessageCodec.word;
 
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.RunId;
-import dev.highlander.internal.job.schedule.ByHand;
+import dev.highlander.internal.job.schedule.ManualRunAnswer;
 import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.lock.Key;
@@ -171,7 +171,7 @@ public sealed interface RunRequestMessage {
         NOT_FOR_ANYBODY,
         OTHER_LOGIN;
 
-        public static Decision of(ByHand answer) {
+        public static Decision of(ManualRunAnswer answer) {
             return switch (answer) {
                 case BEGINS -> BEGINS;
                 case WAITS -> WAITS;

@@ -1,8 +1,8 @@
 package dev.highlander.internal.request;
 
 import dev.highlander.State;
-import dev.highlander.internal.reservation.Exposure;
 import dev.highlander.internal.reservation.ReservationReport;
+import dev.highlander.internal.reservation.UnreservedWarning;
 import dev.highlander.lock.Key;
 import java.time.Instant;
 import java.util.List;
@@ -41,7 +41,7 @@ public interface LocalSingleton {
     /** Empty if no reservation matters to this singleton now. */
     Optional<ReservationReport> reservationReport();
 
-    Optional<Exposure> exposure();
+    Optional<UnreservedWarning> exposure();
 
     /** Whether this singleton ignores requests that the lock service has not stored. */
     boolean obeysOnlyStored();

@@ -8,8 +8,8 @@ import dev.highlander.internal.request.MoveMessage.Contends;
 import dev.highlander.internal.request.MoveMessage.Leave;
 import dev.highlander.internal.request.MoveMessage.Share;
 import dev.highlander.internal.request.StandstillMessage.Subject;
-import dev.highlander.internal.reservation.Exposure;
 import dev.highlander.internal.reservation.ReservationReport;
+import dev.highlander.internal.reservation.UnreservedWarning;
 import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.lock.Condition;
@@ -70,7 +70,7 @@ public final class MoveHandler {
                 singletons.get().stream()
                         .flatMap(each -> each.exposure().stream())
                         .distinct()
-                        .map(Exposure::message)
+                        .map(UnreservedWarning::message)
                         .forEach(parts::add);
                 parts.addAll(ReservationReport.write(
                         locks.node().name(),

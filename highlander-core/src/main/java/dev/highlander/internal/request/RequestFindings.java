@@ -10,7 +10,7 @@ import dev.highlander.internal.request.MoveMessage.Share;
 import dev.highlander.internal.request.RollCall.Answers;
 import dev.highlander.internal.request.StandstillMessage.Change;
 import dev.highlander.internal.request.StandstillMessage.Here;
-import dev.highlander.internal.request.StandstillMessage.Standstills;
+import dev.highlander.internal.request.StandstillMessage.ListStandstills;
 import dev.highlander.internal.request.StandstillMessage.Subject;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.lock.Key;
@@ -44,7 +44,7 @@ public record RequestFindings(
         List<Key> keys = subjectOf(request).kind() == Kind.NODE
                 ? keysToLeave(request, snapshot)
                 : List.of(Key.parse(request.name()));
-        List<String> questions = new ArrayList<>(List.of(StandstillMessage.write(new Standstills())));
+        List<String> questions = new ArrayList<>(List.of(StandstillMessage.write(new ListStandstills())));
         questions.addAll(MoveMessage.write(keys.stream()
                 .<MoveMessage>map(key -> new Contenders(key.normal()))
                 .toList()));

@@ -13,8 +13,8 @@ import dev.highlander.internal.request.RollCall.Answers;
 import dev.highlander.internal.request.StandstillMessage.Begin;
 import dev.highlander.internal.request.StandstillMessage.Change;
 import dev.highlander.internal.request.StandstillMessage.End;
+import dev.highlander.internal.request.StandstillMessage.ListStandstills;
 import dev.highlander.internal.request.StandstillMessage.Roll;
-import dev.highlander.internal.request.StandstillMessage.Standstills;
 import dev.highlander.internal.request.StandstillMessage.Subject;
 import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.shared.KeyShelf;
@@ -212,7 +212,8 @@ public record Requester(
 
         List<String> messages = new ArrayList<>(List.of(record.text()));
         if (request.action() == Request.Action.UNDRAIN) {
-            messages.add(StandstillMessage.write(new Standstills())); // nodes of 0.2.0 show their other drains only so
+            messages.add(
+                    StandstillMessage.write(new ListStandstills())); // nodes of 0.2.0 show their other drains only so
         }
         return confirm(new ConfirmationMachine(before, kept.isPresent(), lease), before, messages);
     }

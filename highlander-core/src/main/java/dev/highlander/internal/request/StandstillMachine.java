@@ -2,9 +2,9 @@ package dev.highlander.internal.request;
 
 import dev.highlander.internal.request.StandstillMessage.Change;
 import dev.highlander.internal.request.StandstillMessage.End;
+import dev.highlander.internal.request.StandstillMessage.ListStandstills;
 import dev.highlander.internal.request.StandstillMessage.Present;
 import dev.highlander.internal.request.StandstillMessage.Roll;
-import dev.highlander.internal.request.StandstillMessage.Standstills;
 import dev.highlander.internal.shared.Gossip;
 import dev.highlander.internal.shared.GossipMessage;
 import dev.highlander.internal.shared.MessageCodec;
@@ -47,7 +47,7 @@ class StandstillMachine {
         /** Read the notes, and report the result with this number to {@link #loaded} or {@link #failed}. */
         record Load(long number) implements Action {}
 
-        /** Answer a {@link Roll}, {@link Standstills}, or a request of 0.2.0. */
+        /** Answer a {@link Roll}, {@link ListStandstills}, or a request of 0.2.0. */
         record Answer(StandstillMessage question) implements Action {}
     }
 
@@ -131,7 +131,7 @@ class StandstillMachine {
                 if (!isInformed(now)) {
                     records.learn(present.what(), now);
                 }
-            } else if (each instanceof Change || each instanceof Roll || each instanceof Standstills) {
+            } else if (each instanceof Change || each instanceof Roll || each instanceof ListStandstills) {
                 unread.add(new Heard(each, stamp));
             }
         }
@@ -277,7 +277,7 @@ class StandstillMachine {
         for (GossipMessage each : messages) {
             boolean asks =
                     each instanceof GossipMessage.Digest digest && digest.purpose() == GossipMessage.Purpose.JOINS;
-            all.add(GossipMessage.write(each) + (asks ? ";" + StandstillMessage.write(new Standstills()) : ""));
+            all.add(GossipMessage.write(each) + (asks ? ";" + StandstillMessage.write(new ListStandstills()) : ""));
         }
         MessageCodec.texts(all).forEach(text -> out.add(new Action.Say(text)));
     }

@@ -73,9 +73,9 @@ public sealed interface StandstillMessage {
     record Obeys(String id, String about, boolean busy, String node) implements StandstillMessage {}
 
     /** Asks which standstills nodes obey. */
-    record Standstills() implements StandstillMessage {}
+    record ListStandstills() implements StandstillMessage {}
 
-    /** One standstill, in answer to {@link Standstills}. */
+    /** One standstill, in answer to {@link ListStandstills}. */
     record Present(Standstill what) implements StandstillMessage {}
 
     /** Asks every node to read the store again and to say that it is {@link Here}. {@code call} identifies the question. */
@@ -184,7 +184,7 @@ public sealed interface StandstillMessage {
             case "standstill" -> new Begin(standstill(words));
             case "go" -> new End(new Subject(kind(words[1]), words[2]), instant(words[3]), words[4]);
             case "obeys" -> new Obeys(words[1], words[2], words[3].equals("busy"), words[4]);
-            case "standstills" -> new Standstills();
+            case "standstills" -> new ListStandstills();
             case "stands" -> new Present(standstill(words));
             case "roll" ->
                 new Roll(

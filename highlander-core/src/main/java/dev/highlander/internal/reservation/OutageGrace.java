@@ -38,9 +38,9 @@ public final class OutageGrace {
     /** Begins to reserve a term whose child is starting. Call this on the decisions thread. */
     public void reserve(Hold hold) {
         if (!(hold instanceof ReservedHold term)) {
-            warnings.accept(Shortfall.UNSUPPORTED.advice(""));
+            warnings.accept(UnreservedReason.UNSUPPORTED.advice(""));
         } else if (reserved.isZero()) {
-            warnings.accept(Shortfall.SWITCHED_OFF.advice(""));
+            warnings.accept(UnreservedReason.SWITCHED_OFF.advice(""));
         } else if (term.mayReserve()) {
             Consumer<Optional<Problem>> then = found -> term.node.decisions.execute(() -> prepared(term, found));
             term.node.prepareRecords(
@@ -53,9 +53,9 @@ public final class OutageGrace {
             return;
         }
         absence = found;
-        Optional<Shortfall> shortfall = term.shortfallOfSettings(outlast, found.isEmpty());
+        Optional<UnreservedReason> shortfall = term.shortfallOfSettings(outlast, found.isEmpty());
         if (shortfall.isPresent()) {
-            warnings.accept(new Exposure(
+            warnings.accept(new UnreservedWarning(
                             term.node.name,
                             shortfall.get(),
                             found.map(Problem::toString).orElse(""))
@@ -98,7 +98,7 @@ public final class OutageGrace {
 
     /** Says what would have given a child that is stuck under {@code hold} more time. */
     public String advice(ReservedHold hold) {
-        return hold.shortfall(outlast, absence.isEmpty()) == Shortfall.TOO_SHORT
+        return hold.shortfall(outlast, absence.isEmpty()) == UnreservedReason.TOO_SHORT
                 ? "The stop has taken longer than its outageGrace of " + DurationText.of(grace)
                         + (reserved.compareTo(grace) < 0 ? ", as limited by outlast." : ".")
                         + " Raise that setting above the longest call of the work."
@@ -106,7 +106,7 @@ public final class OutageGrace {
     }
 
     /** See {@link ReservedHold#exposure}. */
-    public Optional<Exposure> exposure(ReservedHold hold) {
+    public Optional<UnreservedWarning> exposure(ReservedHold hold) {
         Optional<Problem> found = absence;
         return hold.exposure(
                 outlast,

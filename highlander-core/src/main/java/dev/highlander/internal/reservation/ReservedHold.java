@@ -170,9 +170,11 @@ public final class ReservedHold implements Hold, Reserver {
 
     /** Says why the runs have lost their key, and what would have prevented that. {@code outlast} is the setting. */
     public String advice(Optional<Duration> outlast, boolean storesRecords) {
-        Shortfall why = shortfall(outlast, storesRecords);
+        UnreservedReason why = shortfall(outlast, storesRecords);
         return why.advice(
-                why == Shortfall.TOO_SHORT ? DurationText.of(Duration.ofNanos(deadline.extra())) : status.detail());
+                why == UnreservedReason.TOO_SHORT
+                        ? DurationText.of(Duration.ofNanos(deadline.extra()))
+                        : status.detail());
     }
 
     /**
@@ -180,42 +182,44 @@ public final class ReservedHold implements Hold, Reserver {
      *
      * @param problem why the node stores no records; empty if it does, or if the user has switched them off
      */
-    public Optional<Exposure> exposure(Optional<Duration> outlast, boolean storesRecords, Optional<String> problem) {
-        Shortfall why = shortfallOfSettings(outlast, storesRecords).orElse(Shortfall.OLDER_NODE);
+    public Optional<UnreservedWarning> exposure(
+            Optional<Duration> outlast, boolean storesRecords, Optional<String> problem) {
+        UnreservedReason why = shortfallOfSettings(outlast, storesRecords).orElse(UnreservedReason.OLDER_NODE);
         Optional<String> detail = switch (why) {
             case NO_RECORDS -> problem;
             case VOLATILE_STORE -> Optional.of("");
             case OLDER_NODE -> Optional.of(String.join(", ", node.unmarked)).filter(names -> !names.isEmpty());
             default -> Optional.empty();
         };
-        return detail.map(text -> new Exposure(node.name, why, text));
+        return detail.map(text -> new UnreservedWarning(node.name, why, text));
     }
 
-    Shortfall shortfall(Optional<Duration> outlast, boolean storesRecords) {
+    UnreservedReason shortfall(Optional<Duration> outlast, boolean storesRecords) {
         return shortfallOfSettings(outlast, storesRecords).orElseGet(this::shortfallOfTerm);
     }
 
-    Optional<Shortfall> shortfallOfSettings(Optional<Duration> outlast, boolean storesRecords) {
+    Optional<UnreservedReason> shortfallOfSettings(Optional<Duration> outlast, boolean storesRecords) {
         if (outlast.filter(Duration::isZero).isPresent()) {
-            return Optional.of(Shortfall.SWITCHED_OFF);
+            return Optional.of(UnreservedReason.SWITCHED_OFF);
         }
         if (!storesRecords) {
-            return Optional.of(Shortfall.NO_RECORDS);
+            return Optional.of(UnreservedReason.NO_RECORDS);
         }
         if (deadline.extra() > 0 || node.shelf.reserves(outlast.isPresent())) {
             return Optional.empty();
         }
-        return Optional.of(node.shelf.reserves(true) ? Shortfall.VOLATILE_STORE : Shortfall.STOP_ON_OUTAGE);
+        return Optional.of(
+                node.shelf.reserves(true) ? UnreservedReason.VOLATILE_STORE : UnreservedReason.STOP_ON_OUTAGE);
     }
 
-    private Shortfall shortfallOfTerm() {
+    private UnreservedReason shortfallOfTerm() {
         if (status.kind() == ReservationStatus.Kind.PREVENTED) {
-            return Shortfall.OLDER_NODE;
+            return UnreservedReason.OLDER_NODE;
         }
         if (deadline.extra() > 0) {
-            return isRevoked ? Shortfall.ENDED : Shortfall.TOO_SHORT;
+            return isRevoked ? UnreservedReason.ENDED : UnreservedReason.TOO_SHORT;
         }
-        return shutsDown ? Shortfall.SHUTDOWN : Shortfall.NOT_STORED;
+        return shutsDown ? UnreservedReason.SHUTDOWN : UnreservedReason.NOT_STORED;
     }
 
     /** Whether the term has begun, and has neither lost its unreserved lock nor begun to shut down. */
@@ -312,7 +316,7 @@ public final class ReservedHold implements Hold, Reserver {
     public void reserve(Object job, Duration length, boolean isSet, Runnable then) {
         Duration wanted = node.shelf.reserves(isSet) ? length : Duration.ZERO;
         if (wanted.isZero() && !isSet && node.shelf.reserves(true)) {
-            node.warnOnce(Exposure.RISK, Shortfall.VOLATILE_STORE.advice(""));
+            node.warnOnce(UnreservedWarning.RISK, UnreservedReason.VOLATILE_STORE.advice(""));
         }
         decisions.execute(() -> {
             if (!wanted.isZero()) {
@@ -460,7 +464,7 @@ public final class ReservedHold implements Hold, Reserver {
                         "This node can't store how long it has waited for a reserved key, so a restart would begin that wait again.",
                         why);
             });
-        } else if (action instanceof ReservationAction.Look) {
+        } else if (action instanceof ReservationAction.ListUnmarked) {
             node.look(names -> tell(each -> each.looked(names)), why -> tell(each -> each.lookFailed(why)));
         } else if (action instanceof ReservationAction.Start start) {
             wait = null;

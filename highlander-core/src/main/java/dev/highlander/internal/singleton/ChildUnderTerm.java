@@ -219,12 +219,12 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
             stopFailure = failure;
         }
         LOG.log(Level.ERROR, why.getMessage(), why.getCause());
-        events.accept(this, new Event.Broken(why));
+        events.accept(this, new Event.ChildStateUnknown(why));
     }
 
     @Override
     public void notAsked(Throwable why) {
         LOG.log(Level.ERROR, "The attempt to stop or kill " + spec.id() + " has failed.", why);
-        events.accept(this, new Event.NotAsked());
+        events.accept(this, new Event.StopRequestFailed());
     }
 }

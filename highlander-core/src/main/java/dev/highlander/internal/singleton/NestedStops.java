@@ -18,7 +18,7 @@ final class NestedStops {
     private NestedStops() {}
 
     /** Records which threads have closed a singleton, and in which order with the stops of all children. */
-    static final class Clues {
+    static final class CloseCalls {
         private static final AtomicLong ORDER = new AtomicLong();
 
         private final Map<Thread, Long> closers = new ConcurrentHashMap<>();

@@ -130,15 +130,15 @@ public final class NodeRuntime {
             JobsStart recipe,
             long graceNanos,
             boolean obeysOnlyStored,
-            Optional<OfAgent> ofAgent,
+            Optional<AgentJobStart> ofAgent,
             Optional<Duration> outlast) {
         copyPauses();
-        Optional<SameMachineGroup> machine = ofAgent.flatMap(OfAgent::machine);
+        Optional<SameMachineGroup> machine = ofAgent.flatMap(AgentJobStart::machine);
         OpenJob.Settings settings = new OpenJob.Settings(
                 graceNanos,
                 machine.isPresent() ? 2 : 1,
                 obeysOnlyStored,
-                ofAgent.map(OfAgent::file),
+                ofAgent.map(AgentJobStart::file),
                 outlast,
                 () -> standstillOf(key, machine, obeysOnlyStored));
         return Daemons.callWith(loader, () -> jobs().open(key, recipe, settings));
@@ -193,7 +193,7 @@ public final class NodeRuntime {
             steps = time.steps();
             locks.guarantee().lease().ifPresent(lease -> {
                 watchForSuspend(decisions, lease);
-                Rehearsal.once(time, false);
+                JvmWarmUp.once(time, false);
             });
         }
         SingletonRunner runner = make.apply(shared);

@@ -14,10 +14,10 @@ import dev.highlander.internal.placement.PlacementMachine;
 import dev.highlander.internal.placement.PlacementRunner;
 import dev.highlander.internal.request.LocalSingleton;
 import dev.highlander.internal.request.MoveMessage;
-import dev.highlander.internal.reservation.Exposure;
 import dev.highlander.internal.reservation.ReservationReport;
 import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.internal.reservation.ReservedHold;
+import dev.highlander.internal.reservation.UnreservedWarning;
 import dev.highlander.internal.singleton.SingletonMachine.Action;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
 import dev.highlander.lock.Condition.Problem;
@@ -64,7 +64,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         static final Settings NONE =
                 new Settings(null, Placement.ANYWHERE, Mobility.NONE, false, null, Optional.empty());
 
-        Settings with(OfAgent job) {
+        Settings with(AgentJobStart job) {
             return new Settings(address, placement, job.mobility(), obeysOnlyStored, label, job.machine());
         }
     }
@@ -355,7 +355,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     }
 
     @Override
-    public Optional<Exposure> exposure() {
+    public Optional<UnreservedWarning> exposure() {
         if (!runsJobs()) {
             return runner.outageGrace
                     .filter(any -> state().hasChild())

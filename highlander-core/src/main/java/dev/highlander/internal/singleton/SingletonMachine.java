@@ -63,7 +63,7 @@ public final class SingletonMachine {
         }
 
         /** The hold lasts only by a reservation, which no run needs any more. */
-        record Outlived() implements Event {}
+        record ReservationUnneeded() implements Event {}
 
         record Started(boolean isServiceWithoutGrace) implements Event {
             Started() {
@@ -81,10 +81,10 @@ public final class SingletonMachine {
         record FoundStuck() implements Event {}
 
         /** The child was started, but can't tell whether it still runs. */
-        record Broken(Throwable why) implements Event {}
+        record ChildStateUnknown(Throwable why) implements Event {}
 
         /** The child could not be asked to end, or could not be killed. */
-        record NotAsked() implements Event {}
+        record StopRequestFailed() implements Event {}
 
         record Close(StopReason why, long killBy) implements Event {}
 
@@ -268,7 +268,7 @@ public final class SingletonMachine {
             startable(now, deadBy);
         } else if (event instanceof Event.Lost lostEvent) {
             lose(now, endBy, reasonOf(lostEvent.why), lostEvent.outageGraceNanos);
-        } else if (event instanceof Event.Outlived) {
+        } else if (event instanceof Event.ReservationUnneeded) {
             outlived(now);
         } else if (event instanceof Event.Started started) {
             isServiceWithoutGrace = started.isServiceWithoutGrace;
@@ -277,11 +277,11 @@ public final class SingletonMachine {
             fail(StopReason.SHUTDOWN, Reason.FAILED, dying.why, now);
         } else if (event instanceof Event.Ended ended) {
             ended(ended.exit, now, deadBy);
-        } else if (event instanceof Event.Broken broken) {
+        } else if (event instanceof Event.ChildStateUnknown broken) {
             broken(broken.why, now);
         } else if (event instanceof Event.FoundStuck) {
             foundStuck = true; // reported only once, possibly long before the stop
-        } else if (event instanceof Event.NotAsked) {
+        } else if (event instanceof Event.StopRequestFailed) {
             killSoon(now);
         } else if (event instanceof Event.Close close) {
             close(close, now);

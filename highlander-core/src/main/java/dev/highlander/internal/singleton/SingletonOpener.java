@@ -41,7 +41,7 @@ public record SingletonOpener(
 
     public OpenSingleton open(Key key, ChildSpec given, Restarts restarts) {
         check(given);
-        Optional<OfAgent> ofAgent = recipeOf(given, OfAgent.class);
+        Optional<AgentJobStart> ofAgent = recipeOf(given, AgentJobStart.class);
         ofAgent.ifPresent(any -> runtime.copyPauses());
         if (hints.label() != null) {
             runtime.refuseSharedLabel(hints.label().name(), key);
@@ -66,7 +66,7 @@ public record SingletonOpener(
         SingletonRunner runner = runtime.enter(threads -> new SingletonRunner(
                 key, child, locks, policy, runtime, threads, halt, allHints, grace, isFreedByRestart));
         if (child.start() instanceof ComponentStart && locks.guarantee().lease().isPresent()) {
-            Rehearsal.once(locks.time(), true);
+            JvmWarmUp.once(locks.time(), true);
         }
         OpenSingleton singleton = new OpenSingleton(runner);
         for (OpenJob job : runner.jobs()) {

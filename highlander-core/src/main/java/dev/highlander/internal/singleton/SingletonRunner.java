@@ -15,7 +15,7 @@ import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.internal.reservation.ReservedHold;
 import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.reservation.ReservingClaimant;
-import dev.highlander.internal.reservation.Shortfall;
+import dev.highlander.internal.reservation.UnreservedReason;
 import dev.highlander.internal.singleton.SingletonMachine.Action;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
 import dev.highlander.internal.singleton.StopRules.CleanUp;
@@ -79,7 +79,7 @@ public final class SingletonRunner implements Child {
     private final @Nullable ReclaimRunner reclaim;
     private final Optional<SameMachineGroup> group;
     final Optional<OutageGrace> outageGrace;
-    final NestedStops.Clues nesting = new NestedStops.Clues();
+    final NestedStops.CloseCalls nesting = new NestedStops.CloseCalls();
     private final CompletableFuture<Exit> closed = new CompletableFuture<>();
     private final CompletableFuture<Void> stuckAtClose = new CompletableFuture<>();
 
@@ -651,10 +651,11 @@ public final class SingletonRunner implements Child {
     /** Says what would have given the child more time. The jobs of a key share their settings. */
     private String advice() {
         if (!(currentClaim.hold instanceof ReservedHold hold)) {
-            return (jobs().isEmpty() ? "An outageGrace has no effect here. " : "") + Shortfall.UNSUPPORTED.advice("");
+            return (jobs().isEmpty() ? "An outageGrace has no effect here. " : "")
+                    + UnreservedReason.UNSUPPORTED.advice("");
         }
         if (jobs().isEmpty()) {
-            return outageGrace.map(grace -> grace.advice(hold)).orElse(Shortfall.NO_JOB.advice(""));
+            return outageGrace.map(grace -> grace.advice(hold)).orElse(UnreservedReason.NO_JOB.advice(""));
         }
         OpenJob job = jobs().get(0);
         return hold.advice(job.outlast().setting(), job.storesRecords());
@@ -785,7 +786,7 @@ public final class SingletonRunner implements Child {
 
         @Override
         public void outlived(ReservedHold outlived) {
-            tell(outlived, new Event.Outlived());
+            tell(outlived, new Event.ReservationUnneeded());
         }
 
         @Override

@@ -3,12 +3,12 @@ package dev.highlander.internal.status;
 import dev.highlander.internal.access.LeasedDirectory;
 import dev.highlander.internal.request.ClaimsMessage;
 import dev.highlander.internal.request.DirectorySnapshot;
-import dev.highlander.internal.reservation.Exposure;
 import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.reservation.ReservationReport;
 import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.internal.reservation.ReservationStatus.Kind;
-import dev.highlander.internal.reservation.Shortfall;
+import dev.highlander.internal.reservation.UnreservedReason;
+import dev.highlander.internal.reservation.UnreservedWarning;
 import dev.highlander.internal.shared.KeyShelf;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
@@ -50,7 +50,7 @@ public final class Reservations {
     private final Map<Key, Holder> withoutLock = new HashMap<>();
     private final Set<String> preventers = new TreeSet<>();
     private final Set<String> remedies = new TreeSet<>();
-    private final List<Exposure> exposures = new ArrayList<>();
+    private final List<UnreservedWarning> exposures = new ArrayList<>();
     private final boolean hasAnswers;
 
     /**
@@ -76,11 +76,11 @@ public final class Reservations {
                 addPreventers(report.node(), report.detail());
             }
         }
-        for (Exposure exposure : Exposure.in(answers)) {
-            if (exposure.why() == Shortfall.OLDER_NODE) {
-                addPreventers(exposure.node(), exposure.detail());
+        for (UnreservedWarning warning : UnreservedWarning.in(answers)) {
+            if (warning.why() == UnreservedReason.OLDER_NODE) {
+                addPreventers(warning.node(), warning.detail());
             } else {
-                exposures.add(exposure);
+                exposures.add(warning);
             }
         }
         List<ClaimsMessage> claims = ClaimsMessage.in(answers);
@@ -133,7 +133,7 @@ public final class Reservations {
     }
 
     /** The other reasons why the jobs of a node can't reserve. */
-    public List<Exposure> exposures() {
+    public List<UnreservedWarning> exposures() {
         return exposures;
     }
 

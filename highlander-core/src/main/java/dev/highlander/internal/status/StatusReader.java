@@ -10,7 +10,7 @@ import dev.highlander.internal.request.RollCall.Answers;
 import dev.highlander.internal.request.Sentences;
 import dev.highlander.internal.request.StandstillMessage;
 import dev.highlander.internal.request.StandstillMessage.Begin;
-import dev.highlander.internal.request.StandstillMessage.Standstills;
+import dev.highlander.internal.request.StandstillMessage.ListStandstills;
 import dev.highlander.internal.request.StandstillMessage.Subject;
 import dev.highlander.internal.shared.StoredRequests;
 import dev.highlander.lock.KeyDirectory;
@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 /** Reads the keys, drains and pauses. A part that can't be read becomes a gap, so that the other parts are still shown. */
 public final class StatusReader {
     /** Asks the nodes for the standstills that they obey. */
-    public static final String QUESTION = StandstillMessage.write(new Standstills());
+    public static final String QUESTION = StandstillMessage.write(new ListStandstills());
 
     private final List<Entry> keys;
     private final Map<String, Standstill> standstills = new HashMap<>();

@@ -4,10 +4,10 @@ import static dev.highlander.internal.verdict.Concern.Level.NOTE;
 import static dev.highlander.internal.verdict.Concern.Level.WARNING;
 
 import dev.highlander.internal.request.Sentences;
-import dev.highlander.internal.reservation.Exposure;
 import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.reservation.ReservationReport;
 import dev.highlander.internal.reservation.ReservationStatus.Kind;
+import dev.highlander.internal.reservation.UnreservedWarning;
 import dev.highlander.internal.status.Reservations;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Holder;
@@ -59,15 +59,15 @@ final class ReservationRules {
                         || reading.jobs().stream().anyMatch(JobStatus::stored))) {
             all.add(NOTE.of(
                     "These nodes prevent reservations: " + Sentences.list(preventers) + ".",
-                    Exposure.RISK + " " + reading.reservations().remedyForPreventers()));
+                    UnreservedWarning.RISK + " " + reading.reservations().remedyForPreventers()));
         }
         Map<String, Set<String>> nodesByRemedy = new TreeMap<>();
-        for (Exposure each : reading.reservations().exposures()) {
+        for (UnreservedWarning each : reading.reservations().exposures()) {
             nodesByRemedy.computeIfAbsent(each.remedy(), any -> new TreeSet<>()).add(each.node());
         }
         nodesByRemedy.forEach((remedy, nodes) -> all.add(NOTE.of(
                 "The singletons on " + Sentences.list(List.copyOf(nodes)) + " can't reserve their keys.",
-                Exposure.RISK + " " + remedy)));
+                UnreservedWarning.RISK + " " + remedy)));
         return all;
     }
 

@@ -4,10 +4,10 @@ import dev.highlander.Standstill;
 import dev.highlander.internal.request.StandstillMachine.Action;
 import dev.highlander.internal.request.StandstillMessage.Change;
 import dev.highlander.internal.request.StandstillMessage.Here;
+import dev.highlander.internal.request.StandstillMessage.ListStandstills;
 import dev.highlander.internal.request.StandstillMessage.Present;
 import dev.highlander.internal.request.StandstillMessage.Roll;
 import dev.highlander.internal.request.StandstillMessage.Stand;
-import dev.highlander.internal.request.StandstillMessage.Standstills;
 import dev.highlander.internal.shared.NotesInMemory;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.StoredRequests;
@@ -274,7 +274,7 @@ final class SimulatedNodes {
                         false);
                 watcher.beforeAnswer(this, roll, here);
                 say(StandstillMessage.write(here));
-            } else if (((Action.Answer) action).question() instanceof Standstills) {
+            } else if (((Action.Answer) action).question() instanceof ListStandstills) {
                 StandstillMessage.write(machine.standstills().all().stream()
                                 .map(Present::new)
                                 .toList())

@@ -7,11 +7,11 @@ import dev.highlander.Standstill.Kind;
 import dev.highlander.internal.request.StandstillMessage.Begin;
 import dev.highlander.internal.request.StandstillMessage.End;
 import dev.highlander.internal.request.StandstillMessage.Here;
+import dev.highlander.internal.request.StandstillMessage.ListStandstills;
 import dev.highlander.internal.request.StandstillMessage.Obeys;
 import dev.highlander.internal.request.StandstillMessage.Present;
 import dev.highlander.internal.request.StandstillMessage.Roll;
 import dev.highlander.internal.request.StandstillMessage.Stand;
-import dev.highlander.internal.request.StandstillMessage.Standstills;
 import dev.highlander.internal.request.StandstillMessage.Subject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +36,7 @@ class StandstillMessageTest {
         all.put(
                 "standstill node web-1 1766 lasting anna",
                 new Begin(new Standstill(Kind.NODE, "web-1", "anna", AT, true)));
-        all.put("standstills", new Standstills());
+        all.put("standstills", new ListStandstills());
         all.put(
                 "stands key mail+relay 1766 passing anna",
                 new Present(new Standstill(Kind.KEY, "mail relay", "anna", AT, false)));

@@ -13,9 +13,9 @@ import dev.highlander.internal.request.StandstillMessage.Begin;
 import dev.highlander.internal.request.StandstillMessage.Change;
 import dev.highlander.internal.request.StandstillMessage.End;
 import dev.highlander.internal.request.StandstillMessage.Here;
+import dev.highlander.internal.request.StandstillMessage.ListStandstills;
 import dev.highlander.internal.request.StandstillMessage.Present;
 import dev.highlander.internal.request.StandstillMessage.Roll;
-import dev.highlander.internal.request.StandstillMessage.Standstills;
 import dev.highlander.internal.request.StandstillMessage.Subject;
 import dev.highlander.internal.shared.Gossip;
 import dev.highlander.internal.shared.NotesInMemory;
@@ -365,7 +365,7 @@ final class StandstillSim implements SimulatedNodes.Watcher {
         world.others.add(text -> StandstillMessage.parse(text).forEach(message -> {
             if (message instanceof End) {
                 ofOldNode.clear();
-            } else if (message instanceof Standstills) {
+            } else if (message instanceof ListStandstills) {
                 ofOldNode.forEach(what -> world.send(StandstillMessage.write(new Present(what))));
             }
         }));

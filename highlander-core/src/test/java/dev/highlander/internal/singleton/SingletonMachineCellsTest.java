@@ -195,14 +195,14 @@ class SingletonMachineCellsTest {
             case "Granted" -> MachineBench.GRANTED;
             case "Startable" -> MachineBench.STARTABLE;
             case "Lost" -> MachineBench.LOST;
-            case "Outlived" -> new Event.Outlived();
+            case "Outlived" -> new Event.ReservationUnneeded();
             case "Hurry" -> new Event.Hurry();
             case "Started" -> MachineBench.STARTED;
             case "Ended" -> MachineBench.ENDED;
             case "FoundStuck" -> new Event.FoundStuck();
-            case "Broken" -> new Event.Broken(new IllegalStateException("broken"));
+            case "Broken" -> new Event.ChildStateUnknown(new IllegalStateException("broken"));
             case "Dying" -> new Event.Dying(new IllegalStateException("dead"));
-            case "NotAsked" -> new Event.NotAsked();
+            case "NotAsked" -> new Event.StopRequestFailed();
             case "Progressed" -> new Event.Progressed(0);
             case "Close" -> MachineBench.CLOSE;
             case "StepDown" -> MachineBench.stepDown(60);

@@ -223,7 +223,7 @@ class SingletonMachineWalkTest {
                 }
                 case 17 -> {
                     if (child != Phase.NONE && random.nextInt(4) == 0) {
-                        step(new Event.Broken(new IllegalStateException()));
+                        step(new Event.ChildStateUnknown(new IllegalStateException()));
                     } else if (child != Phase.NONE && random.nextBoolean()) {
                         childEnds(exit());
                     }
@@ -361,7 +361,7 @@ class SingletonMachineWalkTest {
                 deferredUntil = deferral.until();
             }
             stopIsForGood |= event instanceof Event.Close;
-            if (event instanceof Event.Broken) { // killed without being asked
+            if (event instanceof Event.ChildStateUnknown) { // killed without being asked
                 killAt = stopped ? Math.min(killAt, now) : now;
                 stopped = true;
             }

@@ -17,9 +17,9 @@ import static dev.highlander.job.RunRecord.Outcome.SUCCEEDED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.internal.access.LastTerm.End;
-import dev.highlander.internal.reservation.Exposure;
 import dev.highlander.internal.reservation.ReservationReport;
-import dev.highlander.internal.reservation.Shortfall;
+import dev.highlander.internal.reservation.UnreservedReason;
+import dev.highlander.internal.reservation.UnreservedWarning;
 import dev.highlander.internal.status.Reservations;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory.State;
@@ -118,13 +118,13 @@ class ReservationRulesTest {
 
     @Test
     void jobs_that_can_not_reserve_get_one_note_for_each_remedy() {
-        Exposure unstored = new Exposure("c", Shortfall.NO_RECORDS, "Grant it.");
+        UnreservedWarning unstored = new UnreservedWarning("c", UnreservedReason.NO_RECORDS, "Grant it.");
         Verdict verdict = running()
                 .job(SUCCEEDED)
-                .exposed(new Exposure("web-1", Shortfall.VOLATILE_STORE, ""))
-                .exposed(new Exposure("web-2", Shortfall.VOLATILE_STORE, ""))
+                .exposed(new UnreservedWarning("web-1", UnreservedReason.VOLATILE_STORE, ""))
+                .exposed(new UnreservedWarning("web-2", UnreservedReason.VOLATILE_STORE, ""))
                 .exposed(unstored)
-                .exposed(new Exposure("d", Shortfall.OLDER_NODE, "old"))
+                .exposed(new UnreservedWarning("d", UnreservedReason.OLDER_NODE, "old"))
                 .verdict();
 
         assertThat(verdict.overall()).isEqualTo(Verdict.Overall.WELL);

@@ -10,10 +10,10 @@ import dev.highlander.internal.request.ClaimsMessage;
 import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.LivingNodes;
 import dev.highlander.internal.request.MoveMessage.Share;
-import dev.highlander.internal.reservation.Exposure;
 import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.reservation.ReservationReport;
 import dev.highlander.internal.reservation.ReservationStatus;
+import dev.highlander.internal.reservation.UnreservedWarning;
 import dev.highlander.internal.status.Reservations;
 import dev.highlander.internal.verdict.Listing.Kind;
 import dev.highlander.internal.verdict.Reading.Gap;
@@ -161,8 +161,8 @@ final class Situation {
         return older(node);
     }
 
-    Situation exposed(Exposure exposure) {
-        return with(answers, exposure.message());
+    Situation exposed(UnreservedWarning warning) {
+        return with(answers, warning.message());
     }
 
     /** Answers without a word on reservations. */

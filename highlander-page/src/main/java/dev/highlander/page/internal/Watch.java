@@ -59,7 +59,7 @@ final class Watch implements AutoCloseable {
      * The pauses between readings.
      *
      * @param watched the pause while a viewer has asked within the time {@code unwatched}
-     * @param unwatched the pause otherwise, and the length of the longest {@link Lull}
+     * @param unwatched the pause otherwise, and the length of the longest {@link ReadingFreshness}
      * @param linger how long the readings go on without a viewer
      */
     record Pace(Duration watched, Duration unwatched, Duration linger) {}
@@ -99,7 +99,7 @@ final class Watch implements AutoCloseable {
             do {
                 Picture picture = readings.next(known);
                 known = picture.error().orElse("");
-                publish(new Shot(picture, readings.memory.verdict(), Json.bytes(picture.limitedTo(MOST_ENTRIES))));
+                publish(new Shot(picture, readings.history.verdict(), Json.bytes(picture.limitedTo(MOST_ENTRIES))));
             } while (awaitNext());
         } catch (InterruptedException e) {
             // The watch is closed.
@@ -110,13 +110,13 @@ final class Watch implements AutoCloseable {
 
     /** The readings of one thread, which share an access and its connections. */
     private final class Readings implements AutoCloseable {
-        private final Memory memory = new Memory(site, Instant.now());
-        private final Lull lull = new Lull(pace.unwatched);
+        private final ReadingHistory history = new ReadingHistory(site, Instant.now());
+        private final ReadingFreshness freshness = new ReadingFreshness(pace.unwatched);
         private @Nullable Access access;
 
         Picture next(String knownError) throws InterruptedException {
             if (takeHurry() || !knownError.isEmpty()) {
-                lull.end();
+                freshness.end();
             }
             try {
                 if (access == null) {
@@ -124,19 +124,20 @@ final class Watch implements AutoCloseable {
                 }
                 Instant now = Instant.now();
                 if (isUnchanged(access)) {
-                    return memory.unchanged(now);
+                    return history.unchanged(now);
                 }
                 Reading reading = NamespaceReader.read(access, false, source.own(), source.ownJobs());
-                lull.read(reading.gaps().isEmpty() && reading.nodes().silent().isEmpty());
-                return memory.add(reading);
+                freshness.read(
+                        reading.gaps().isEmpty() && reading.nodes().silent().isEmpty());
+                return history.add(reading);
             } catch (LocksUnavailableException | UnsupportedOperationException e) {
-                return memory.failed(String.valueOf(e.getMessage()), own());
+                return history.failed(String.valueOf(e.getMessage()), own());
             } catch (RuntimeException e) {
                 String error = "Reading failed with " + e.getClass().getName() + ". The log has the details.";
                 if (!error.equals(knownError) && !isClosed()) {
                     LOG.log(System.Logger.Level.ERROR, "The page can't read the lock service.", e);
                 }
-                return memory.failed(error, own());
+                return history.failed(error, own());
             }
         }
 
@@ -150,12 +151,12 @@ final class Watch implements AutoCloseable {
                 List<String> nodes = open.keys().roster().connected().orElse(List.of()).stream()
                         .sorted()
                         .toList();
-                return lull.lasts(
-                        new Lull.Roles(keys, nodes, open.notes()),
+                return freshness.lasts(
+                        new ReadingFreshness.Roles(keys, nodes, open.notes()),
                         open.withJobRecords(JobRecords::readAll),
                         System.nanoTime());
             } catch (LocksUnavailableException e) {
-                lull.end();
+                freshness.end();
                 return false; // a reading shows all other parts, and names this one as a gap
             }
         }

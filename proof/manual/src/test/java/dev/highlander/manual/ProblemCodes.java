@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  */
 final class ProblemCodes {
     private static final Pattern CAPITALS = Pattern.compile("\"(?!HIGHLANDER_|PG)([A-Z][A-Z_]+[A-Z])\"");
-    private static final Pattern TABLE_ON_DEMAND = Pattern.compile("new FoundTable\\([^;]*?SideTables\\.(\\w+)");
+    private static final Pattern TABLE_ON_DEMAND = Pattern.compile("new TableFinder\\([^;]*?SideTables\\.(\\w+)");
     private static final Set<String> NOT_CODES =
             Set.of(("TIME INFO WARN ERROR GET POST PATCH DELETE ADDED MODIFIED DELETED"
                             + " TABLE TABLE_NAME TABLE_SCHEM REPLICA_OR_SOURCE SSL OOM")

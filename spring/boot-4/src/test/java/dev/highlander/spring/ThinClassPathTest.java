@@ -94,7 +94,7 @@ class ThinClassPathTest {
                         "dev.highlander.spring.internal.messaging.ListenerLibrary",
                         "dev.highlander.spring.internal.messaging.JmsContainer",
                         "dev.highlander.spring.internal.messaging.RabbitContainer",
-                        "dev.highlander.spring.internal.messaging.Obstacle",
+                        "dev.highlander.spring.internal.messaging.UnprotectedReason",
                         "dev.highlander.spring.internal.Beans",
                         "dev.highlander.supervisor.ManagedComponent",
                         "dev.highlander.spring.ClusterSingleton",

@@ -18,7 +18,7 @@ import dev.highlander.internal.job.RunRequestMessage.Start;
 import dev.highlander.internal.job.RunRequestMessage.Stop;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.RunId;
-import dev.highlander.internal.job.schedule.ByHand;
+import dev.highlander.internal.job.schedule.ManualRunAnswer;
 import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.Requester;
 import dev.highlander.internal.shared.KeyShelf;
@@ -110,9 +110,9 @@ public final class RunRequest {
     }
 
     private Receipt startHere(OpenJob job, String node, String asker) throws InterruptedException {
-        BlockingQueue<ByHand> answer = new LinkedBlockingQueue<>();
+        BlockingQueue<ManualRunAnswer> answer = new LinkedBlockingQueue<>();
         job.runNow(asker).thenAccept(answer::add);
-        ByHand how = answer.poll(ANSWER_NANOS, TimeUnit.NANOSECONDS);
+        ManualRunAnswer how = answer.poll(ANSWER_NANOS, TimeUnit.NANOSECONDS);
         return how == null
                 ? receipts.silent(job.label(), node, false)
                 : receipts.of(job.label(), node, Decision.of(how), "");

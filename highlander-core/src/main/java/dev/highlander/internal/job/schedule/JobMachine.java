@@ -347,15 +347,15 @@ public class JobMachine {
     }
 
     /** Asks for a run outside the schedule. */
-    public ByHand runNow(String asker, Turn turn, long now) {
+    public ManualRunAnswer runNow(String asker, Turn turn, long now) {
         if (stopping != null) {
-            return ByHand.NOT_HERE;
+            return ManualRunAnswer.NOT_HERE;
         }
         if (asked != null) {
-            return ByHand.ALREADY_WAITS;
+            return ManualRunAnswer.ALREADY_WAITS;
         }
         asked = new Asked(now, "asked by " + asker);
-        return turn.and(turn()) == Turn.FREE ? ByHand.BEGINS : ByHand.WAITS;
+        return turn.and(turn()) == Turn.FREE ? ManualRunAnswer.BEGINS : ManualRunAnswer.WAITS;
     }
 
     /** Begins an orderly stop. A run whose record is being written still starts. */

@@ -86,7 +86,7 @@ class JobMachineTest {
                 .until(3630)
                 .timeOut()
                 .until(3700);
-        assertThat(job.runNow()).isEqualTo(ByHand.WAITS);
+        assertThat(job.runNow()).isEqualTo(ManualRunAnswer.WAITS);
         assertThat(job.history()).containsExactly("3600 TIMED_OUT");
         assertThat(job.record().isOverdue(millis(3700), 25_000)).isTrue();
         assertThat(job.started).containsExactly("3600");
@@ -128,7 +128,7 @@ class JobMachineTest {
     @Test
     void a_run_by_hand_leaves_the_schedule_alone_and_is_not_retried() {
         OneJob job = new OneJob(rate(100).retries(1)).succeed().until(50);
-        assertThat(job.runNow()).isEqualTo(ByHand.BEGINS);
+        assertThat(job.runNow()).isEqualTo(ManualRunAnswer.BEGINS);
         job.end(FAILED).until(101);
         assertThat(job.started).containsExactly("1", "50 by hand", "101");
     }
@@ -144,8 +144,8 @@ class JobMachineTest {
     @Test
     void requests_during_a_run_add_one_run_after_it() {
         OneJob job = new OneJob(EACH_MINUTE).until(61);
-        assertThat(job.runNow()).isEqualTo(ByHand.WAITS);
-        assertThat(job.runNow()).isEqualTo(ByHand.ALREADY_WAITS);
+        assertThat(job.runNow()).isEqualTo(ManualRunAnswer.WAITS);
+        assertThat(job.runNow()).isEqualTo(ManualRunAnswer.ALREADY_WAITS);
         assertThat(job.until(100).started).containsExactly("60");
         assertThat(job.succeed().succeed().started).containsExactly("60", "61 by hand");
     }
@@ -154,7 +154,7 @@ class JobMachineTest {
     void a_stop_refuses_requests_and_records_the_one_that_waits() {
         OneJob job = new OneJob(EACH_MINUTE).until(61);
         job.runNow();
-        assertThat(job.stop().runNow()).isEqualTo(ByHand.NOT_HERE);
+        assertThat(job.stop().runNow()).isEqualTo(ManualRunAnswer.NOT_HERE);
         assertThat(job.succeed().history()).containsExactly("60 SUCCEEDED", "61 by hand MISSED");
     }
 
@@ -270,7 +270,7 @@ class JobMachineTest {
                 .conflictWith(
                         job.record().by(2, JobRecord.Ending.OPEN, job.record().schedule()));
 
-        assertThat(job.runNow()).isEqualTo(ByHand.NOT_HERE);
+        assertThat(job.runNow()).isEqualTo(ManualRunAnswer.NOT_HERE);
         assertThat(job.until(200).started).isEmpty();
     }
 

@@ -154,8 +154,8 @@ final class OneJob {
         return on(() -> machine.abandon(true));
     }
 
-    ByHand runNow() {
-        ByHand answer = machine.runNow("somebody", turn, now);
+    ManualRunAnswer runNow() {
+        ManualRunAnswer answer = machine.runNow("somebody", turn, now);
         step();
         return answer;
     }

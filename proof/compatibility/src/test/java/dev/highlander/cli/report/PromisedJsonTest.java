@@ -20,10 +20,10 @@ class PromisedJsonTest {
     @Test
     void scripts_find_the_same_fields() throws IOException {
         List<String> lines = new ArrayList<>();
-        for (StatusSource.Look look : Samples.of(StatusSource.Look.class)) {
-            lines.addAll(JsonFields.ofSample("status", StatusText.json(NAMESPACE, look)));
-            lines.addAll(JsonFields.ofSample("status --watch", StatusText.jsonLine(NAMESPACE, look, Instant.EPOCH)));
-            lines.addAll(JsonFields.ofSample("where", StatusText.json(NAMESPACE, look.rows())));
+        for (StatusSource.StatusView view : Samples.of(StatusSource.StatusView.class)) {
+            lines.addAll(JsonFields.ofSample("status", StatusText.json(NAMESPACE, view)));
+            lines.addAll(JsonFields.ofSample("status --watch", StatusText.jsonLine(NAMESPACE, view, Instant.EPOCH)));
+            lines.addAll(JsonFields.ofSample("where", StatusText.json(NAMESPACE, view.rows())));
         }
         String history = HistoryText.json(
                 NAMESPACE, Samples.of(HistoryText.Row.class), Samples.of(JobStatus.class), List.of("sample"), 1);

@@ -37,7 +37,7 @@ public sealed interface Action {
     /** The key called {@code name} is not taken before {@code until}, because its row or that of its holder has vanished. */
     record Doubt(String name, long until) implements Action {}
 
-    /** The first heartbeat of a life reached another server than the {@link Request.Look} before it. */
+    /** The first heartbeat of a life reached another server than the {@link Request.ReadServer} before it. */
     record Stray() implements Action {}
 
     /** Replaces the announced processes whose deaths this node wants to hear of. */

@@ -23,8 +23,8 @@ public sealed interface Reply {
     /**
      * Keys with their tokens. Depending on the request, the keys are free, were just taken, or belong to the life.
      *
-     * @param named the rows of a {@link Request.Find} that name a holder. The key is also free if that life has no row
-     * @param created the keys that had no row before a {@link Request.Find}
+     * @param named the rows of a {@link Request.CreateAndFindFree} that name a holder. The key is also free if that life has no row
+     * @param created the keys that had no row before a {@link Request.CreateAndFindFree}
      */
     record Keys(Map<String, Long> tokens, Map<String, HeldRow> named, Set<String> created) implements Reply {
         public Keys(Map<String, Long> tokens) {

@@ -17,7 +17,7 @@ public sealed interface Request {
     sealed interface AboutCertificates extends Request {}
 
     /** Reads the values of {@link Server}, and checks that this user may take keys. */
-    record Look() implements Request {}
+    record ReadServer() implements Request {}
 
     /** Inserts the row of a new life. */
     record Enter(String life) implements Request {}
@@ -45,7 +45,7 @@ public sealed interface Request {
      * Creates the rows of keys that have none, and reads which of these keys have no living holder. {@code keys} maps ids to
      * names.
      */
-    record Find(Map<String, String> keys) implements Batch {}
+    record CreateAndFindFree(Map<String, String> keys) implements Batch {}
 
     /** Takes keys, each only if its token is still the one that was read. The other values are those of a {@link Beat}. */
     record Take(String life, String incarnation, long lowestBeat, Map<String, Tokens> keys) implements Batch {}

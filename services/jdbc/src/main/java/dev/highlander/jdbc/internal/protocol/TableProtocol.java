@@ -93,7 +93,7 @@ public final class TableProtocol {
     private final Supplier<String> newLifeId;
     private final Beats beats;
     private final Mailbox mailbox;
-    private final Setbacks setbacks;
+    private final RequestBackoff setbacks;
     private final UnusedTerms unused = new UnusedTerms();
     private final Watchlist watchlist;
     private final Announcer announcer;
@@ -170,7 +170,7 @@ public final class TableProtocol {
         this.newLifeId = newLifeId;
         this.beats = new Beats(rules);
         this.mailbox = new Mailbox(newLifeId);
-        this.setbacks = new Setbacks(rules);
+        this.setbacks = new RequestBackoff(rules);
         this.watchlist = new Watchlist(rules, setbacks, processes != null);
         this.wanted = new WantedKeys(rules, watchlist, beats);
         this.announcer = new Announcer(rules, processes == null ? () -> null : processes);
@@ -432,7 +432,7 @@ public final class TableProtocol {
         }
         Server target = change.target();
         if (target == null) {
-            return new Request.Look();
+            return new Request.ReadServer();
         }
         if (!change.hasReadKeys()) {
             return new Request.ReadOwn(present.id, target.incarnation());
@@ -499,7 +499,7 @@ public final class TableProtocol {
             }
         }
         if (life == null) {
-            return closing ? null : new Request.Look();
+            return closing ? null : new Request.ReadServer();
         }
         if (!life.entered) {
             return new Request.Enter(life.id);
@@ -572,7 +572,7 @@ public final class TableProtocol {
         }
         if (!isSettled()) {
             // Rule 8: this server may have lost takes whose children still run. Another node may finish its wait first.
-            return !present.server.incarnationMayReturn() && now.at() >= lookAt ? new Request.Look() : null;
+            return !present.server.incarnationMayReturn() && now.at() >= lookAt ? new Request.ReadServer() : null;
         }
         doubted = null;
         if (present.settles && allows(Request.Settle.class)) {
@@ -612,8 +612,8 @@ public final class TableProtocol {
     }
 
     private @Nullable Request nextFind() {
-        SortedMap<String, String> names = setbacks.batch(Request.Find.class, wanted.unknown(), now.at());
-        return names.isEmpty() ? null : new Request.Find(names);
+        SortedMap<String, String> names = setbacks.batch(Request.CreateAndFindFree.class, wanted.unknown(), now.at());
+        return names.isEmpty() ? null : new Request.CreateAndFindFree(names);
     }
 
     /** Leaves out a key whose release is not confirmed, because a late release could free the key in its new term. */
@@ -682,7 +682,7 @@ public final class TableProtocol {
             setbacks.failed(request, isRefused, now.at());
         }
         failed(request, reply);
-        if (life != null && life.change != null && isRefused && request instanceof Request.Look) {
+        if (life != null && life.change != null && isRefused && request instanceof Request.ReadServer) {
             endForLostRows(life); // for example, this server's first wait is too short for this node's lease
         } else if (life != null
                 && (life.isInterrupted || (life.holds > 0 && (!isRefused || request instanceof Request.Beat)))) {
@@ -695,7 +695,7 @@ public final class TableProtocol {
      * was under way.
      */
     private boolean repliedAboutLives(Request request, Reply reply, Moment sent) {
-        if (request instanceof Request.Look && reply instanceof Reply.Looked looked) {
+        if (request instanceof Request.ReadServer && reply instanceof Reply.Looked looked) {
             looked(looked.server());
         } else if (request instanceof Request.Enter enter && reply instanceof Reply.Rows) {
             if (life != null && isPresent(enter.life())) {
@@ -731,7 +731,7 @@ public final class TableProtocol {
     }
 
     private boolean repliedAboutKeys(Request request, Reply reply) {
-        if (request instanceof Request.Find find && reply instanceof Reply.Keys keys) {
+        if (request instanceof Request.CreateAndFindFree find && reply instanceof Reply.Keys keys) {
             if (life != null) { // the next life reads all keys again
                 readFreeAt = Math.min(readFreeAt, wanted.found(find, keys, life.server, now.at(), actions));
             }
@@ -792,7 +792,7 @@ public final class TableProtocol {
      */
     private static boolean isDelayedAlone(Request request) {
         return !(request instanceof Request.Beat
-                || request instanceof Request.Look
+                || request instanceof Request.ReadServer
                 || request instanceof Request.Announce
                 || request instanceof Request.Question);
     }

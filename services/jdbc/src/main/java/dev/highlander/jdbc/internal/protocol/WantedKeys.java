@@ -150,7 +150,7 @@ final class WantedKeys {
     }
 
     /** Returns when to read the keys again because one of them waits by rule 16, or {@link Long#MAX_VALUE}. */
-    long found(Request.Find find, Reply.Keys keys, Server server, long now, List<Action> actions) {
+    long found(Request.CreateAndFindFree find, Reply.Keys keys, Server server, long now, List<Action> actions) {
         unknown.keySet().removeAll(find.keys().keySet());
         free.keySet().removeAll(find.keys().keySet());
         long readAt = Long.MAX_VALUE;

@@ -20,7 +20,7 @@ final class Watchlist {
     private static final int REREADS = 3;
 
     private final TableRules rules;
-    private final Setbacks setbacks;
+    private final RequestBackoff backoff;
     private final boolean listens;
 
     private final Map<String, Sought> sought = new HashMap<>();
@@ -48,9 +48,9 @@ final class Watchlist {
     }
 
     /** A node that does not listen reads and frees nothing. */
-    Watchlist(TableRules rules, Setbacks setbacks, boolean listens) {
+    Watchlist(TableRules rules, RequestBackoff backoff, boolean listens) {
         this.rules = rules;
-        this.setbacks = setbacks;
+        this.backoff = backoff;
         this.listens = listens;
     }
 
@@ -131,7 +131,7 @@ final class Watchlist {
     Request nextFree(long now) {
         for (String processes : dead) {
             for (var life : terms.getOrDefault(processes, Map.of()).entrySet()) {
-                SortedMap<String, Long> tokens = setbacks.batch(Request.Free.class, life.getValue(), now);
+                SortedMap<String, Long> tokens = backoff.batch(Request.Free.class, life.getValue(), now);
                 if (!tokens.isEmpty()) {
                     return new Request.Free(life.getKey(), tokens);
                 }
@@ -147,7 +147,7 @@ final class Watchlist {
             reread.forEach(key -> unread.put(key, sought.get(key)));
             reread.clear();
         }
-        if (unread.isEmpty() || !setbacks.allow(Request.ReadTerms.class, now)) {
+        if (unread.isEmpty() || !backoff.allow(Request.ReadTerms.class, now)) {
             return null;
         }
         return new Request.ReadTerms(unread.keySet().stream()

@@ -91,7 +91,7 @@ final class TableLink {
         if (!over.getAndSet(true)) {
             connection.cancel(false);
             var unused = connection.thenAccept(logIns::abort);
-            jobs.add(new Job(new Request.Look(), result -> {})); // wakes the thread, which then ends
+            jobs.add(new Job(new Request.ReadServer(), result -> {})); // wakes the thread, which then ends
         }
     }
 

@@ -75,7 +75,7 @@ public final class Tables {
         return admission.untested();
     }
 
-    /** The place of the tables. Null before the first {@link Request.Look} on this connection. */
+    /** The place of the tables. Null before the first {@link Request.ReadServer} on this connection. */
     public @Nullable TableLocation place() {
         return location;
     }
@@ -107,7 +107,7 @@ public final class Tables {
             if (Errors.meaningOf(e) == Errors.Meaning.UNDONE) {
                 return new Reply.Undone();
             }
-            if (Errors.isDuplicate(e) && request instanceof Request.Find) {
+            if (Errors.isDuplicate(e) && request instanceof Request.CreateAndFindFree) {
                 return new Reply.Undone(); // another node has created one of the rows, which the next attempt finds
             }
             if (Errors.isDuplicate(e) && request instanceof Request.Announce) {
@@ -116,7 +116,7 @@ public final class Tables {
             if (Errors.isDuplicate(e) && request instanceof Request.Say) {
                 return new Reply.Rows(0); // the first attempt succeeded, and only its reply was lost
             }
-            if (!(request instanceof Request.Look) && statements.lacksTable(e)) {
+            if (!(request instanceof Request.ReadServer) && statements.lacksTable(e)) {
                 admission.look(); // otherwise a node without a key would never get its tables back
             }
             throw e;
@@ -124,7 +124,7 @@ public final class Tables {
     }
 
     private Reply reply(Request request) throws SQLException, RefusedException {
-        if (request instanceof Request.Look) {
+        if (request instanceof Request.ReadServer) {
             return new Reply.Looked(look());
         } else if (request instanceof Request.Enter enter) {
             String name = AsciiText.write(identity.name(), LONGEST_NODE);
@@ -141,7 +141,7 @@ public final class Tables {
                     : rows(Sql.of(TableSql.FENCE, fence.life(), fence.beat()));
         } else if (request instanceof Request.Leave leave) {
             return leave(leave.life());
-        } else if (request instanceof Request.Find find) {
+        } else if (request instanceof Request.CreateAndFindFree find) {
             return find(find.keys());
         } else if (request instanceof Request.Take take) {
             return take(take);

@@ -81,14 +81,14 @@ final class ExploreImage extends Image {
                     "WantedKeys.former", // only a close withdraws a claim here
                     "Contest.doubts",
                     "Watchlist.rules",
-                    "Watchlist.setbacks",
+                    "Watchlist.backoff",
                     "Announcer.rules",
                     "Announcer.processes",
                     "Grant.previous",
                     "Grant.ended", // this and the next two only matter for reservations
                     "Contest.ended",
                     "TableProtocol.mark",
-                    "Setbacks.rules",
+                    "RequestBackoff.rules",
                     "Life.lowestBeat",
                     "Life.lastBeat",
                     "Beat.number",
@@ -127,7 +127,7 @@ final class ExploreImage extends Image {
             case "Life.trust", "Flight.sent" -> moment((Moment) value);
             case "TableProtocol.failures" ->
                 write(Math.min((Integer) value, 2)); // the next pause ends at the next step
-            case "Setbacks.byKind" -> setbacks((Map<?, ?>) value);
+            case "RequestBackoff.byKind" -> setbacks((Map<?, ?>) value);
             case "Setback.retryAt" -> due((Long) value + ExploreNode.LEASE.nanos()); // it is forgotten then
             case "Setback.failures" -> write(Math.min((Integer) value, 2));
             case "TableProtocol.holds" -> any(((Map<?, ?>) value).values());

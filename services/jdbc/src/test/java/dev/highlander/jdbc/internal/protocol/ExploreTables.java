@@ -127,9 +127,9 @@ final class ExploreTables {
 
     /** Whether nobody can see a request, even if it is executed much later. */
     static boolean onlyReads(Request request) {
-        return request instanceof Request.Look
+        return request instanceof Request.ReadServer
                 || request instanceof Request.Poll
-                || request instanceof Request.Find // the one key has its row from the start
+                || request instanceof Request.CreateAndFindFree // the one key has its row from the start
                 || request instanceof Request.Count
                 || request instanceof Request.ReadTerms
                 || request instanceof Request.ReadOwn;

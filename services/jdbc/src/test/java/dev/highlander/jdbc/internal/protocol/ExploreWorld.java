@@ -307,7 +307,7 @@ final class ExploreWorld implements Search.World<int[]> {
             Request request = s[at(node, PHASE)] == SENT ? request(node) : null;
             if (view(node).aboutToStart
                     || request instanceof Request.Beat
-                    || request instanceof Request.Look
+                    || request instanceof Request.ReadServer
                     || request instanceof Request.Enter
                     || request instanceof Request.Count
                     || request instanceof Request.ReadTerms
@@ -487,7 +487,7 @@ final class ExploreWorld implements Search.World<int[]> {
 
     private void replied(int node, int reply) {
         int life = 0;
-        if (request(node) instanceof Request.Look) {
+        if (request(node) instanceof Request.ReadServer) {
             while (isMentioned(ExploreNode.runId(node, life), true)) {
                 life++;
             }

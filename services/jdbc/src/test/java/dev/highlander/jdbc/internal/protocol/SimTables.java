@@ -126,7 +126,7 @@ final class SimTables {
     /** The statements of a portable node have a {@code literal} in place of the server's incarnation. */
     Reply execute(Request request, Set<String> livesAtItsBegin, long now, @Nullable String literal) {
         String here = literal == null ? incarnation() : literal;
-        if (request instanceof Request.Look) {
+        if (request instanceof Request.ReadServer) {
             return new Reply.Looked(new Server(
                     here,
                     state.settled,
@@ -165,7 +165,7 @@ final class SimTables {
                 own(state, leave.life()).forEach((key, token) -> put(now, key, new KeyRow(NOBODY, token)));
             }
             return deleted;
-        } else if (request instanceof Request.Find find) {
+        } else if (request instanceof Request.CreateAndFindFree find) {
             return find(now, find);
         } else if (request instanceof Request.Take take) {
             return take(now, take, livesAtItsBegin, here);
@@ -252,7 +252,7 @@ final class SimTables {
         return new Reply.Rows(1);
     }
 
-    private Reply find(long now, Request.Find find) {
+    private Reply find(long now, Request.CreateAndFindFree find) {
         Map<String, Long> free = new TreeMap<>();
         Map<String, Reply.HeldRow> named = new TreeMap<>();
         Set<String> created = new TreeSet<>();

@@ -337,7 +337,7 @@ final class TableProtocolTest {
 
         pass(L);
 
-        assertThat(count(Request.Look.class)).isEqualTo(10);
+        assertThat(count(Request.ReadServer.class)).isEqualTo(10);
     }
 
     @Test
@@ -345,7 +345,7 @@ final class TableProtocolTest {
         on(new Event.Claim(1, "a", "a"));
         awaitFirstGrants();
         failure = new Reply.Refused();
-        lost = request -> request instanceof Request.Look;
+        lost = request -> request instanceof Request.ReadServer;
 
         tables.failOver(now, 0);
         pass(L / 5);
@@ -612,7 +612,7 @@ final class TableProtocolTest {
         pass(2 * L);
 
         other(new Request.Enter("other"));
-        other(new Request.Find(Map.of("a", "a")));
+        other(new Request.CreateAndFindFree(Map.of("a", "a")));
         other(new Request.Take("other", tables.incarnation(), 0, Map.of("a", new Tokens(0, unused.token()))));
         on(new Event.Claim(2, "a", "a"));
         pass(2 * L);
@@ -673,7 +673,7 @@ final class TableProtocolTest {
             tokens.put(key, new Tokens(0, 7));
         }
         other(new Request.Enter("other"));
-        other(new Request.Find(names));
+        other(new Request.CreateAndFindFree(names));
         other(new Request.Take("other", tables.incarnation(), 0, tokens));
     }
 

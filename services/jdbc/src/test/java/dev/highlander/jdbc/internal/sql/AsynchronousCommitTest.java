@@ -62,11 +62,12 @@ final class AsynchronousCommitTest {
                 Statement plain = connection.createStatement()) {
             plain.execute("set synchronous_commit = off");
             Tables tables = TablesTest.open(connection, false, isPortable);
-            String incarnation =
-                    ((Reply.Looked) tables.execute(new Request.Look())).server().incarnation();
+            String incarnation = ((Reply.Looked) tables.execute(new Request.ReadServer()))
+                    .server()
+                    .incarnation();
             plain.execute(NOTE);
             tables.execute(new Request.Enter("run"));
-            tables.execute(new Request.Find(Map.of("key", "key")));
+            tables.execute(new Request.CreateAndFindFree(Map.of("key", "key")));
 
             assertThat(tables.execute(new Request.Beat("run", incarnation, 0, 1, 0)))
                     .isEqualTo(new Reply.Rows(1));

@@ -40,7 +40,7 @@ final class PortableTest {
 
     private static Tables open(Connection connection) throws Exception {
         Tables tables = TablesTest.open(connection, true, true);
-        tables.execute(new Request.Look());
+        tables.execute(new Request.ReadServer());
         return tables;
     }
 
@@ -59,7 +59,7 @@ final class PortableTest {
             Tables second = open(other);
             String incarnation = TablesTest.incarnation(first);
             first.execute(new Request.Enter("life"));
-            first.execute(new Request.Find(Map.of("key", "key")));
+            first.execute(new Request.CreateAndFindFree(Map.of("key", "key")));
             Request beat = new Request.Beat("life", incarnation, 0, 1, 0);
             Request take = new Request.Take("life", incarnation, 0, Map.of("key", new Request.Tokens(0, 1)));
 
@@ -102,7 +102,7 @@ final class PortableTest {
             Tables tables = open(connection);
             String before = TablesTest.incarnation(tables);
             tables.execute(new Request.Enter("life"));
-            tables.execute(new Request.Find(Map.of("key", "key")));
+            tables.execute(new Request.CreateAndFindFree(Map.of("key", "key")));
 
             server.crash();
             server.startAgain();

@@ -53,7 +53,7 @@ final class SplitReadsTest {
 
     private static Connection withTables(String url) throws Exception {
         Connection connection = DriverManager.getConnection(url);
-        TablesTest.open(connection).execute(new Request.Look());
+        TablesTest.open(connection).execute(new Request.ReadServer());
         return connection;
     }
 

@@ -74,7 +74,9 @@ public final class TablesTest {
     }
 
     public static String incarnation(Tables tables) throws Exception {
-        return ((Reply.Looked) tables.execute(new Request.Look())).server().incarnation();
+        return ((Reply.Looked) tables.execute(new Request.ReadServer()))
+                .server()
+                .incarnation();
     }
 
     private static String enter(Tables tables) throws Exception {
@@ -85,7 +87,7 @@ public final class TablesTest {
 
     private static String key(Tables tables) throws Exception {
         String key = UUID.randomUUID().toString();
-        assertThat(tables.execute(new Request.Find(Map.of(key, "key ł"))))
+        assertThat(tables.execute(new Request.CreateAndFindFree(Map.of(key, "key ł"))))
                 .isEqualTo(new Reply.Keys(Map.of(key, 0L), Map.of(), Set.of(key)));
         return key;
     }
@@ -142,7 +144,7 @@ public final class TablesTest {
 
             assertThat(tables.execute(new Request.Beat(dead, incarnation, 0, 1, 0)))
                     .isEqualTo(new Reply.Rows(0));
-            assertThat(((Reply.Keys) tables.execute(new Request.Find(Map.of(key, "key")))).tokens())
+            assertThat(((Reply.Keys) tables.execute(new Request.CreateAndFindFree(Map.of(key, "key")))).tokens())
                     .containsEntry(key, 1L);
             assertThat(tables.execute(take(dead, incarnation, key, 1, 2))).isEqualTo(new Reply.Keys(Map.of()));
             assertThat(tables.execute(take(next, incarnation, key, 1, 2))).isEqualTo(new Reply.Keys(Map.of(key, 2L)));
@@ -248,7 +250,7 @@ public final class TablesTest {
                     expected.put(key, Long.MAX_VALUE - i);
                 }
             }
-            tables.execute(new Request.Find(names));
+            tables.execute(new Request.CreateAndFindFree(names));
 
             assertThat(tables.execute(new Request.Take(run, incarnation, 0, keys)))
                     .isEqualTo(new Reply.Keys(expected));

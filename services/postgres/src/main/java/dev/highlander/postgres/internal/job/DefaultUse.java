@@ -42,7 +42,7 @@ final class DefaultUse {
 
     private final @Nullable PostgresSession session;
     private final String howToAsk;
-    private final Set<FoundTable> allowed = ConcurrentHashMap.newKeySet();
+    private final Set<TableFinder> allowed = ConcurrentHashMap.newKeySet();
     private volatile boolean isAgent;
 
     /** {@code howToAsk} is a sentence that says how to switch records on, in the words of the user's front end. */
@@ -56,12 +56,12 @@ final class DefaultUse {
     }
 
     /** Whether the node is known to use {@code table}. */
-    boolean allows(FoundTable table) {
+    boolean allows(TableFinder table) {
         return session == null || allowed.contains(table);
     }
 
     /** Says why the node does not use {@code table}. Blocks, and throws {@link LocksUnavailableException} if that is unknown. */
-    Optional<Problem> hindrance(FoundTable table) {
+    Optional<Problem> hindrance(TableFinder table) {
         if (session == null || allowed.contains(table)) {
             return Optional.empty();
         }
@@ -86,13 +86,13 @@ final class DefaultUse {
     }
 
     /** Throws {@link LocksUnavailableException} if there is a {@link #hindrance}. */
-    void require(FoundTable table) {
+    void require(TableFinder table) {
         hindrance(table).ifPresent(why -> {
             throw new LocksUnavailableException(why.toString(), null);
         });
     }
 
-    private Optional<Problem> look(Connection on, FoundTable table) throws SQLException, RefusedException {
+    private Optional<Problem> look(Connection on, TableFinder table) throws SQLException, RefusedException {
         Optional<Problem> why = inCatalog(on, table);
         try {
             return why.isPresent() && table.hasRows(on, LOCK_MILLIS) ? Optional.empty() : why;
@@ -104,7 +104,7 @@ final class DefaultUse {
         }
     }
 
-    private Optional<Problem> inCatalog(Connection on, FoundTable table) throws SQLException {
+    private Optional<Problem> inCatalog(Connection on, TableFinder table) throws SQLException {
         try {
             TableAccess access = table.inCatalog(on);
             String publication =

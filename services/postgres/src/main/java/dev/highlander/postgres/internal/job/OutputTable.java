@@ -23,7 +23,7 @@ final class OutputTable implements OutputStore {
     private static final String OF_KEY = " where namespace = ? and id = ?::uuid";
 
     private final JobConnection connection;
-    private final FoundTable found;
+    private final TableFinder found;
     private final DefaultUse byDefault;
     private final String hash;
 
@@ -34,13 +34,13 @@ final class OutputTable implements OutputStore {
     OutputTable(
             JobConnection connection,
             Namespace namespace,
-            FoundTable.User user,
+            TableFinder.User user,
             PoolRights pool,
             Migrations migrations,
             DefaultUse byDefault) {
         this.byDefault = byDefault;
         this.connection = connection;
-        this.found = new FoundTable(SideTables.OUTPUTS, namespace, user, pool, migrations, connection.lockMillis());
+        this.found = new TableFinder(SideTables.OUTPUTS, namespace, user, pool, migrations, connection.lockMillis());
         this.hash = Channels.hash(namespace);
     }
 

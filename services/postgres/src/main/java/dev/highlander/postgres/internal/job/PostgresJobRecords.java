@@ -13,7 +13,7 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Namespace;
-import dev.highlander.postgres.internal.job.FoundTable.User;
+import dev.highlander.postgres.internal.job.TableFinder.User;
 import dev.highlander.postgres.internal.session.Connector;
 import dev.highlander.postgres.internal.session.Migrations;
 import dev.highlander.postgres.internal.session.PoolRights;
@@ -60,9 +60,9 @@ public final class PostgresJobRecords
 
     private final JobConnection connection;
     private final DefaultUse byDefault;
-    private final FoundTable jobs;
+    private final TableFinder jobs;
     /** The same table, for a use that creates nothing. */
-    private final FoundTable visited;
+    private final TableFinder visited;
 
     private final String suffix;
     private final OutputTable outputs;
@@ -87,14 +87,14 @@ public final class PostgresJobRecords
         this.connection = new JobConnection(
                 connector, NAME + " " + settings.node().name(), settings.lease(), session::generation);
         User user = settings.keepsLedger() ? User.NODE_WITH_LEDGER : User.NODE;
-        this.jobs = new FoundTable(
+        this.jobs = new TableFinder(
                 SideTables.JOBS,
                 settings.namespace(),
                 user,
                 settings.pool(),
                 session.migrations,
                 connection.lockMillis());
-        this.visited = new FoundTable(
+        this.visited = new TableFinder(
                 SideTables.JOBS,
                 settings.namespace(),
                 User.VISITOR,
@@ -118,7 +118,8 @@ public final class PostgresJobRecords
         this.connection = new JobConnection(connector, NAME, OF_VISITOR);
         PoolRights pool = new PoolRights(connector.pool(), namespace);
         Migrations migrations = new Migrations(pool, Time.system());
-        this.jobs = new FoundTable(SideTables.JOBS, namespace, User.VISITOR, pool, migrations, connection.lockMillis());
+        this.jobs =
+                new TableFinder(SideTables.JOBS, namespace, User.VISITOR, pool, migrations, connection.lockMillis());
         this.visited = jobs;
         this.suffix = "";
         this.byDefault = DefaultUse.ALWAYS;
@@ -130,7 +131,7 @@ public final class PostgresJobRecords
     }
 
     /** Another view of the table, on the connection of {@code whole}. */
-    private PostgresJobRecords(PostgresJobRecords whole, FoundTable jobs, String suffix) {
+    private PostgresJobRecords(PostgresJobRecords whole, TableFinder jobs, String suffix) {
         this.connection = whole.connection;
         this.jobs = jobs;
         this.visited = whole.visited;

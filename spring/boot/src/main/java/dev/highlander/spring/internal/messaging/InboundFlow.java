@@ -1,6 +1,6 @@
 package dev.highlander.spring.internal.messaging;
 
-import dev.highlander.spring.internal.Fields;
+import dev.highlander.spring.internal.PrivateFields;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +33,7 @@ final class InboundFlow extends Receiver {
     private final Lifecycle whole;
     private final AbstractEndpoint source;
     private final Pollers pollers;
-    private final Gate sends = new Gate();
+    private final HandlerGate sends = new HandlerGate();
 
     /** Empty if the flow has no source that Highlander can control. It then runs as any other lifecycle bean. */
     static Optional<Receiver> of(String name, String origin, ListableBeanFactory beans) {
@@ -46,16 +46,16 @@ final class InboundFlow extends Receiver {
         }
         AbstractEndpoint first = endpoints.get(0);
         boolean hasSource = first instanceof AbstractPollingEndpoint || first instanceof MessageProducerSupport;
-        Optional<Obstacle> obstacle = hasSource
+        Optional<UnprotectedReason> obstacle = hasSource
                 ? endpoints.stream()
                         .flatMap(each -> asyncStepOf(each).stream())
                         .findFirst()
                         .map(
-                                step -> new Obstacle(
+                                step -> new UnprotectedReason(
                                         "its " + step.getClass().getSimpleName()
                                                 + " passes messages to other threads, for which a stop can't wait",
                                         "Use direct channels and synchronous handlers. To accept an overlap, set autoStartup(false) on the inbound adapter."))
-                : Optional.of(new Obstacle(
+                : Optional.of(new UnprotectedReason(
                         "it does not begin with a poller or an inbound adapter, so it runs wherever a message is sent to it",
                         "Move @ClusterSingleton to the flow or method that sends the messages."));
         if (obstacle.isPresent() && first.isAutoStartup()) {
@@ -63,7 +63,7 @@ final class InboundFlow extends Receiver {
         }
         obstacle.ifPresent(present -> present.warn(origin));
         if (first instanceof MessageProducerSupport) {
-            new Obstacle(
+            new UnprotectedReason(
                             "its adapter has threads of its own, so Highlander sees neither their death nor their retries and error flows",
                             "Prefer an annotated listener method or a poller, and do not call context.start(), which starts the adapter without its key.")
                     .warn(origin);
@@ -100,10 +100,10 @@ final class InboundFlow extends Receiver {
                 || step instanceof FluxMessageChannel
                 || step instanceof DelayHandler
                 || (step instanceof AbstractMessageProducingHandler
-                        && Fields.<Boolean>get(step, "async").orElse(false))
+                        && PrivateFields.<Boolean>get(step, "async").orElse(false))
                 || (step instanceof AbstractExecutorChannel
                         && (!(step instanceof PublishSubscribeChannel)
-                                || Fields.get(step, "executor").isPresent()));
+                                || PrivateFields.get(step, "executor").isPresent()));
     }
 
     /** Returns the endpoints of a flow and its subflows in their order, or {@code whole} if that is an endpoint. */

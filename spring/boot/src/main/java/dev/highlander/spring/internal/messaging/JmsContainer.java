@@ -1,6 +1,6 @@
 package dev.highlander.spring.internal.messaging;
 
-import dev.highlander.spring.internal.Fields;
+import dev.highlander.spring.internal.PrivateFields;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.Optional;
@@ -24,28 +24,28 @@ public final class JmsContainer extends ListenerContainer {
     JmsContainer(Object bean) {
         super((Lifecycle) bean);
         container = (DefaultMessageListenerContainer) bean;
-        container.setTaskExecutor(counting(Fields.require(container, "taskExecutor")));
-        container.setBackOff(failingAtEnd(Fields.require(container, "backOff")));
+        container.setTaskExecutor(counting(PrivateFields.require(container, "taskExecutor")));
+        container.setBackOff(failingAtEnd(PrivateFields.require(container, "backOff")));
         // Otherwise a stop interrupts the handler, and drops a message that was acknowledged on receipt.
         container.setAcceptMessagesWhileStopping(true);
         container.shutdown();
     }
 
     @Override
-    Optional<Obstacle> obstacle() {
+    Optional<UnprotectedReason> obstacle() {
         if (container.getConnectionFactory() instanceof CachingConnectionFactory cache && cache.isCacheConsumers()) {
-            return Optional.of(new Obstacle(
+            return Optional.of(new UnprotectedReason(
                     "its CachingConnectionFactory caches consumers, which would keep prefetched messages from the next holder",
                     "Call setCacheConsumers(false) on it, or remove spring.jms.cache.consumers."));
         }
         if (container.getConnectionFactory() instanceof SingleConnectionFactory shared
-                && Fields.get(shared, "clientId").isPresent()) {
-            return Optional.of(new Obstacle(
+                && PrivateFields.get(shared, "clientId").isPresent()) {
+            return Optional.of(new UnprotectedReason(
                     "its shared connection has a clientId, which it would keep from the next holder",
                     "Give the container the broker's own ConnectionFactory, and set the clientId on the container."));
         }
-        if (Fields.<Long>require(container, "receiveTimeout") == 0) {
-            return Optional.of(new Obstacle(
+        if (PrivateFields.<Long>require(container, "receiveTimeout") == 0) {
+            return Optional.of(new UnprotectedReason(
                     "its receiveTimeout is 0, so a stop would wait until a message arrives", "Remove that setting."));
         }
         return Optional.empty();

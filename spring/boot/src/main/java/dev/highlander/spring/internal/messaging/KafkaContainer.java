@@ -1,6 +1,6 @@
 package dev.highlander.spring.internal.messaging;
 
-import dev.highlander.spring.internal.Fields;
+import dev.highlander.spring.internal.PrivateFields;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collection;
@@ -38,7 +38,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
     private static final Set<Reason> FAILURES = Set.of(Reason.ERROR, Reason.AUTH, Reason.FENCED, Reason.NO_OFFSET);
 
     private final AbstractMessageListenerContainer<K, V> container;
-    private final Gate handlers = new Gate();
+    private final HandlerGate handlers = new HandlerGate();
     private final Set<Thread> recovering = ConcurrentHashMap.newKeySet();
     private List<Optional<Object>> ownInterceptors = List.of();
 
@@ -68,8 +68,8 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
     private void intercept() {
         RecordInterceptor<K, V> records = new Records();
         BatchInterceptor<K, V> batches = new Batches();
-        Optional<RecordInterceptor<K, V>> otherRecords = Fields.get(container, "recordInterceptor");
-        Optional<BatchInterceptor<K, V>> otherBatches = Fields.get(container, "batchInterceptor");
+        Optional<RecordInterceptor<K, V>> otherRecords = PrivateFields.get(container, "recordInterceptor");
+        Optional<BatchInterceptor<K, V>> otherBatches = PrivateFields.get(container, "batchInterceptor");
         container.setRecordInterceptor(
                 otherRecords.isEmpty() ? records : new CompositeRecordInterceptor<>(records, otherRecords.get()));
         container.setBatchInterceptor(
@@ -79,12 +79,13 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
     }
 
     private List<Optional<Object>> interceptors() {
-        return List.of(Fields.get(container, "recordInterceptor"), Fields.get(container, "batchInterceptor"));
+        return List.of(
+                PrivateFields.get(container, "recordInterceptor"), PrivateFields.get(container, "batchInterceptor"));
     }
 
     private boolean commitsAutomatically() {
         String name = ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG;
-        ConsumerFactory<?, ?> factory = Fields.require(container, "consumerFactory");
+        ConsumerFactory<?, ?> factory = PrivateFields.require(container, "consumerFactory");
         String own =
                 container.getContainerProperties().getKafkaConsumerProperties().getProperty(name);
         return own != null
@@ -93,19 +94,19 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
     }
 
     @Override
-    Optional<Obstacle> obstacle() {
+    Optional<UnprotectedReason> obstacle() {
         if (commitsAutomatically()) {
-            return Optional.of(new Obstacle(
+            return Optional.of(new UnprotectedReason(
                     "it has enable.auto.commit=true, so it can't stop between two fetched records without losing the rest",
                     "Remove that setting. Spring then commits the records that were handled."));
         }
         if (container.getContainerProperties().isFixTxOffsets()) {
-            return Optional.of(new Obstacle(
+            return Optional.of(new UnprotectedReason(
                     "it has fixTxOffsets, so it can't stop between two fetched records without losing the rest",
                     "Remove that setting."));
         }
         if (container.getContainerProperties().isAsyncAcks()) {
-            return Optional.of(new Obstacle(
+            return Optional.of(new UnprotectedReason(
                     "it has asyncAcks, so its work may go on after the handler has returned",
                     "Remove that setting, and finish each record in the handler."));
         }

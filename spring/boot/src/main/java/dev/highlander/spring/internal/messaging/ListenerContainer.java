@@ -1,6 +1,6 @@
 package dev.highlander.spring.internal.messaging;
 
-import dev.highlander.spring.internal.Fields;
+import dev.highlander.spring.internal.PrivateFields;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -24,7 +24,7 @@ public abstract class ListenerContainer extends Receiver {
 
     abstract void startContainer();
 
-    abstract Optional<Obstacle> obstacle();
+    abstract Optional<UnprotectedReason> obstacle();
 
     /** Whether the broker drops the messages that arrive while no instance listens. */
     boolean hasTemporarySubscription() {
@@ -109,7 +109,7 @@ public abstract class ListenerContainer extends Receiver {
 
     /** Returns a publisher for {@code container} that shows each event to {@code observer} first. */
     static ApplicationEventPublisher observing(Object container, Consumer<Object> observer) {
-        Optional<ApplicationEventPublisher> own = Fields.get(container, "applicationEventPublisher");
+        Optional<ApplicationEventPublisher> own = PrivateFields.get(container, "applicationEventPublisher");
         return event -> {
             observer.accept(event);
             own.ifPresent(publisher -> publisher.publishEvent(event));

@@ -1,7 +1,7 @@
 package dev.highlander.spring.internal.messaging;
 
 import dev.highlander.internal.supervisor.ServiceChild;
-import dev.highlander.spring.internal.Fields;
+import dev.highlander.spring.internal.PrivateFields;
 import dev.highlander.supervisor.StopReason;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ final class Pollers {
     private static final Set<String> RECEIVING =
             Set.of(SourcePollingChannelAdapter.class.getName(), PollingConsumer.class.getName());
 
-    private final Gate polls = new Gate();
+    private final HandlerGate polls = new HandlerGate();
     private final List<AbstractPollingEndpoint> endpoints;
 
     /** Takes effect at the next start of the endpoints. */
@@ -45,12 +45,12 @@ final class Pollers {
 
     private void guard(AbstractPollingEndpoint endpoint) {
         List<Advice> chain = new ArrayList<>(
-                Fields.<List<Advice>>get(endpoint, "adviceChain").orElse(List.of()));
+                PrivateFields.<List<Advice>>get(endpoint, "adviceChain").orElse(List.of()));
         // Outermost, so that it includes the poll's transaction.
         chain.add(0, (MethodInterceptor) poll -> pollIfOpen(endpoint, poll));
         endpoint.setAdviceChain(chain);
-        if (Fields.<Boolean>require(endpoint, "syncExecutor")) {
-            endpoint.setTaskExecutor(includingErrorHandler(endpoint, Fields.require(endpoint, "taskExecutor")));
+        if (PrivateFields.<Boolean>require(endpoint, "syncExecutor")) {
+            endpoint.setTaskExecutor(includingErrorHandler(endpoint, PrivateFields.require(endpoint, "taskExecutor")));
         }
     }
 

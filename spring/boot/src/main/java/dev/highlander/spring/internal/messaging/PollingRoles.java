@@ -1,7 +1,7 @@
 package dev.highlander.spring.internal.messaging;
 
 import dev.highlander.internal.supervisor.ServiceChild;
-import dev.highlander.spring.internal.Fields;
+import dev.highlander.spring.internal.PrivateFields;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Start;
 import java.lang.System.Logger.Level;
@@ -78,7 +78,7 @@ public final class PollingRoles {
         return beans.getBeanProvider(SmartLifecycleRoleController.class).stream()
                 .filter(controller ->
                         controller.getRoles().contains(role)) // also resolves the members that it knows by name
-                .map(controller -> Fields.<Map<String, List<Object>>>require(controller, "lifecycles"))
+                .map(controller -> PrivateFields.<Map<String, List<Object>>>require(controller, "lifecycles"))
                 .flatMap(members -> members.getOrDefault(role, List.of()).stream())
                 .flatMap(member -> InboundFlow.partsOf(member, AbstractPollingEndpoint.class).stream())
                 .toList();

@@ -2,7 +2,7 @@ package dev.highlander.spring.internal.messaging;
 
 import static org.springframework.amqp.rabbit.listener.AbstractMessageListenerContainer.DEFAULT_SHUTDOWN_TIMEOUT;
 
-import dev.highlander.spring.internal.Fields;
+import dev.highlander.spring.internal.PrivateFields;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -26,8 +26,8 @@ public final class RabbitContainer extends ListenerContainer {
         super((Lifecycle) bean);
         this.beans = beans;
         container = (SimpleMessageListenerContainer) bean;
-        container.setTaskExecutor(counting(Fields.require(container, "taskExecutor")));
-        container.setRecoveryBackOff(failingAtEnd(Fields.require(container, "recoveryBackOff")));
+        container.setTaskExecutor(counting(PrivateFields.require(container, "taskExecutor")));
+        container.setRecoveryBackOff(failingAtEnd(PrivateFields.require(container, "recoveryBackOff")));
         container.setApplicationEventPublisher(observing(container, event -> {
             if (event instanceof ListenerContainerConsumerFailedEvent failed && failed.isFatal()) {
                 fail(String.valueOf(failed.getReason()), failed.getThrowable());
@@ -38,9 +38,9 @@ public final class RabbitContainer extends ListenerContainer {
     }
 
     @Override
-    Optional<Obstacle> obstacle() {
+    Optional<UnprotectedReason> obstacle() {
         if (container.getAcknowledgeMode().isAutoAck()) {
-            return Optional.of(new Obstacle(
+            return Optional.of(new UnprotectedReason(
                     "it has the acknowledge mode NONE, so it can't stop before the end of a backlog without losing the rest",
                     "Use the mode AUTO, which is the default."));
         }
@@ -66,7 +66,7 @@ public final class RabbitContainer extends ListenerContainer {
      */
     @Override
     void stopAndWait() {
-        long timeoutMillis = Fields.<Long>require(container, "shutdownTimeout");
+        long timeoutMillis = PrivateFields.<Long>require(container, "shutdownTimeout");
         container.setShutdownTimeout(timeoutMillis < DEFAULT_SHUTDOWN_TIMEOUT ? timeoutMillis : Integer.MAX_VALUE);
         container.stop();
         container.setShutdownTimeout(timeoutMillis);

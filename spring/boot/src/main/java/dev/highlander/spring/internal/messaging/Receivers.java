@@ -78,7 +78,7 @@ public final class Receivers implements BeanFactoryPostProcessor, SmartInitializ
     private Receiver containerOf(Method method) {
         ListenerContainer container = ofMethods.get(method);
         if (container == null) {
-            throw new Obstacle(
+            throw new UnprotectedReason(
                             "its container is not in Spring's default endpoint registry, so Highlander can't keep it from starting",
                             "Use the default registry, or define the container as a bean with @ClusterSingleton.")
                     .refusal(origin(method));
@@ -98,13 +98,13 @@ public final class Receivers implements BeanFactoryPostProcessor, SmartInitializ
         String origin = origin(method);
         Object raw = Objects.requireNonNull(created);
         ListenerContainer container = ListenerLibrary.adapt(raw, beans)
-                .orElseThrow(() -> new Obstacle(
+                .orElseThrow(() -> new UnprotectedReason(
                                 "Highlander can't see when the handlers of its "
                                         + raw.getClass().getSimpleName() + " have ended",
                                 "Give it a containerFactory of the type that Spring Boot uses by default.")
                         .refusal(origin));
         if (ofMethods.putIfAbsent(method, container) != null) {
-            throw new Obstacle(
+            throw new UnprotectedReason(
                             "it has retry topics or several listener annotations, and a key covers only one container",
                             "Use one annotation on each method, and retry in place, as Kafka's DefaultErrorHandler does.")
                     .refusal(origin);
@@ -118,7 +118,7 @@ public final class Receivers implements BeanFactoryPostProcessor, SmartInitializ
 
     private static void warnOfSubscription(ListenerContainer container, String origin) {
         if (container.hasTemporarySubscription()) {
-            new Obstacle(
+            new UnprotectedReason(
                             "its subscription ends with its consumer, so messages are lost during each takeover",
                             "Use a durable queue or subscription, unless that loss does no harm.")
                     .warn(origin);

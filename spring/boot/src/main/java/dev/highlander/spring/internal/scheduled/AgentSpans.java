@@ -1,6 +1,6 @@
 package dev.highlander.spring.internal.scheduled;
 
-import dev.highlander.spring.internal.Fields;
+import dev.highlander.spring.internal.PrivateFields;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,7 +33,8 @@ final class AgentSpans {
         try {
             // Removes this scheduler's error handler, which would swallow the errors that the application's handler
             // must get.
-            return Fields.read(submitted.get(0), "delegate", Runnable.class).orElse(task);
+            return PrivateFields.read(submitted.get(0), "delegate", Runnable.class)
+                    .orElse(task);
         } catch (NoSuchFieldException | IndexOutOfBoundsException e) {
             LOG.log(
                     Level.WARNING,

@@ -1,6 +1,6 @@
 package dev.highlander.spring.internal.scheduled;
 
-import dev.highlander.spring.internal.Fields;
+import dev.highlander.spring.internal.PrivateFields;
 import dev.highlander.spring.internal.SetupException;
 import java.lang.StackWalker.Option;
 import java.util.Collections;
@@ -78,7 +78,7 @@ final class GuardedRegistrar extends ScheduledTaskRegistrar {
     private static Object unwrapped(Runnable runnable) {
         try {
             Optional<Runnable> inner = runnable.getClass().getEnclosingClass() == Task.class
-                    ? Fields.read(runnable, "runnable", Runnable.class)
+                    ? PrivateFields.read(runnable, "runnable", Runnable.class)
                     : Optional.empty();
             return inner.isPresent() ? unwrapped(inner.get()) : runnable;
         } catch (NoSuchFieldException e) {

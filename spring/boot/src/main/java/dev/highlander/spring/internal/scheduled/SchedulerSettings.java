@@ -1,6 +1,6 @@
 package dev.highlander.spring.internal.scheduled;
 
-import dev.highlander.spring.internal.Fields;
+import dev.highlander.spring.internal.PrivateFields;
 import java.lang.System.Logger.Level;
 import java.time.Clock;
 import java.time.Duration;
@@ -78,7 +78,7 @@ final class SchedulerSettings {
             return millis(scheduler, "taskTerminationTimeout");
         }
         return scheduler instanceof ThreadPoolTaskScheduler
-                        && Fields.read(scheduler, "waitForTasksToCompleteOnShutdown", Boolean.class)
+                        && PrivateFields.read(scheduler, "waitForTasksToCompleteOnShutdown", Boolean.class)
                                 .orElse(false)
                 ? millis(scheduler, "awaitTerminationMillis")
                 : Duration.ZERO;
@@ -86,7 +86,7 @@ final class SchedulerSettings {
 
     private static Duration millis(TaskScheduler scheduler, String field) throws NoSuchFieldException {
         return Duration.ofMillis(
-                Math.max(0, Fields.read(scheduler, field, Long.class).orElse(0L)));
+                Math.max(0, PrivateFields.read(scheduler, field, Long.class).orElse(0L)));
     }
 
     /** Reads only Spring's own classes, because a subclass or a proxy may do anything with a task. */
@@ -99,7 +99,7 @@ final class SchedulerSettings {
             known = readThreads(((ThreadPoolTaskScheduler) scheduler).getScheduledThreadPoolExecutor());
         } else {
             known = type == ConcurrentTaskScheduler.class
-                    && Fields.read(scheduler, "scheduledExecutor", ScheduledExecutorService.class)
+                    && PrivateFields.read(scheduler, "scheduledExecutor", ScheduledExecutorService.class)
                             .filter(executor -> executor.getClass() == ScheduledThreadPoolExecutor.class)
                             .map(executor -> readThreads((ScheduledThreadPoolExecutor) executor))
                             .orElse(false);
@@ -116,7 +116,7 @@ final class SchedulerSettings {
     private static <T> Optional<T> setting(TaskScheduler scheduler, String name, Class<T> type)
             throws NoSuchFieldException {
         return ClassUtils.hasMethod(scheduler.getClass(), "set" + StringUtils.capitalize(name), type)
-                ? Fields.read(scheduler, name, type)
+                ? PrivateFields.read(scheduler, name, type)
                 : Optional.empty();
     }
 
@@ -127,11 +127,11 @@ final class SchedulerSettings {
     }
 
     private boolean readThreads(SimpleAsyncTaskScheduler scheduler) throws NoSuchFieldException {
-        if (Fields.read(scheduler, "targetTaskExecutor", Executor.class).isPresent()) {
+        if (PrivateFields.read(scheduler, "targetTaskExecutor", Executor.class).isPresent()) {
             return false;
         }
         ThreadFactory given = scheduler.getThreadFactory();
-        if (Fields.read(scheduler, "virtualThreadDelegate", Object.class).isPresent()) {
+        if (PrivateFields.read(scheduler, "virtualThreadDelegate", Object.class).isPresent()) {
             threads = new VirtualThreadTaskExecutor(scheduler.getThreadNamePrefix()).getVirtualThreadFactory();
         } else {
             threads = given == null ? scheduler::createThread : given;

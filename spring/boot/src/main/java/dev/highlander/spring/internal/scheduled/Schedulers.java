@@ -1,6 +1,6 @@
 package dev.highlander.spring.internal.scheduled;
 
-import dev.highlander.spring.internal.Fields;
+import dev.highlander.spring.internal.PrivateFields;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
@@ -36,7 +36,8 @@ final class Schedulers extends TaskSchedulerRouter {
         }
         TaskScheduler found = determineDefaultScheduler();
         try {
-            if (Fields.read(this, "localExecutor", Object.class).isPresent()) { // the application has no scheduler
+            if (PrivateFields.read(this, "localExecutor", Object.class)
+                    .isPresent()) { // the application has no scheduler
                 destroy();
                 return SchedulerSettings.standard();
             }

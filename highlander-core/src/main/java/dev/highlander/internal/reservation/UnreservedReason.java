@@ -1,7 +1,7 @@
 package dev.highlander.internal.reservation;
 
-/** The reason why no reservation has kept a child from losing its key. The message of a halt names it, and an {@link Exposure} sends its name. */
-public enum Shortfall {
+/** The reason why no reservation has kept a child from losing its key. The message of a halt names it, and an {@link UnreservedWarning} sends its name. */
+public enum UnreservedReason {
     NO_JOB("If it needs more time to stop, give it an outageGrace, at the price of a slower takeover after a crash."),
     UNSUPPORTED(
             "The key can't be reserved. That needs Postgres, SQL tables, Kubernetes, Redis or MongoDB, and a key that no other library shares."),
@@ -23,7 +23,7 @@ public enum Shortfall {
 
     private final String advice;
 
-    Shortfall(String advice) {
+    UnreservedReason(String advice) {
         this.advice = advice;
     }
 

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * takeover, and most JVMs take over only once. Loading would also delay the stop of a child when a frozen process resumes after
  * the end of its lease.
  */
-final class Rehearsal implements Locks, ReservationShelf.Source, SingletonListener {
+final class JvmWarmUp implements Locks, ReservationShelf.Source, SingletonListener {
     private static final AtomicBoolean DONE = new AtomicBoolean();
     private static final AtomicBoolean DONE_WITH_COMPONENT = new AtomicBoolean();
     private static final String NAME = "rehearsal";
@@ -61,7 +61,7 @@ final class Rehearsal implements Locks, ReservationShelf.Source, SingletonListen
     private volatile @Nullable Rehearsed hold;
     private int terms;
 
-    Rehearsal(Time time, boolean hasComponent) {
+    JvmWarmUp(Time time, boolean hasComponent) {
         this.time = time;
         this.control = new NodeRuntime(this, new Silent(), IllegalStateException::new);
         Policy policy = new Policy(
@@ -94,7 +94,7 @@ final class Rehearsal implements Locks, ReservationShelf.Source, SingletonListen
         if (time == Time.system() && !(hasComponent ? DONE_WITH_COMPONENT : DONE).getAndSet(true)) {
             var unused = time.fork("highlander-rehearsal", () -> {
                 try {
-                    var unusedToo = new Rehearsal(time, hasComponent).run();
+                    var unusedToo = new JvmWarmUp(time, hasComponent).run();
                 } catch (OutOfMemoryError | LinkageError e) {
                     // No thread is left, or the application has ended meanwhile. Nothing depends on the rehearsal.
                 }

@@ -4,7 +4,7 @@ import dev.highlander.spring.internal.SetupException;
 import java.lang.System.Logger.Level;
 
 /** A setting with which a handover could lose a message or overlap its handler. {@code why} is a clause, and {@code remedy} a sentence. */
-record Obstacle(String why, String remedy) {
+record UnprotectedReason(String why, String remedy) {
     SetupException refusal(String origin) {
         return new SetupException(description(origin), remedy, null);
     }

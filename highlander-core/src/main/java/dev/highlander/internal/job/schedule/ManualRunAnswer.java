@@ -1,7 +1,7 @@
 package dev.highlander.internal.job.schedule;
 
 /** The answer of a node that is asked to run a job now. */
-public enum ByHand {
+public enum ManualRunAnswer {
     /** The run begins as soon as it is recorded. */
     BEGINS,
     /** The run waits for the end of another one. */

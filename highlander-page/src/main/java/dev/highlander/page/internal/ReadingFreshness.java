@@ -9,7 +9,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether the last reading still stands, so that the nodes need not be asked. This class has no threads, no I/O and no clock. */
-final class Lull {
+final class ReadingFreshness {
     /** A child starts or stops a moment after its key has moved, and only its node can tell that. */
     private static final int READINGS_AFTER_A_MOVE = 3;
 
@@ -23,7 +23,7 @@ final class Lull {
     private long readAt;
     private boolean wasComplete = true;
 
-    Lull(Duration longest) {
+    ReadingFreshness(Duration longest) {
         this.longest = longest;
     }
 

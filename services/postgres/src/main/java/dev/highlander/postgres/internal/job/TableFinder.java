@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The table is beside the ledger. Without a ledger it may be in any schema, and a node creates it only if no schema has one.
  * So nodes with different search paths find the same table.
  */
-final class FoundTable {
+final class TableFinder {
     private static final System.Logger LOG = System.getLogger("dev.highlander.postgres");
 
     /**
@@ -71,7 +71,7 @@ final class FoundTable {
         VISITOR
     }
 
-    FoundTable(
+    TableFinder(
             SideTables kind, Namespace namespace, User user, PoolRights pool, Migrations migrations, long lockMillis) {
         this.migrations = migrations;
         this.pool = pool;

@@ -21,20 +21,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Puts the verdicts on a series of readings into the form of the output. */
-public final class Looks implements StatusSource {
+public final class StatusViews implements StatusSource {
     private final Supplier<Reading> readings;
     private final Optional<Key> only;
     private Verdict verdict = Verdict.NONE;
     private String similar = "";
 
     /** With {@code only}, all drains are still shown, because each drained node may be a standby of that key. */
-    public Looks(Supplier<Reading> readings, Optional<Key> only) {
+    public StatusViews(Supplier<Reading> readings, Optional<Key> only) {
         this.readings = readings;
         this.only = only;
     }
 
     @Override
-    public Look look() {
+    public StatusView look() {
         Reading reading = readings.get();
         Predicate<Key> isWanted = key -> only.isEmpty()
                 || only.get().normal().equals(key.normal())
@@ -51,7 +51,7 @@ public final class Looks implements StatusSource {
                 .map(job -> Key.parse(job.key()).normal())
                 .collect(Collectors.toSet());
 
-        return new Look(
+        return new StatusView(
                 verdict.keys().stream()
                         .flatMap(key -> rows(key, scheduled.contains(key.key().normal())))
                         .toList(),

@@ -16,7 +16,7 @@ import java.util.logging.SimpleFormatter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class RehearsalTest {
+class JvmWarmUpTest {
     private static final Logger LOG = Logger.getLogger("dev.highlander");
 
     private final List<String> lines = new CopyOnWriteArrayList<>();
@@ -40,7 +40,7 @@ class RehearsalTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void it_loses_the_key_twice_then_gives_it_up_and_closes(boolean hasComponent) {
-        Rehearsal rehearsal = new Rehearsal(Time.system(), hasComponent);
+        JvmWarmUp rehearsal = new JvmWarmUp(Time.system(), hasComponent);
 
         assertThat(rehearsal.run().join()).isEqualTo(Exit.stopped());
         assertThat(rehearsal.terms()).isEqualTo(4);
@@ -53,7 +53,7 @@ class RehearsalTest {
         LOG.addHandler(handler);
         LOG.setLevel(Level.ALL);
         try {
-            CompletableFuture<Exit> closed = new Rehearsal(Time.system(), hasComponent).run();
+            CompletableFuture<Exit> closed = new JvmWarmUp(Time.system(), hasComponent).run();
             assertThat(Highlander.find("rehearsal")).isEmpty();
             assertThat(closed.join()).isEqualTo(Exit.stopped());
             LOG.info("A line about a rehearsal is heard.");

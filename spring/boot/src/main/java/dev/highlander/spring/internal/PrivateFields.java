@@ -6,8 +6,8 @@ import java.util.Optional;
 import org.springframework.util.ReflectionUtils;
 
 /** Reads settings for which Spring has a setter and no getter. */
-public final class Fields {
-    private Fields() {}
+public final class PrivateFields {
+    private PrivateFields() {}
 
     /** Like {@link #read}, for a setting without which a singleton would be unsafe. */
     @SuppressWarnings("unchecked")
@@ -26,7 +26,7 @@ public final class Fields {
     /** Like {@link #get}, for a field that is never null. */
     @SuppressWarnings("TypeParameterUnusedInFormals")
     public static <T> T require(Object object, String name) {
-        return Fields.<T>get(object, name).orElseThrow();
+        return PrivateFields.<T>get(object, name).orElseThrow();
     }
 
     /**

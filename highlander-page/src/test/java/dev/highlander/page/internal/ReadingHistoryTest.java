@@ -36,11 +36,12 @@ import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class MemoryTest {
+class ReadingHistoryTest {
     private static final Instant START = Instant.parse("2027-03-27T03:00:00Z");
     private static final Key RELAY = Key.of("relay");
 
-    private final Memory memory = new Memory(new Site("default", "a test", Permit.OFF, "", Permit.OFF, ""), START);
+    private final ReadingHistory memory =
+            new ReadingHistory(new Site("default", "a test", Permit.OFF, "", Permit.OFF, ""), START);
     private final List<JobStatus> jobs = new ArrayList<>();
     private final List<Standstill> standstills = new ArrayList<>();
     private Optional<List<Recorded>> ledger = Optional.empty();

@@ -2,7 +2,7 @@ package dev.highlander.page.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.page.internal.Lull.Roles;
+import dev.highlander.page.internal.ReadingFreshness.Roles;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class LullTest {
-    private final Lull lull = new Lull(Duration.ofSeconds(15));
+class ReadingFreshnessTest {
+    private final ReadingFreshness freshness = new ReadingFreshness(Duration.ofSeconds(15));
 
     @Test
     void the_nodes_are_asked_now_and_then_although_nothing_stored_changes() {
@@ -37,16 +37,16 @@ class LullTest {
     @Test
     void an_incomplete_reading_is_repeated_but_not_for_ever() {
         secondsOfReadings(0, 1, "a", "idle");
-        lull.read(false);
+        freshness.read(false);
         assertThat(secondsOfReadings(1, 5, "a", "idle")).containsExactly(1, 2, 3);
-        lull.read(false);
+        freshness.read(false);
         assertThat(secondsOfReadings(5, 10, "a", "idle")).isEmpty();
     }
 
     private List<Integer> secondsOfReadings(int from, int until, String node, String job) {
         Roles roles = new Roles(Set.of(), List.of(node), Optional.empty());
         return IntStream.range(from, until)
-                .filter(second -> !lull.lasts(roles, Map.of("job", job), second * 1_000_000_000L))
+                .filter(second -> !freshness.lasts(roles, Map.of("job", job), second * 1_000_000_000L))
                 .boxed()
                 .toList();
     }

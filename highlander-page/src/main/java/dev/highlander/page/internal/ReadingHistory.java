@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Adds the terms and nodes of earlier readings to the verdict. This class has no threads, no I/O and no clock. */
-final class Memory {
+final class ReadingHistory {
     /** Nodes often get new names in a deployment, so they are soon forgotten. */
     private static final Duration NODE_KEPT = Duration.ofMinutes(10);
 
@@ -36,7 +36,7 @@ final class Memory {
     private List<KeyView> keys = List.of();
     private Past past;
 
-    Memory(Site site, Instant since) {
+    ReadingHistory(Site site, Instant since) {
         this.site = site;
         this.past = new Past(false, false, since, false);
     }

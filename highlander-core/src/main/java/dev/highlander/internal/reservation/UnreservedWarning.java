@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param detail the nodes that would ignore a reservation, or the problem of the records
  */
-public record Exposure(String node, Shortfall why, String detail) {
+public record UnreservedWarning(String node, UnreservedReason why, String detail) {
     public static final String RISK =
             "Without a reservation, an outage of the lock service leaves running work only seconds to stop, and can halt the JVM.";
 
@@ -19,17 +19,18 @@ public record Exposure(String node, Shortfall why, String detail) {
         return MessageCodec.message(WORD, node, MessageCodec.word(why), MessageCodec.fitted(detail));
     }
 
-    public static List<Exposure> in(List<String> texts) {
+    public static List<UnreservedWarning> in(List<String> texts) {
         return MessageCodec.read(
                 String.join(";", texts),
                 words -> words[0].equals(WORD)
-                        ? new Exposure(words[1], MessageCodec.constant(Shortfall.class, words[2]), words[3])
+                        ? new UnreservedWarning(
+                                words[1], MessageCodec.constant(UnreservedReason.class, words[2]), words[3])
                         : null);
     }
 
     /** The cause, and what to do about it. */
     public String remedy() {
-        return why == Shortfall.NO_RECORDS
+        return why == UnreservedReason.NO_RECORDS
                 ? "Reservations need the stored records of jobs. " + detail
                 : why.advice(detail);
     }

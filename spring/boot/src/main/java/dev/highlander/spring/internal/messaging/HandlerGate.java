@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Knows the threads that handle a message, and can keep further ones from beginning. */
-final class Gate {
+final class HandlerGate {
     private final List<Thread> inside = new ArrayList<>();
     private boolean isClosed;
     private long lastLeftNanos = System.nanoTime();

@@ -10,7 +10,7 @@ import java.util.TreeMap;
  * Remembers which kinds of requests fail, and delays their next attempts. So a request that keeps failing neither floods the
  * server nor starves the others. Has no threads, no I/O and no clock.
  */
-final class Setbacks {
+final class RequestBackoff {
     /** A single failure does not count, because its cause may be a broken connection that the next attempt replaces. */
     private static final int FAILURES_THAT_HINDER = 2;
 
@@ -24,7 +24,7 @@ final class Setbacks {
         final Map<String, Integer> suspects = new LinkedHashMap<>();
     }
 
-    Setbacks(TableRules rules) {
+    RequestBackoff(TableRules rules) {
         this.rules = rules;
     }
 
