@@ -126,7 +126,7 @@ final class AgentCommand extends LockServiceCommand {
         }
         boolean isTextOnly = checks && given.toString().equals("-");
         JobFile jobs = isTextOnly ? JobFile.read(Path.of("/dev/stdin"), false) : JobFile.read(given, account.isRoot());
-        jobs.errors().forEach(error -> tell("ERROR", error));
+        jobs.errors().forEach(error -> printToStderr("ERROR", error));
         if (!jobs.errors().isEmpty()) {
             return ExitStatus.USAGE;
         }
@@ -135,7 +135,7 @@ final class AgentCommand extends LockServiceCommand {
         }
         Lease lease = how.lease().orElse(Lease.DEFAULT);
         var unused = outlast.checked(lease);
-        jobs.warnings().forEach(warning -> tell("WARN", warning));
+        jobs.warnings().forEach(warning -> printToStderr("WARN", warning));
         out.print(NextTicks.describe(jobs, Instant.now()));
         return isTextOnly ? ExitStatus.OK : checkMachine(jobs, new Host(account, lease, environment));
     }
@@ -143,8 +143,8 @@ final class AgentCommand extends LockServiceCommand {
     private int imported(Path crontab, Account account) {
         Host host = new Host(account, Lease.DEFAULT, environment);
         CronSurroundings machine = CronSurroundings.read(Path.of("/"), environment, account.name(), host::lacksHome);
-        CrontabImport result = importing.convert(crontab, machine, error -> tell("ERROR", error));
-        result.remarks().forEach(remark -> tell("WARN", remark));
+        CrontabImport result = importing.convert(crontab, machine, error -> printToStderr("ERROR", error));
+        result.remarks().forEach(remark -> printToStderr("WARN", remark));
         if (result.yaml().isEmpty()) {
             throw FailedException.usage("The crontab has no line that can become a job. Give another file.");
         }
@@ -156,10 +156,11 @@ final class AgentCommand extends LockServiceCommand {
     private int checkMachine(JobFile jobs, Host host) {
         jobs.jobs()
                 .forEach(job -> Mail.hindrance(job)
-                        .ifPresent(why -> tell("WARN", jobs.lineAbout(job, job.key() + " can't send mail. " + why))));
+                        .ifPresent(why ->
+                                printToStderr("WARN", jobs.lineAbout(job, job.key() + " can't send mail. " + why))));
         jobs.jobs().stream()
                 .filter(job -> job.user().filter(host::hasExpired).isPresent())
-                .forEach(job -> tell(
+                .forEach(job -> printToStderr(
                         "WARN",
                         jobs.lineAbout(
                                 job,
@@ -169,7 +170,7 @@ final class AgentCommand extends LockServiceCommand {
                 .flatMap(job -> host.hindrance(job).stream()
                         .map(why -> jobs.lineAbout(job, job.key() + " can't run on this machine. " + why)))
                 .toList();
-        hindrances.forEach(each -> tell("ERROR", each));
+        hindrances.forEach(each -> printToStderr("ERROR", each));
         return hindrances.isEmpty() ? ExitStatus.OK : ExitStatus.USAGE;
     }
 

@@ -164,7 +164,7 @@ final class Cli {
             CommandLine parser = commandsFor(line);
             return parser.execute(withKeyAsWord(parser, line));
         } catch (LinkageError e) {
-            tell(
+            printToStderr(
                     "ERROR",
                     "A class can't be loaded: " + e + ". If it belongs to a jar in the folder of --drivers, put the"
                             + " jar's libraries beside it, and use the jar for this version of highlander.");
@@ -190,7 +190,7 @@ final class Cli {
     /** Prints an error in the log format that {@code args} ask for. */
     int refuse(String why, String... args) {
         format = presumedFormat(List.of(args));
-        tell("ERROR", why);
+        printToStderr("ERROR", why);
         return ExitStatus.USAGE;
     }
 
@@ -272,10 +272,10 @@ final class Cli {
     }
 
     private void warn(String text) {
-        tell("WARN", text);
+        printToStderr("WARN", text);
     }
 
-    private void tell(String level, String text) {
+    private void printToStderr(String level, String text) {
         err.println(format.line(level, text, Map.of()));
     }
 
@@ -287,7 +287,7 @@ final class Cli {
         String sentence = Character.toUpperCase(what.charAt(0))
                 + what.substring(1)
                 + (what.endsWith(".") || what.endsWith("?") ? " " : ". ");
-        tell("ERROR", sentence + suggestion(e) + help(e.getCommandLine()));
+        printToStderr("ERROR", sentence + suggestion(e) + help(e.getCommandLine()));
         return ExitStatus.USAGE;
     }
 
@@ -342,7 +342,7 @@ final class Cli {
     private int failed(Exception e, CommandLine line) {
         if (e instanceof FailedException failed) {
             String message = String.valueOf(e.getMessage());
-            tell(
+            printToStderr(
                     "ERROR",
                     message
                             + settings.sources(message)
@@ -353,9 +353,9 @@ final class Cli {
         StringWriter stack = new StringWriter();
         e.printStackTrace(new PrintWriter(stack, true));
         if (format == LogFormat.JSON) {
-            tell("ERROR", bug + "\n" + stack);
+            printToStderr("ERROR", bug + "\n" + stack);
         } else {
-            tell("ERROR", bug);
+            printToStderr("ERROR", bug);
             err.print(PrintableText.stack(stack.toString()));
         }
         return ExitStatus.INTERNAL;

@@ -133,7 +133,7 @@ final class ExplainCommand extends LockServiceCommand {
         }
         out.println(json ? explanation.json() : explanation.text(outage));
         if (!GuardOptions.canGuard()) {
-            tell(
+            printToStderr(
                     "WARN",
                     "This explanation holds only on Linux. This system has no guard, so a command goes on if highlander is killed or"
                             + " frozen, and two copies can then run.");

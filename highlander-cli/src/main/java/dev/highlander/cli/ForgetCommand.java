@@ -95,7 +95,7 @@ final class ForgetCommand extends RequestCommand implements Settings.Aware {
             try {
                 forgetFiles(given(key));
             } catch (LocksUnavailableException | FailedException e) {
-                tell("WARN", "Output of " + key + " may be left on this machine. " + e.getMessage());
+                printToStderr("WARN", "Output of " + key + " may be left on this machine. " + e.getMessage());
             }
         }
         return status;
@@ -115,7 +115,7 @@ final class ForgetCommand extends RequestCommand implements Settings.Aware {
                         .only(Optional.of(forgotten), Optional.empty())
                         .jobs()
                         .isEmpty()
-                && client.held(forgotten, gap -> tell("WARN", gap))
+                && client.held(forgotten, gap -> printToStderr("WARN", gap))
                         .filter(entry -> entry.state() != KeyDirectory.State.SILENT)
                         .isEmpty()) {
             kept.forEach(folder::remove);

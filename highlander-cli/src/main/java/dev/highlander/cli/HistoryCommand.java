@@ -91,7 +91,7 @@ final class HistoryCommand extends LockServiceCommand {
         History all = client.history();
         History history = all.only(Optional.ofNullable(key), Optional.ofNullable(job));
         suggestion = all.similar(Optional.ofNullable(key), Optional.ofNullable(job));
-        history.gaps().forEach(gap -> tell("WARN", "The history of jobs is incomplete. " + gap));
+        history.gaps().forEach(gap -> printToStderr("WARN", "The history of jobs is incomplete. " + gap));
         return history;
     }
 
@@ -103,7 +103,7 @@ final class HistoryCommand extends LockServiceCommand {
         } catch (FailedException e) {
             List<HistoryText.Row> terms = terms(client.ledger().orElseThrow(() -> e));
             String gap = "The jobs can't be read. " + e.getMessage();
-            tell("WARN", gap);
+            printToStderr("WARN", gap);
             print(Optional.of(terms), List.of(), List.of(gap));
             return terms.isEmpty() ? ExitStatus.UNAVAILABLE : ExitStatus.OK;
         }
@@ -116,10 +116,10 @@ final class HistoryCommand extends LockServiceCommand {
                 tellIfUnstored(history);
                 throw e;
             } else if (!isAbsent) {
-                tell("WARN", "The history of which node held which key can't be read. " + e.getMessage());
+                printToStderr("WARN", "The history of which node held which key can't be read. " + e.getMessage());
             }
         }
-        print(terms, client.withCheckedRuns(history.jobs(), gap -> tell("WARN", gap)), history.gaps());
+        print(terms, client.withCheckedRuns(history.jobs(), gap -> printToStderr("WARN", gap)), history.gaps());
         tellIfUnstored(history);
         if (!history.gaps().isEmpty()
                 && !history.stored()
@@ -128,13 +128,13 @@ final class HistoryCommand extends LockServiceCommand {
             return ExitStatus.UNAVAILABLE; // a job without a schedule is only a name, whose record was not read
         }
         if (history.jobs().isEmpty() && terms.isEmpty() && !json) {
-            tell("INFO", noJob(client));
+            printToStderr("INFO", noJob(client));
         }
         return ExitStatus.OK;
     }
 
     private List<HistoryText.Row> terms(Ledger ledger) {
-        return ledger.history(Optional.ofNullable(key), limit, gap -> tell("WARN", gap));
+        return ledger.history(Optional.ofNullable(key), limit, gap -> printToStderr("WARN", gap));
     }
 
     private void print(Optional<List<HistoryText.Row>> terms, List<JobStatus> jobs, List<String> gaps) {
@@ -145,7 +145,7 @@ final class HistoryCommand extends LockServiceCommand {
     }
 
     private void tellIfUnstored(History history) {
-        history.unasked().ifPresent(why -> tell("INFO", "Only the jobs of running nodes are shown. " + why));
+        history.unasked().ifPresent(why -> printToStderr("INFO", "Only the jobs of running nodes are shown. " + why));
     }
 
     private int check(LockServiceClient client, Duration recently) {
@@ -161,7 +161,7 @@ final class HistoryCommand extends LockServiceCommand {
         }
         if (checks.isEmpty()) {
             tellIfUnstored(history);
-            tell("ERROR", noJob(client));
+            printToStderr("ERROR", noJob(client));
         }
         return !checks.isEmpty() && checks.stream().allMatch(Check::passed) ? ExitStatus.OK : ExitStatus.NOT_HELD;
     }

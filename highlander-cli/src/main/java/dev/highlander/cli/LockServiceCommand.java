@@ -33,7 +33,7 @@ abstract class LockServiceCommand implements Callable<Integer> {
     }
 
     /** Writes a remark to standard error, so that standard output has only the answer. */
-    final void tell(String level, String text) {
+    final void printToStderr(String level, String text) {
         err.println(logging.format().line(level, text, Map.of()));
     }
 }

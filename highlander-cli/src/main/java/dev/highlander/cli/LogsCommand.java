@@ -106,10 +106,10 @@ final class LogsCommand extends LockServiceCommand {
         failures.stream()
                 .map(failure -> String.valueOf(failure.getMessage()))
                 .distinct()
-                .forEach(message -> tell(last.isPresent() ? "WARN" : "ERROR", message));
+                .forEach(message -> printToStderr(last.isPresent() ? "WARN" : "ERROR", message));
         if (last.isEmpty()) {
             if (latest.isPresent()) {
-                tell(
+                printToStderr(
                         "ERROR",
                         "The job " + wanted + (failed ? " has last failed on " : " has last started on ")
                                 + latest.get().node
@@ -118,7 +118,7 @@ final class LogsCommand extends LockServiceCommand {
                                 + " as the agent's user or as root, and with the agent's --output-directory if it has one."
                                 + (failed ? " An agent before 0.5.0 keeps only the output of the latest run." : ""));
             } else if (failures.isEmpty()) {
-                tell(
+                printToStderr(
                         "ERROR",
                         (failed ? "No failure of " : "No run of ") + wanted + " is known, and " + folder.directory()
                                 + " has no output of it. 'highlander status' lists the jobs."
@@ -127,7 +127,7 @@ final class LogsCommand extends LockServiceCommand {
             return failures.isEmpty() ? ExitStatus.NOT_HELD : failures.get(0).status();
         }
         if (mayBeOutdated) {
-            tell("WARN", "Another machine may have newer output.");
+            printToStderr("WARN", "Another machine may have newer output.");
         }
         print(wanted, last.get());
         return ExitStatus.OK;
@@ -179,7 +179,7 @@ final class LogsCommand extends LockServiceCommand {
         }
         return failed
                 ? Optional.empty()
-                : client.held(key, gap -> tell("WARN", gap))
+                : client.held(key, gap -> printToStderr("WARN", gap))
                         .flatMap(KeyDirectory.Entry::holder)
                         .map(holder -> new Start(holder.node(), holder.token(), Optional.empty(), Optional.empty()));
     }
@@ -190,7 +190,7 @@ final class LogsCommand extends LockServiceCommand {
                 .takeWhile(run -> !FailedRuns.hasFailedOrWasStopped(run))
                 .filter(run -> run.outcome() == RunRecord.Outcome.LOST)
                 .findFirst()
-                .ifPresent(run -> tell(
+                .ifPresent(run -> printToStderr(
                         "WARN",
                         "The run of " + run.tick().truncatedTo(ChronoUnit.SECONDS) + " was lost on "
                                 + PrintableText.of(run.node()) + ", because " + run.detail()
@@ -202,7 +202,7 @@ final class LogsCommand extends LockServiceCommand {
     /** A terminal would obey the escape sequences in a job's output. */
     private void print(Key job, LastOutput output) {
         byte[] bytes = output.bytes();
-        tell(
+        printToStderr(
                 "INFO",
                 "The output of " + job + " on " + PrintableText.of(output.node()) + ", started at "
                         + output.began().truncatedTo(ChronoUnit.SECONDS) + (bytes.length == 0 ? ", is empty." : ":"));

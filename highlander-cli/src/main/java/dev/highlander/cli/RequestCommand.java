@@ -53,14 +53,14 @@ abstract class RequestCommand extends LockServiceCommand {
             out.println(PrintableText.escaped(receipt.message()));
         } else if (receipt.outcome() == Receipt.Outcome.UNKNOWN_NAME) {
             String hint = takesForce ? " If the name and the lock service are right, repeat this with --force." : "";
-            tell(
+            printToStderr(
                     "ERROR",
                     receipt.message() + hint + " Asked: " + client + ", in the namespace "
                             + where.namespace().name());
         } else {
-            tell("ERROR", receipt.message());
+            printToStderr("ERROR", receipt.message());
         }
-        receipt.warnings().forEach(warning -> tell("WARN", warning));
+        receipt.warnings().forEach(warning -> printToStderr("WARN", warning));
         return receipt.succeeded() ? ExitStatus.OK : ExitStatus.NOT_HELD;
     }
 }

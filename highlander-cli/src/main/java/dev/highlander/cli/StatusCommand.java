@@ -117,7 +117,7 @@ final class StatusCommand extends LockServiceCommand {
                 && (view.standstills().isEmpty() || !answer.similar.isEmpty())
                 && view.jobs().isEmpty()
                 && !json) { // An empty table usually means a wrong key or namespace.
-            tell("INFO", nobody() + "." + answer.similar + " Asked: " + client);
+            printToStderr("INFO", nobody() + "." + answer.similar + " Asked: " + client);
         }
         if (check) {
             return switch (view.verdict()) {

@@ -69,12 +69,12 @@ final class UnreserveCommand extends LockServiceCommand implements Settings.Awar
         }
         String asked =
                 " Asked: " + client + ", in the namespace " + where.namespace().name();
-        tell("ERROR", receipt.outcome() == Receipt.Outcome.UNKNOWN_NAME ? message + asked : message);
+        printToStderr("ERROR", receipt.outcome() == Receipt.Outcome.UNKNOWN_NAME ? message + asked : message);
         return ExitStatus.NOT_HELD;
     }
 
     private void watch(Duration time) throws InterruptedException {
-        tell("INFO", "watching the reservation for " + DurationText.of(time) + ", in case its node is alive");
+        printToStderr("INFO", "watching the reservation for " + DurationText.of(time) + ", in case its node is alive");
         Thread.sleep(time.toMillis());
     }
 }

@@ -62,7 +62,7 @@ final class WhereCommand extends LockServiceCommand {
             throw FailedException.usage("Both --only-address and --json are given. Give one of them.");
         }
         LockServiceClient client = place();
-        Optional<KeyDirectory.Entry> entry = client.held(wanted, gap -> tell("WARN", gap));
+        Optional<KeyDirectory.Entry> entry = client.held(wanted, gap -> printToStderr("WARN", gap));
         Optional<StatusSource.Row> holder = entry.map(StatusSource.Row::of);
         if (holder.isEmpty()) {
             return none("no node holds the key " + PrintableText.of(wanted.toString()) + " in the namespace "
@@ -89,7 +89,7 @@ final class WhereCommand extends LockServiceCommand {
     }
 
     private int none(String why) {
-        tell("INFO", why);
+        printToStderr("INFO", why);
         return ExitStatus.NOT_HELD;
     }
 

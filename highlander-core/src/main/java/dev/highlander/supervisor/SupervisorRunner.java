@@ -70,17 +70,17 @@ final class SupervisorRunner implements Child {
     }
 
     void begin() {
-        tell(new Event.Start());
+        post(new Event.Start());
     }
 
     @Override
     public void stop(StopReason why, long killBy) {
-        tell(new Event.Stop(why, killBy));
+        post(new Event.Stop(why, killBy));
     }
 
     @Override
     public void kill(StopReason why) {
-        tell(new Event.Kill(why));
+        post(new Event.Kill(why));
     }
 
     CompletableFuture<Void> add(ChildSpec child) {
@@ -117,7 +117,7 @@ final class SupervisorRunner implements Child {
         long number = numbers.getAndIncrement();
         CompletableFuture<Void> answer = new CompletableFuture<>();
         calls.put(number, answer);
-        tell(event.apply(number));
+        post(event.apply(number));
         if (over.isDone()) {
             refuse(number); // the agenda may have closed before it got the event
         }
@@ -226,7 +226,7 @@ final class SupervisorRunner implements Child {
         }
     }
 
-    private void tell(Event event) {
+    private void post(Event event) {
         decisions.execute(() -> handle(event));
     }
 
@@ -312,27 +312,27 @@ final class SupervisorRunner implements Child {
 
         @Override
         public void started() {
-            tell(new Event.Started(slot));
+            post(new Event.Started(slot));
         }
 
         @Override
         public void ended(Exit exit) {
-            tell(new Event.Ended(slot, exit));
+            post(new Event.Ended(slot, exit));
         }
 
         @Override
         public void stuck() {
-            tell(new Event.FoundStuck(slot));
+            post(new Event.FoundStuck(slot));
         }
 
         @Override
         public void broken(Throwable why) {
-            tell(new Event.Broken(slot, why));
+            post(new Event.Broken(slot, why));
         }
 
         @Override
         public void notAsked(Throwable why) {
-            tell(new Event.NotAsked(slot, why));
+            post(new Event.NotAsked(slot, why));
         }
     }
 

@@ -131,7 +131,7 @@ public final class Agent {
         this.publisher = new Publisher(parts, this::listing, this::isScheduled, this::claimed, this::moved);
         this.notices = new NoticeSender(
                 NoticeSender.LIMIT_SECONDS,
-                (key, line) -> parts.narrator.about(key.toString()).say(line),
+                (key, line) -> parts.narrator.about(key.toString()).warn(line),
                 publisher::listingChanged);
     }
 
@@ -145,21 +145,21 @@ public final class Agent {
             fileErrors = errors;
         }
         if (!errors.isEmpty()) {
-            errors.forEach(parts.narrator::say);
-            parts.narrator.say("the job file is refused, and the jobs go on as they were. Correct it, and reload.");
+            errors.forEach(parts.narrator::warn);
+            parts.narrator.warn("the job file is refused, and the jobs go on as they were. Correct it, and reload.");
             publisher.listingChanged();
             return false;
         }
-        file.warnings().forEach(parts.narrator::say);
+        file.warnings().forEach(parts.narrator::warn);
         Changes changes = changesFor(file);
         changes.unfit()
                 .keySet()
-                .forEach(key -> parts.narrator.about(key.toString()).say(changes.complaint(key)));
+                .forEach(key -> parts.narrator.about(key.toString()).warn(changes.complaint(key)));
         boolean isWhole = !changes.refusesAnEditOf(accepted);
         accepted = file;
         notices.jobs(file.jobs());
         carryOut(changes);
-        parts.narrator.mention(changes.summary());
+        parts.narrator.info(changes.summary());
         return isWhole;
     }
 
@@ -170,7 +170,7 @@ public final class Agent {
             Changes changes = changesFor(accepted);
             changes.wanted()
                     .keySet()
-                    .forEach(key -> parts.narrator.about(key.toString()).mention("can run on this machine now"));
+                    .forEach(key -> parts.narrator.about(key.toString()).info("can run on this machine now"));
             if (!changes.reasons().equals(before)) {
                 carryOut(changes);
             }

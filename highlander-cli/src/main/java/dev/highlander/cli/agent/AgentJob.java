@@ -77,13 +77,13 @@ final class AgentJob implements ScheduledCommand.Listener {
                 parts.lease(),
                 job.child().grace(),
                 launch);
-        this.command = parts.guards().command(task, job.killsOnLoss(), narrator::say);
+        this.command = parts.guards().command(task, job.killsOnLoss(), narrator::warn);
         this.hook = job.child().hook(launch, narrator);
         this.pings = job.timing()
                 .flatMap(Timing::ping)
                 .map(monitor -> new Pings(monitor, failure -> {
                     parts.failedPings().incrementAndGet();
-                    narrator.say(failure);
+                    narrator.warn(failure);
                 }));
     }
 

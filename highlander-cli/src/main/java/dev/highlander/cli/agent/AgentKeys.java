@@ -136,7 +136,7 @@ final class AgentKeys {
         } catch (InterruptedException | RuntimeException e) {
             if (!hasStopped) {
                 parts.narrator()
-                        .say("the earlier agents " + String.join(", ", agents)
+                        .warn("the earlier agents " + String.join(", ", agents)
                                 + " can't be reached, so the status may keep listing them. If they are gone for good, use "
                                 + Sentences.command("forget --node " + Sentences.word(agents.get(0)))
                                 + Sentences.likewise(agents) + " "

@@ -115,7 +115,7 @@ public final class AgentProcess {
                 () -> succeeds(agent::lookAgain), LOOK_AGAIN_SECONDS, LOOK_AGAIN_SECONDS, TimeUnit.SECONDS);
         if (!Signals.handle("HUP", signal -> reloads.execute(() -> reload(agent)))) {
             parts.narrator()
-                    .say(
+                    .warn(
                             "HUP is ignored, so the job file can't be reloaded. Start the agent with setsid instead of nohup.");
         }
         Signals.handle("TERM", signal -> end());
@@ -124,7 +124,7 @@ public final class AgentProcess {
         follow(new FirstConnection(how.connectTimeout(parts.place())));
 
         int status = ends.join();
-        parts.narrator().mention("stopping all jobs");
+        parts.narrator().info("stopping all jobs");
         agent.stop(secondSignal);
         parts.narrator().close();
         LogSetup.end();
@@ -167,7 +167,7 @@ public final class AgentProcess {
         try {
             outputs.write(outputs.directory().resolve("last-reload"), line.getBytes(StandardCharsets.US_ASCII));
         } catch (LocksUnavailableException e) {
-            parts.narrator().say("systemctl reload will not report an invalid job file. " + e.getMessage());
+            parts.narrator().warn("systemctl reload will not report an invalid job file. " + e.getMessage());
         }
     }
 

@@ -24,12 +24,12 @@ record JobNarrator(Narrator narrator, String program, boolean isDaemon) implemen
                     STUCK_PATIENCE,
                     () -> Highlander.find(change.key())
                             .filter(singleton -> singleton.state() == State.STUCK)
-                            .ifPresent(singleton -> narrator.say(
+                            .ifPresent(singleton -> narrator.warn(
                                     program
                                             + " was killed and has not ended. It may hang in the kernel, on a network file system for example.",
                                     details)));
         } else if (change.to() == State.STOPPING && !lost.isEmpty()) {
-            narrator.say(lost + (isDaemon ? "stopping " + program : "stopping the job, if it is running"), details);
+            narrator.warn(lost + (isDaemon ? "stopping " + program : "stopping the job, if it is running"), details);
         } else if (isDaemon) {
             ofDaemon(change, details);
         }
@@ -38,11 +38,11 @@ record JobNarrator(Narrator narrator, String program, boolean isDaemon) implemen
     private void ofDaemon(Transition change, Map<String, Object> details) {
         String end = RunNarrator.end(program, change);
         if (change.to() == State.RUNNING) {
-            narrator.mention("running " + program + " (token " + change.token().orElse(0) + ")", details);
+            narrator.info("running " + program + " (token " + change.token().orElse(0) + ")", details);
         } else if (change.to() == State.STOPPING) {
-            narrator.mention("stopping " + program, details);
+            narrator.info("stopping " + program, details);
         } else if (!end.isEmpty()) {
-            narrator.say(
+            narrator.log(
                     change.reason() == Reason.COMPLETED ? "WARN" : "ERROR",
                     end
                             + (change.to() == State.CLOSED

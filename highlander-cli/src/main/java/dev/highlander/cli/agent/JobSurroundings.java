@@ -52,7 +52,7 @@ record JobSurroundings(
         try {
             return setup.present();
         } catch (IOException e) {
-            narrator.say("the mail is sent without the job's own variables. " + e.getMessage());
+            narrator.warn("the mail is sent without the job's own variables. " + e.getMessage());
             return setup.variables();
         }
     }
@@ -97,7 +97,7 @@ record JobSurroundings(
                     "unix:uid",
                     Integer.parseUnsignedInt(setup.user().uid()));
         } catch (IOException e) {
-            narrator.say("the job can't open /dev/stdout or /dev/stderr, because their owner can't be changed: " + e);
+            narrator.warn("the job can't open /dev/stdout or /dev/stderr, because their owner can't be changed: " + e);
         }
     }
 
@@ -114,7 +114,7 @@ record JobSurroundings(
                 command.getInputStream().close();
                 return lasting;
             } catch (IOException e) {
-                narrator.say("the output of this run's background processes can't be captured: " + e.getMessage());
+                narrator.warn("the output of this run's background processes can't be captured: " + e.getMessage());
             }
         }
         return command.getInputStream();
@@ -130,7 +130,7 @@ record JobSurroundings(
         long token = Long.parseLong(variables.getOrDefault("HIGHLANDER_TOKEN", "0"));
         OutputStream kept = parts.keeper().started(setup.job(), token, () -> holds.test(token));
         return copied.apply(
-                new JobOutput(setup.job().key().toString(), parts.log(), narrator::say, kept, System::nanoTime));
+                new JobOutput(setup.job().key().toString(), parts.log(), narrator::warn, kept, System::nanoTime));
     }
 
     /** Completes when the output so far is kept. */

@@ -64,7 +64,7 @@ final class OutputKeeper {
 
     private void add(
             String purpose, OutputStore store, Duration pause, BooleanSupplier isReachable, Narrator narrator) {
-        Consumer<Optional<String>> news = why -> narrator.say(
+        Consumer<Optional<String>> news = why -> narrator.warn(
                 why.isPresent() ? problem(purpose, why.get()) : "the output of jobs is " + purpose + " again");
         writers.put(purpose, new OutputWriter(store, pause, isReachable, news));
     }

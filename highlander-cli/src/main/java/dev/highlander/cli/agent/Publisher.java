@@ -114,7 +114,7 @@ final class Publisher {
                 () -> tryToStoreKeys(why -> {
                     if (keys.hasStore()) {
                         parts.narrator()
-                                .say("this shutdown can't be recorded, so highlander status may report it as a crash. "
+                                .warn("this shutdown can't be recorded, so highlander status may report it as a crash. "
                                         + why);
                     }
                 }),
@@ -160,7 +160,7 @@ final class Publisher {
             } catch (RuntimeException e) {
                 if (!hasComplained && parts.locks().condition().isReached()) {
                     parts.narrator()
-                            .say("the records of jobs can't be updated, so highlander status may be out of date."
+                            .warn("the records of jobs can't be updated, so highlander status may be out of date."
                                     + " The agent tries again. " + e.getMessage());
                     hasComplained = true;
                 }

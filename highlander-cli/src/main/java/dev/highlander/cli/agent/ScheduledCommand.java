@@ -83,7 +83,7 @@ final class ScheduledCommand implements JobTask, Notice.Listener {
     void agentEnds(CompletableFuture<Void> hurry) {
         Duration time = timeToFinish(job.child().grace(), job.keepsBackground());
         if (!wake.isDone() && !hurry.isDone() && !time.isZero()) {
-            narrator.say("the run has " + DurationText.of(time) + " to finish. A second signal stops it now.");
+            narrator.warn("the run has " + DurationText.of(time) + " to finish. A second signal stops it now.");
         }
         var unused = hurry.copy()
                 .completeOnTimeout(null, time.toNanos(), TimeUnit.NANOSECONDS)
@@ -165,9 +165,9 @@ final class ScheduledCommand implements JobTask, Notice.Listener {
         int status = exit.status().orElse(ExitStatus.INTERNAL);
         String after = " after " + DurationText.of(took);
         if (exit.kind() == Kind.COMPLETED) {
-            narrator.mention("the run has succeeded" + after);
+            narrator.info("the run has succeeded" + after);
         } else if (exit.kind() == Kind.STOPPED) {
-            narrator.say("the run was stopped" + after);
+            narrator.warn("the run was stopped" + after);
             throw new CutShortException(
                     agentEnds
                             ? "its agent was stopped"
@@ -175,14 +175,14 @@ final class ScheduledCommand implements JobTask, Notice.Listener {
                                     ? "its node was drained with --now"
                                     : "its guard process was killed, or has killed the run");
         } else {
-            narrator.say("ERROR", "the run has failed with status " + status + after, Map.of());
+            narrator.log("ERROR", "the run has failed with status " + status + after, Map.of());
             throw new CommandFailedException(launch.program(), status);
         }
     }
 
     private Child start(Run run, @Nullable Consumer<Exit> whenDetached) throws IOException, InterruptedException {
         String tick = run.tick().truncatedTo(ChronoUnit.SECONDS).toString();
-        narrator.mention("running " + launch.program() + (run.isByHand() ? " by hand" : " for " + tick)
+        narrator.info("running " + launch.program() + (run.isByHand() ? " by hand" : " for " + tick)
                 + (run.attempt() > 1 ? ", try " + run.attempt() : ""));
         try {
             return command.start(
@@ -190,7 +190,7 @@ final class ScheduledCommand implements JobTask, Notice.Listener {
                     Map.of("HIGHLANDER_TICK", tick, "HIGHLANDER_ATTEMPT", Integer.toString(run.attempt())),
                     whenDetached);
         } catch (IOException e) {
-            narrator.say("ERROR", launch.program() + " could not be started: " + e.getMessage(), Map.of());
+            narrator.log("ERROR", launch.program() + " could not be started: " + e.getMessage(), Map.of());
             throw e;
         }
     }

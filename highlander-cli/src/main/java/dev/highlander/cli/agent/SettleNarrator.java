@@ -44,7 +44,7 @@ final class SettleNarrator implements SingletonListener {
                         .filter(rest -> !rest.isZero())
                         .ifPresent(rest -> seconds.put(each.key().toString(), rest.toSeconds() + 1)));
         if (!seconds.isEmpty()) {
-            narrator.mention("waiting up to " + Collections.max(seconds.values()) + " s before starting "
+            narrator.info("waiting up to " + Collections.max(seconds.values()) + " s before starting "
                     + Sentences.list(List.copyOf(seconds.keySet()))
                     + ", since an earlier holder's command may still run");
         }

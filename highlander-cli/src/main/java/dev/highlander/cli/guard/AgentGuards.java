@@ -61,10 +61,10 @@ public final class AgentGuards {
                     "The agent can't put its jobs into namespaces. Give --guard-by auto, cgroup or portable.");
         }
         if (listen.isOn()) {
-            narrator.say(
+            narrator.warn(
                     "the setting listen is ignored, because the agent does not support fast takeover. After a crash, the next holder waits as usual.");
         }
-        warnings = narrator::say;
+        warnings = narrator::warn;
         environment = variables;
         margin = Duration.ofNanos(lease.margin());
         kind = choice.enclosures(environment);
@@ -79,7 +79,7 @@ public final class AgentGuards {
                     "The agent can't start its guard process, because " + e.getMessage()
                             + ". It needs Linux, sh, grep and sleep.");
         }
-        kind.remark().ifPresent(narrator::say);
+        kind.remark().ifPresent(narrator::warn);
     }
 
     private SharedGuard made() throws IOException, InterruptedException {

@@ -40,7 +40,7 @@ final class Deadline {
     }
 
     /** Sends the deadline to the guard, and returns the delay until the next call. */
-    synchronized Duration tell() throws IOException {
+    synchronized Duration sendToGuard() throws IOException {
         if (guard == Guard.NOBODY) {
             return LONGEST;
         }
@@ -94,7 +94,7 @@ final class Deadline {
 
     Duration tellOrWarn() {
         try {
-            return tell();
+            return sendToGuard();
         } catch (IOException e) {
             LOG.log(Level.WARNING, "The uptime can't be read; trying again.", e);
             return SHORTEST;

@@ -35,7 +35,7 @@ interface Enclosure {
     }
 
     /** Records processes that can only be found while the command runs. Called repeatedly. */
-    default void look() {}
+    default void recordProcesses() {}
 
     /** Whether {@link #members} lists every process, including orphans. */
     default boolean listsAll() {

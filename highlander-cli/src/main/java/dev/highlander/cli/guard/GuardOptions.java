@@ -100,7 +100,7 @@ public final class GuardOptions implements Settings.Aware {
     }
 
     public GuardedCommand command(GuardedCommand.Task task, Guards guards, Narrator narrator) {
-        return new GuardedCommand(task, onLoss, guards, narrator::say);
+        return new GuardedCommand(task, onLoss, guards, narrator::warn);
     }
 
     /** Whether this system can have a guard at all. */

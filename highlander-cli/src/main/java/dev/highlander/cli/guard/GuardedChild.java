@@ -113,10 +113,10 @@ final class GuardedChild implements Child, SignalForwarder.Target {
     }
 
     private void tellDeadlines() {
-        tree.look();
+        tree.recordProcesses();
         deadline.tellUntil(gone::isDone, () -> {
             killIfLate();
-            tree.look();
+            tree.recordProcesses();
         });
     }
 

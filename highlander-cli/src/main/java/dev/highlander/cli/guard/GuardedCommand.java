@@ -182,7 +182,7 @@ public final class GuardedCommand implements TermStart {
         try {
             guard.order(cookie);
             enclosure.order().ifPresent(guard::order);
-            deadline.tell();
+            deadline.sendToGuard();
             guard.order("starting");
             process = enclosure.start(builder);
         } catch (IOException e) {

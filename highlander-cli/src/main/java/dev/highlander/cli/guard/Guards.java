@@ -73,11 +73,11 @@ public final class Guards implements Listen.Guard, GuardSupply {
         warnOfLoopback(narrator);
         try {
             start(choice.enclosures(environment));
-            enclosures.remark().ifPresent(narrator::say);
+            enclosures.remark().ifPresent(narrator::warn);
             started.complete(narrator);
         } catch (IOException e) {
             refuse(e, launch);
-            narrator.say("there is no guard here, since " + e.getMessage() + ": if highlander is killed or frozen, "
+            narrator.warn("there is no guard here, since " + e.getMessage() + ": if highlander is killed or frozen, "
                     + launch.program() + " runs on");
             enclosures = cookie -> Enclosure.NONE;
             next = Guard.NOBODY;
@@ -91,7 +91,7 @@ public final class Guards implements Listen.Guard, GuardSupply {
     private void warnOfLoopback(Narrator narrator) {
         ListenAddress at = address;
         if (at != null && at.isLoopback()) {
-            narrator.say("only nodes on this machine can reach "
+            narrator.warn("only nodes on this machine can reach "
                     + (listen.address().isPresent() ? at : at.address().getHostAddress()) + ", a loopback address");
         }
     }

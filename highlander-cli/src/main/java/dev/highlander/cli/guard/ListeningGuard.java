@@ -50,7 +50,7 @@ final class ListeningGuard {
                 environment,
                 builder -> builder.directory(new File("/")), // so that the guard blocks no unmount
                 this::answered);
-        process.ended().thenRun(() -> tell(Guard.KILLED));
+        process.ended().thenRun(() -> reportFailure(Guard.KILLED));
     }
 
     /**
@@ -115,7 +115,7 @@ final class ListeningGuard {
 
     private void answered(String line) {
         if (line.equals(Guard.EXPIRED)) {
-            tell(line);
+            reportFailure(line);
         } else if (line.startsWith("remark ")) {
             LOG.log(Level.WARNING, "{0}", line.substring(7));
         } else if (line.startsWith("reached ")) {
@@ -123,7 +123,7 @@ final class ListeningGuard {
         }
     }
 
-    private void tell(String what) {
+    private void reportFailure(String what) {
         OfTerm told = present;
         if (told != null) {
             told.failed.complete(what);

@@ -48,7 +48,7 @@ final class OpenRuns {
     synchronized long begin() {
         open.add(++latest);
         if (latest > announced) {
-            tell();
+            sendToGuard();
         }
         return latest;
     }
@@ -63,12 +63,12 @@ final class OpenRuns {
         if (hasUntoldEnds && System.nanoTime() - quietUntil >= 0) {
             hasUntoldEnds = false;
             quietUntil = System.nanoTime() + PAUSE_NANOS;
-            tell();
+            sendToGuard();
         }
     }
 
     @GuardedBy("this")
-    private void tell() {
+    private void sendToGuard() {
         announced = latest + IN_ADVANCE;
         Stream<Long> coming = LongStream.rangeClosed(latest + 1, announced).boxed();
         guard.order(Stream.concat(open.stream(), coming)

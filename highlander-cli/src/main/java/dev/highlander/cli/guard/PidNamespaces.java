@@ -145,7 +145,7 @@ final class PidNamespaces implements Enclosures {
 
         /** Records the first process now. It can't be found once the guard has killed its parent. */
         @Override
-        public void look() {
+        public void recordProcesses() {
             Process process = outside;
             if (process != null && process.isAlive()) {
                 inside = TreeKiller.inside(process.toHandle(), inside);
@@ -155,7 +155,7 @@ final class PidNamespaces implements Enclosures {
         /** Kills without delay, since a command that was frozen may write until it is dead. */
         @Override
         public void kill() {
-            look();
+            recordProcesses();
             Process process = outside;
             if (process != null) {
                 TreeKiller.killNamespace(process.toHandle(), inside);

@@ -110,8 +110,8 @@ final class ProcessTree {
     }
 
     /** Records the processes that a later kill needs. Call this repeatedly while the command runs. */
-    void look() {
-        enclosure.look();
+    void recordProcesses() {
+        enclosure.recordProcesses();
     }
 
     void close() {

@@ -31,7 +31,7 @@ final class ImportedNames {
                                     + ". That name depends on the other lines, so always import again with --names-from.");
         }
         String shared = given.sameMachine().or(() -> kept).map(Key::toString).orElse(sharedKey(origin));
-        if (jobs.stream().anyMatch(job -> look(job.key).equals(look(shared)))) {
+        if (jobs.stream().anyMatch(job -> foldedKey(job.key).equals(foldedKey(shared)))) {
             throw FailedException.usage(
                     "A job has the name of the shared key, " + shared + ". Give another name with --same-machine.");
         }
@@ -47,19 +47,20 @@ final class ImportedNames {
     private static List<ImportedJob> makeUnique(List<ImportedJob> jobs) {
         Map<String, Integer> uses = new HashMap<>();
         Map<String, Integer> longer = new HashMap<>();
-        jobs.forEach(job -> uses.merge(look(job.key), 1, Integer::sum));
-        jobs.forEach(job -> job.suffixes.forEach(word -> longer.merge(look(job.key) + "-" + word, 1, Integer::sum)));
+        jobs.forEach(job -> uses.merge(foldedKey(job.key), 1, Integer::sum));
+        jobs.forEach(
+                job -> job.suffixes.forEach(word -> longer.merge(foldedKey(job.key) + "-" + word, 1, Integer::sum)));
         Set<String> taken = new HashSet<>();
-        jobs.stream().filter(job -> job.hasEarlierKey).forEach(job -> taken.add(look(job.key)));
+        jobs.stream().filter(job -> job.hasEarlierKey).forEach(job -> taken.add(foldedKey(job.key)));
         List<ImportedJob> renamed = new ArrayList<>();
         for (ImportedJob job : jobs) {
-            String look = look(job.key);
+            String look = foldedKey(job.key);
             if (!job.hasEarlierKey && !((job.hasGivenKey || uses.getOrDefault(look, 0) == 1) && taken.add(look))) {
                 renamed.add(job);
             }
         }
         for (ImportedJob job : renamed) {
-            String stem = look(job.key) + "-";
+            String stem = foldedKey(job.key) + "-";
             String suffix = job.suffixes.stream()
                     .filter(word -> !stem.contains(word + "-"))
                     .filter(word -> longer.getOrDefault(stem + word, 0) == 1 && !uses.containsKey(stem + word))
@@ -67,15 +68,15 @@ final class ImportedNames {
                     .orElse(JobEntry.hash(job.identity).substring(0, 4));
             String base = (job.key.matches("[^#].{0,39}") ? job.key : "job") + "-" + suffix;
             job.key = base;
-            for (int count = 2; !taken.add(look(job.key)); count++) {
+            for (int count = 2; !taken.add(foldedKey(job.key)); count++) {
                 job.key = base + "-" + count;
             }
         }
         return renamed;
     }
 
-    private static String look(String key) {
-        return JobFileReader.look(Key.parse(key));
+    private static String foldedKey(String key) {
+        return JobFileReader.foldedKey(Key.parse(key));
     }
 
     private static String sharedKey(List<String> texts) {

@@ -104,7 +104,7 @@ final class JobFileReader {
         Map<Key, JobDefinition> firsts = new HashMap<>();
         jobs.forEach(job -> job.sameMachine().ifPresent(name -> {
             JobDefinition first = firsts.computeIfAbsent(name, unused -> job);
-            Yaml.Text namesake = keys.get(look(name));
+            Yaml.Text namesake = keys.get(foldedKey(name));
             if (namesake != null) {
                 errors.add(
                         namesake.line(),
@@ -189,7 +189,7 @@ final class JobFileReader {
             if (isScheduled && !(key instanceof Key.Named)) {
                 errors.add(name.line(), "The name of a scheduled job can't be a numeric key. Use a text name.");
             }
-            Yaml.Text earlier = keys.putIfAbsent(look(key), name);
+            Yaml.Text earlier = keys.putIfAbsent(foldedKey(key), name);
             if (earlier != null) {
                 errors.add(
                         name.line(),
@@ -205,7 +205,7 @@ final class JobFileReader {
     }
 
     /** Equal for keys that people would mistake for each other. */
-    static String look(Key key) {
+    static String foldedKey(Key key) {
         return key.normal().toString().toLowerCase(Locale.ROOT);
     }
 

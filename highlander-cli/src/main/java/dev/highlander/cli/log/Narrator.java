@@ -34,7 +34,7 @@ public final class Narrator implements AutoCloseable {
     private boolean lineOpen;
 
     /**
-     * Every JSON line carries the fields of {@code always}. A {@code quiet} narrator leaves out {@linkplain #mention routine
+     * Every JSON line carries the fields of {@code always}. A {@code quiet} narrator leaves out {@linkplain #info routine
      * messages} and countdowns.
      */
     public Narrator(PrintStream err, boolean terminal, LogFormat format, Map<String, ?> always, boolean quiet) {
@@ -73,37 +73,37 @@ public final class Narrator implements AutoCloseable {
         return new Narrator(err, false, format, fields, quiet, thread);
     }
 
-    /** Calls {@link #say} for trouble, and otherwise {@link #mention}. */
-    public void tell(boolean isTrouble, String text, Map<String, ?> details) {
+    /** Calls {@link #warn} for trouble, and otherwise {@link #info}. */
+    public void warnOrInfo(boolean isTrouble, String text, Map<String, ?> details) {
         if (isTrouble) {
-            say(text, details);
+            warn(text, details);
         } else {
-            mention(text, details);
+            info(text, details);
         }
     }
 
-    /** Reports something that happens on a healthy day too. Warnings and failures need {@link #say}. */
-    public void mention(String text) {
-        mention(text, Map.of());
+    /** Reports something that happens on a healthy day too. Warnings and failures need {@link #warn}. */
+    public void info(String text) {
+        info(text, Map.of());
     }
 
-    public void mention(String text, Map<String, ?> details) {
+    public void info(String text, Map<String, ?> details) {
         if (!quiet) {
-            say("INFO", text, details);
+            log("INFO", text, details);
         }
     }
 
-    public void say(String text) {
-        say(text, Map.of());
+    public void warn(String text) {
+        warn(text, Map.of());
     }
 
     /** Reports a warning. */
-    public void say(String text, Map<String, ?> details) {
-        say("WARN", text, details);
+    public void warn(String text, Map<String, ?> details) {
+        log("WARN", text, details);
     }
 
     /** Writes a line, even if the narrator is quiet. Only JSON lines show the {@code level} and the {@code details}. */
-    public void say(String level, String text, Map<String, ?> details) {
+    public void log(String level, String text, Map<String, ?> details) {
         thread.execute(() -> {
             Map<String, Object> all = new LinkedHashMap<>(always);
             all.putAll(details);
@@ -136,7 +136,7 @@ public final class Narrator implements AutoCloseable {
             stopTicking();
             ticks = terminal
                     ? every(first, Duration.ofSeconds(1), () -> rewriteLine(countdown.left(System.nanoTime())))
-                    : thread.schedule(() -> mention(countdown.announcement()), first.toMillis(), TimeUnit.MILLISECONDS);
+                    : thread.schedule(() -> info(countdown.announcement()), first.toMillis(), TimeUnit.MILLISECONDS);
         });
     }
 

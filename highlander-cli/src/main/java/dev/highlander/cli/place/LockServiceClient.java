@@ -117,7 +117,7 @@ public final class LockServiceClient {
         if (service.isPeerToPeer()) {
             narrator.after(BRIEF, () -> {
                 if (opened.condition().equals(Condition.connecting())) {
-                    narrator.mention("looking for other nodes of the cluster, for some seconds");
+                    narrator.info("looking for other nodes of the cluster, for some seconds");
                 }
             });
         }

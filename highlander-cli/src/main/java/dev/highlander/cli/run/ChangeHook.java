@@ -87,7 +87,7 @@ public final class ChangeHook {
     }
 
     void begin(Key key, String node) {
-        var unused = tell(Map.of(KEY, key.toString(), NODE, node, CHANGE, "waiting"), null);
+        var unused = runScript(Map.of(KEY, key.toString(), NODE, node, CHANGE, "waiting"), null);
     }
 
     /** Reports the start again whenever this node wins a conflict, because the loser's script has spoken in between. */
@@ -124,7 +124,7 @@ public final class ChangeHook {
         return term -> new FollowedChild(start.start(term), new FollowedChild.Follower() {
             @Override
             public CompletionStage<?> started() {
-                return tell(variables(term, Map.of(CHANGE, "started")), term);
+                return runScript(variables(term, Map.of(CHANGE, "started")), term);
             }
 
             @Override
@@ -132,7 +132,7 @@ public final class ChangeHook {
                 String status = exit.status().isPresent()
                         ? Integer.toString(exit.status().getAsInt())
                         : "";
-                return tell(
+                return runScript(
                         variables(term, Map.of(CHANGE, "ended", REASON, reason(exit, asked), STATUS, status)), null);
             }
         });
@@ -152,7 +152,7 @@ public final class ChangeHook {
     }
 
     /** Completes after the first run of the script: nothing waits for a repetition. */
-    private CompletionStage<?> tell(Map<String, String> variables, @Nullable Term started) {
+    private CompletionStage<?> runScript(Map<String, String> variables, @Nullable Term started) {
         Change change = new Change(variables, started);
         latest.set(change);
         return CompletableFuture.runAsync(() -> run(change, false), thread);
@@ -168,18 +168,18 @@ public final class ChangeHook {
             Process process =
                     launch.startHook(List.of("/bin/sh", "-c", SHELL, "highlander-on-change", script), change.variables);
             if (!Program.endsWithin(process, LIMIT_SECONDS)) {
-                narrator.say("the script of --on-change did not end within " + LIMIT_SECONDS + " s: killed it");
+                narrator.warn("the script of --on-change did not end within " + LIMIT_SECONDS + " s: killed it");
             } else if (process.exitValue() == AGAIN) {
                 if (!again) {
-                    narrator.say("the script of --on-change ended with status " + AGAIN + ": repeating it every "
+                    narrator.warn("the script of --on-change ended with status " + AGAIN + ": repeating it every "
                             + PAUSE_SECONDS + " s until it ends with another status");
                 }
                 repeat(change);
             } else if (process.exitValue() != 0) {
-                narrator.say("the script of --on-change ended with status " + process.exitValue());
+                narrator.warn("the script of --on-change ended with status " + process.exitValue());
             }
         } catch (IOException e) {
-            narrator.say("the script of --on-change can't be started: " + e.getMessage());
+            narrator.warn("the script of --on-change can't be started: " + e.getMessage());
         }
     }
 

@@ -28,14 +28,14 @@ final class ConditionNarrator {
         if (present != null && !present.equals(problem)) {
             boolean isFirstWait = condition.phase() != Condition.Phase.READY && condition.isReached();
             troubled |= !isFirstWait;
-            narrator.tell(!isFirstWait, present.toString(), Map.of("code", present.code()));
+            narrator.warnOrInfo(!isFirstWait, present.toString(), Map.of("code", present.code()));
             problem = present;
         } else if (condition.phase() == Condition.Phase.READY && present == null && problem != null) {
             String end = wasUnusable ? USABLE : "the problem " + problem.code() + " is over";
             if (troubled) {
-                narrator.say("INFO", end, Map.of());
+                narrator.log("INFO", end, Map.of());
             } else {
-                narrator.mention(end);
+                narrator.info(end);
             }
             troubled = false;
             wasUnusable = false;
@@ -47,7 +47,7 @@ final class ConditionNarrator {
     synchronized void warnings(List<Problem> further) {
         further.stream()
                 .filter(each -> !warnings.contains(each) && !each.equals(problem))
-                .forEach(each -> narrator.tell(true, each.toString(), Map.of("code", each.code())));
+                .forEach(each -> narrator.warnOrInfo(true, each.toString(), Map.of("code", each.code())));
         warnings = Stream.concat(Stream.ofNullable(problem), further.stream()).toList();
     }
 }

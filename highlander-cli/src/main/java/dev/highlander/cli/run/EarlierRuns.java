@@ -52,7 +52,7 @@ record EarlierRuns(
                     throw new FailedException(ExitStatus.UNAVAILABLE, program + " does not run" + why);
                 }
                 if (first) {
-                    narrator.say("waiting with " + program + why);
+                    narrator.warn("waiting with " + program + why);
                 }
             }
             TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
@@ -85,11 +85,11 @@ record EarlierRuns(
                     program + " does not run, since --once-per needs the records of jobs. " + absence);
         }
         JobRecord record = absence == null
-                ? new CommandRuns(store, key, Optional.of(window), narrator::say).read()
+                ? new CommandRuns(store, key, Optional.of(window), narrator::warn).read()
                 : JobRecord.blank(key, key.toString());
         Optional<Success> success = new OncePer(window, tick).doneBy(record, inLedger(key), Instant.now());
         if (absence != null) {
-            narrator.say("--once-per uses only the ledger (the table of --ledger) to find earlier runs. " + absence);
+            narrator.warn("--once-per uses only the ledger (the table of --ledger) to find earlier runs. " + absence);
         }
         if (success.isEmpty()) {
             OncePer.inTheFuture(record, Instant.now())
@@ -114,7 +114,7 @@ record EarlierRuns(
     }
 
     private void tellFuture(Instant began, String node, String owner) {
-        narrator.say("the success of " + described(began, node) + " lies in the future, so it does not count."
+        narrator.warn("the success of " + described(began, node) + " lies in the future, so it does not count."
                 + " Check the time of the " + owner + ".");
     }
 

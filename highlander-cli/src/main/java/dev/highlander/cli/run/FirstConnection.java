@@ -32,7 +32,7 @@ public final class FirstConnection {
     public record GivenUp(int status, String message) {
         public void tell(Narrator narrator) {
             if (!message.isEmpty()) {
-                narrator.say(message);
+                narrator.warn(message);
             }
         }
     }

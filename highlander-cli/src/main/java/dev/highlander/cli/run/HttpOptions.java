@@ -55,7 +55,7 @@ public final class HttpOptions {
             return null;
         }
         StatusServer server = open(address);
-        narrator.mention("answering at " + server.address());
+        narrator.info("answering at " + server.address());
         return server;
     }
 

@@ -109,7 +109,7 @@ public final class JobOptions {
         if (timeLimit.isZero()) {
             return start;
         }
-        return term -> new TimedChild(start.start(term), program, timeLimit, child.grace(), narrator::say);
+        return term -> new TimedChild(start.start(term), program, timeLimit, child.grace(), narrator::warn);
     }
 
     /** The recorder of the runs; empty for a daemon without a ledger. */

@@ -192,7 +192,7 @@ public final class Run {
                 .map(recorder -> recorder.doneElsewhere(run))
                 .orElseGet(CompletableFuture::new)
                 .thenApply(why -> {
-                    narrator.mention(why);
+                    narrator.info(why);
                     return new GivenUp(ExitStatus.OK, "");
                 });
     }
@@ -207,7 +207,7 @@ public final class Run {
                                 ? "--once-per does not wait for a pause or drain to end"
                                 : "--once-per waits no longer. If its command hangs, stop it and give --time-limit");
         if (options.job.ifFree() && !standsStill) {
-            narrator.mention(text);
+            narrator.info(text);
             return new GivenUp(ExitStatus.HELD_ELSEWHERE, "");
         }
         return new GivenUp(ExitStatus.HELD_ELSEWHERE, text);
@@ -240,17 +240,17 @@ public final class Run {
         options.hook.ifPresent(ChangeHook::close);
         Throwable cause = exit.cause().orElse(null);
         if (cause instanceof ReadyChild.NotReadyException || cause instanceof TimedOutException) {
-            narrator.say(cause.getMessage() + "; the key is released");
+            narrator.warn(cause.getMessage() + "; the key is released");
         } else if (cause instanceof AlreadyDoneException) {
-            narrator.mention(String.valueOf(cause.getMessage()));
+            narrator.info(String.valueOf(cause.getMessage()));
         } else if (cause instanceof FailedException) {
-            narrator.say(String.valueOf(cause.getMessage()));
+            narrator.warn(String.valueOf(cause.getMessage()));
         } else if (exit.kind() == Kind.NOT_STARTED) {
-            narrator.say(notStarted(launch.program(), cause));
+            narrator.warn(notStarted(launch.program(), cause));
         } else if (exit.kind() == Kind.COMPLETED) {
-            narrator.mention(ended(launch.program(), ExitStatus.OK));
+            narrator.info(ended(launch.program(), ExitStatus.OK));
         } else {
-            exit.status().ifPresent(status -> narrator.say(ended(launch.program(), status)));
+            exit.status().ifPresent(status -> narrator.warn(ended(launch.program(), status)));
         }
         narrator.close();
     }

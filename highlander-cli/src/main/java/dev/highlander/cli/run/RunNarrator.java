@@ -70,7 +70,7 @@ public final class RunNarrator implements SingletonListener {
         String end = transition.to() == State.STANDBY ? end(program, transition) : "";
         if (!end.isEmpty()) {
             boolean failed = transition.reason() != Reason.COMPLETED;
-            narrator.tell(failed, end + ", and will be restarted after a delay", details(transition));
+            narrator.warnOrInfo(failed, end + ", and will be restarted after a delay", details(transition));
         }
     }
 
@@ -119,15 +119,15 @@ public final class RunNarrator implements SingletonListener {
         switch (next) {
             case STANDBY -> standBy(from, reason, details);
             case SETTLING -> settle();
-            case RUNNING -> narrator.mention("running " + program + term, details);
+            case RUNNING -> narrator.info("running " + program + term, details);
             case STOPPING -> {
                 lost = !why(reason).isEmpty();
-                narrator.tell(lost, why(reason) + "stopping " + program, details);
+                narrator.warnOrInfo(lost, why(reason) + "stopping " + program, details);
             }
             case STUCK -> narrator.after(stuckPatience, () -> tellStuck(details));
             case STARTING -> {
                 if (awaitsReady) {
-                    narrator.mention("starting " + program + term + "; waiting until it is ready", details);
+                    narrator.info("starting " + program + term + "; waiting until it is ready", details);
                 }
             }
             case CLOSED -> {}
@@ -138,7 +138,7 @@ public final class RunNarrator implements SingletonListener {
     private synchronized void tellStuck(Map<String, ?> details) {
         if (state == State.STUCK) {
             boolean mayRunElsewhere = lost || locks.condition().phase() != Phase.READY;
-            narrator.say(
+            narrator.warn(
                     program + " was killed and has not ended. "
                             + (mayRunElsewhere
                                     ? "The key is lost, so another node may run it as well."
@@ -173,9 +173,10 @@ public final class RunNarrator implements SingletonListener {
         standingBy = null;
         if (from == State.SETTLING) {
             // REVOKED is no trouble here: a standby makes way for a holder that takes its key back.
-            narrator.tell(reason != Reason.REVOKED && !why(reason).isEmpty(), why(reason) + "standing by", details);
+            narrator.warnOrInfo(
+                    reason != Reason.REVOKED && !why(reason).isEmpty(), why(reason) + "standing by", details);
         } else if (from == State.STOPPING || from == State.STUCK) {
-            narrator.tell(lost, program + " is stopped; standing by", details);
+            narrator.warnOrInfo(lost, program + " is stopped; standing by", details);
         }
         asking = narrator.every(BRIEF, ASK_AGAIN, this::askForHolder);
     }
@@ -205,7 +206,7 @@ public final class RunNarrator implements SingletonListener {
                 .orElse("");
         if (state == State.STANDBY && !text.equals(standingBy)) {
             if (!text.isEmpty() || standingBy == null) {
-                narrator.mention("standing by" + text);
+                narrator.info("standing by" + text);
             }
             standingBy = text;
         }

@@ -117,7 +117,7 @@ public final class RunRecorder {
         JobRecords store = locks.jobRecords();
         return store.absence().isPresent()
                 ? Optional.empty()
-                : Optional.of(new CommandRuns(store, term.key(), job.oncePer(), narrator::say));
+                : Optional.of(new CommandRuns(store, term.key(), job.oncePer(), narrator::warn));
     }
 
     /** Tries {@code writing} at least once, and again for as long as {@code patience}. A failure is reported, and stops nothing. */
@@ -133,7 +133,7 @@ public final class RunRecorder {
                     return;
                 }
                 if (System.nanoTime() - endNanos >= 0) {
-                    narrator.say("the record of " + program + " can't be written"
+                    narrator.warn("the record of " + program + " can't be written"
                             + (patience.isZero() || earlier == null ? "" : ", so another node may run it again") + ": "
                             + e.getMessage());
                     return;
@@ -165,7 +165,7 @@ public final class RunRecorder {
                 locks.jobRecords()
                         .absence()
                         .filter(why -> !why.code().equals(NOT_ASKED_FOR))
-                        .ifPresent(why -> narrator.say("the run of " + program + " is not recorded. " + why));
+                        .ifPresent(why -> narrator.warn("the run of " + program + " is not recorded. " + why));
             }
             runs(term).ifPresent(runs -> runs.begin(term, tick, began, Optional.of(job.timeLimit())));
         }

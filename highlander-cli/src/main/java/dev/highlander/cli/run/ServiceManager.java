@@ -39,7 +39,7 @@ public final class ServiceManager {
         this.environment = environment;
         this.narrator = narrator;
         if (!environment.getOrDefault(SOCKETS, "").isBlank()) {
-            narrator.say("the command does not inherit the sockets in " + SOCKETS
+            narrator.warn("the command does not inherit the sockets in " + SOCKETS
                     + ", since it has only the three standard streams. Let it open its own sockets.");
         }
     }
@@ -53,14 +53,14 @@ public final class ServiceManager {
         }
         told = true;
         if (Program.find(TOOL, environment).isEmpty()) {
-            narrator.say("systemd expects a readiness message, but " + TOOL
+            narrator.warn("systemd expects a readiness message, but " + TOOL
                     + " is not installed. Install it, or use Type=exec in the unit.");
             return;
         }
-        Time.system().fork("highlander-systemd", this::tell);
+        Time.system().fork("highlander-systemd", this::notifyReadyAndFeedWatchdog);
     }
 
-    private void tell() {
+    private void notifyReadyAndFeedWatchdog() {
         send("READY=1");
         long periodNanos = TimeUnit.MICROSECONDS.toNanos(watchdogMicros() / 2);
         if (periodNanos == 0) {

@@ -74,11 +74,11 @@ class OpenRunsTest {
     void an_idle_guard_has_no_timer_that_could_outlive_it() throws Exception {
         AtomicReference<Duration> left = new AtomicReference<>(Duration.ofHours(1));
         Deadline deadline = new Deadline(left::get, Duration.ZERO, guard);
-        deadline.tell();
+        deadline.sendToGuard();
         await().atMost(Duration.ofMinutes(1)).until(() -> shell.children().count() == 1);
 
         left.set(Duration.ofNanos(Long.MAX_VALUE));
-        deadline.tell();
+        deadline.sendToGuard();
 
         await().atMost(Duration.ofMinutes(1)).until(() -> shell.children().count() == 0);
     }

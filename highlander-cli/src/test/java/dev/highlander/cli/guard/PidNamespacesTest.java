@@ -30,7 +30,7 @@ class PidNamespacesTest {
         Enclosure namespace = PidNamespaces.open(System.getenv()).enclose("test");
         Process outside = namespace.start(new ProcessBuilder("sh", "-c", "echo up; exec sleep 1000"));
         assertThat(outside.inputReader().readLine()).isEqualTo("up");
-        namespace.look();
+        namespace.recordProcesses();
 
         outside.destroyForcibly().waitFor();
 

@@ -50,7 +50,7 @@ class SharedDeadlineTest {
                     getClass().getClassLoader(),
                     new Class<?>[] {Term.class, Reserver.Source.class},
                     (self, method, arguments) -> method.getName().equals("reserver") ? this : left);
-            share.deadline(term, ofMinutes(10)).tell();
+            share.deadline(term, ofMinutes(10)).sendToGuard();
         }
 
         @Override

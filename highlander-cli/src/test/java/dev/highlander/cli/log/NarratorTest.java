@@ -32,7 +32,7 @@ class NarratorTest {
             narrator.countDown(new Countdown(System.nanoTime(), Duration.ofMillis(1_500)), AT_ONCE);
             await().atMost(Duration.ofMinutes(2))
                     .until(() -> written().contains("in 2 s") && written().contains("in 1 s"));
-            narrator.say("something else");
+            narrator.warn("something else");
             narrator.endCountdown();
         }
 
@@ -60,7 +60,7 @@ class NarratorTest {
         try (Narrator narrator = narrator(true)) {
             narrator.countDown(new Countdown(System.nanoTime(), Duration.ofMinutes(1)), Duration.ofMinutes(1));
             narrator.endCountdown();
-            narrator.say("x");
+            narrator.warn("x");
         }
 
         assertThat(written()).isEqualTo("highlander: x\n");
@@ -91,9 +91,9 @@ class NarratorTest {
         });
 
         Narrator narrator = new Narrator(blocked, true, LogFormat.TEXT, Map.of(), false);
-        narrator.say("x");
+        narrator.warn("x");
         narrator.close();
-        narrator.say("after the end");
+        narrator.warn("after the end");
 
         never.countDown();
     }

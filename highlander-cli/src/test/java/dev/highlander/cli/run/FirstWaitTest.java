@@ -26,7 +26,7 @@ class FirstWaitTest {
                     new ServiceManager(Map.of("NOTIFY_SOCKET", "/run/systemd/notify", "PATH", "/none"), narrator);
 
             systemd.condition(Condition.connecting(DOWN));
-            narrator.say("now it waits");
+            narrator.warn("now it waits");
             systemd.condition(Condition.connecting(WAITS));
         }
 

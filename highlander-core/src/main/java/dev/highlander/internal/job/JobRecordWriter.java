@@ -184,7 +184,7 @@ final class JobRecordWriter {
             return;
         }
         job.notifier().recorded(() -> told().flatMap(Found::record), write.record());
-        boolean isSent = term.isHeld() && storage.tell(job, write.record());
+        boolean isSent = term.isHeld() && storage.broadcastRecord(job, write.record());
         if (write.begins().isPresent() && job.spec().formerId().isPresent()) {
             storage.insist(true, mayBegin, failed, isOver, written);
         } else if (isSent && write.record().ending() != Ending.OPEN) {
@@ -262,7 +262,7 @@ final class JobRecordWriter {
         if (told != null
                 && told.term() == last.term()
                 && !(job.isEchoed() && told.content().equals(last.content()))) {
-            storage.tell(job, last);
+            storage.broadcastRecord(job, last);
         }
     }
 }

@@ -326,7 +326,7 @@ public final class JobStorage {
      * Tells all nodes a record, with a stamp above every one that this node has heard. So the winner of a conflict overrules the
      * loser, whatever their tokens. Returns whether the lock service carries texts.
      */
-    boolean tell(OpenJob job, JobRecord record) {
+    boolean broadcastRecord(OpenJob job, JobRecord record) {
         Stamp known = job.told().map(SharedRecord::stamp).orElse(Stamp.NONE);
         Stamp stamp = Stamp.above(known.version(), Math.max(known.token(), record.term()), id);
         SharedRecord next = new SharedRecord(job.id(), stamp, record.content());

@@ -246,7 +246,7 @@ public final class ReservedHold implements Hold, Reserver {
         assert decisions.isCurrent() : WrongThread.record();
         shutsDown = true;
         firstText = null;
-        tell(ReservationMachine::shutsDown);
+        postToMachine(ReservationMachine::shutsDown);
     }
 
     /**
@@ -307,7 +307,7 @@ public final class ReservedHold implements Hold, Reserver {
     }
 
     void reconnected() {
-        tell(ReservationMachine::reconnected);
+        postToMachine(ReservationMachine::reconnected);
     }
 
     // Calls from runs.
@@ -356,7 +356,7 @@ public final class ReservedHold implements Hold, Reserver {
 
     @Override
     public void superseded() {
-        tell(ReservationMachine::distrust);
+        postToMachine(ReservationMachine::distrust);
     }
 
     @Override
@@ -390,7 +390,7 @@ public final class ReservedHold implements Hold, Reserver {
 
     // The runner.
 
-    private void tell(Consumer<ReservationMachine> event) {
+    private void postToMachine(Consumer<ReservationMachine> event) {
         post(() -> {
             if (machine != null) {
                 event.accept(machine);
@@ -465,7 +465,9 @@ public final class ReservedHold implements Hold, Reserver {
                         why);
             });
         } else if (action instanceof ReservationAction.ListUnmarked) {
-            node.look(names -> tell(each -> each.looked(names)), why -> tell(each -> each.lookFailed(why)));
+            node.listUnmarked(
+                    names -> postToMachine(each -> each.looked(names)),
+                    why -> postToMachine(each -> each.lookFailed(why)));
         } else if (action instanceof ReservationAction.Start start) {
             wait = null;
             awaitsReservation = false;

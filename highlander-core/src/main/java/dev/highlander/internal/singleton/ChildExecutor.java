@@ -68,10 +68,10 @@ final class ChildExecutor implements Executor {
     }
 
     private void lookAgain(long before) {
-        watch.at(Time.plus(time.nanos(), PATIENCE_NANOS), () -> look(before));
+        watch.at(Time.plus(time.nanos(), PATIENCE_NANOS), () -> replaceWorkerIfBlocked(before));
     }
 
-    private synchronized void look(long before) {
+    private synchronized void replaceWorkerIfBlocked(long before) {
         if (waiting.isEmpty()) {
             watched = false;
             return;

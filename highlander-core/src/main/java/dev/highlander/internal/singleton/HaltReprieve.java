@@ -43,7 +43,7 @@ final class HaltReprieve {
     }
 
     /** {@code killedAt} is when the kill reached the child, or {@link Long#MAX_VALUE} if it has not yet. */
-    Verdict look(long now, long killedAt) {
+    Verdict decide(long now, long killedAt) {
         ran += SLICE_NANOS;
         ranSinceKill += Math.max(0, Math.min(SLICE_NANOS, now - killedAt));
         long left = Math.min(OBEYS_NANOS - ranSinceKill, longestNanos - ran);

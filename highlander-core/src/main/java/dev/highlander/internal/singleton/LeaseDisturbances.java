@@ -25,7 +25,7 @@ final class LeaseDisturbances {
      *
      * @param lateNanos how long ago the caller's timer was due
      */
-    void look(long deadBy, long leap, long steps, long lateNanos) {
+    void recordDeadline(long deadBy, long leap, long steps, long lateNanos) {
         if (shown != Long.MIN_VALUE) {
             long newStep = steps - lastSteps;
             long newSleep = leap - lastLeap - newStep;

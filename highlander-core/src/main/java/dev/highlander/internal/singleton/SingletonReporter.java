@@ -141,7 +141,7 @@ final class SingletonReporter {
             lastEnd = transition.at();
         }
         readyBy = change.to() == State.STARTING ? transition.at().plus(LONGEST_START) : Instant.MAX;
-        events.execute(() -> tell(transition, wait));
+        events.execute(() -> publishTransition(transition, wait));
     }
 
     /** Leaves out the message of the exception, which may hold secrets. */
@@ -228,7 +228,7 @@ final class SingletonReporter {
     /** {@code problem} is null if the problem is over. */
     void labelProblem(@Nullable Problem problem) {
         if (problem == null) {
-            events.execute(() -> say("the label of this pod is correct again."));
+            events.execute(() -> logInfo("the label of this pod is correct again."));
         } else {
             error(problem.toString(), null);
         }
@@ -241,7 +241,7 @@ final class SingletonReporter {
     /**
      * Listeners get the transition even if logging fails, as it does for an exception whose {@code getMessage} throws.
      */
-    private void tell(Transition transition, Optional<Duration> wait) {
+    private void publishTransition(Transition transition, Optional<Duration> wait) {
         changes++;
         try {
             log.log(
@@ -254,7 +254,7 @@ final class SingletonReporter {
                     node);
             LogLines.changed(transition, wait).ifPresent(line -> write(log, line.level(), line.text(), line.cause()));
             if (transition.to() == State.SETTLING) {
-                wait.ifPresent(settle -> later(BRIEF_NANOS, () -> say(LogLines.settling(settle))));
+                wait.ifPresent(settle -> later(BRIEF_NANOS, () -> logInfo(LogLines.settling(settle))));
             } else if (transition.to() == State.STANDBY) {
                 standBy(wait.map(Duration::toNanos).orElse(0L));
             }
@@ -276,7 +276,7 @@ final class SingletonReporter {
         }
     }
 
-    private void say(String what) {
+    private void logInfo(String what) {
         write(log, Level.INFO, what, null);
     }
 
@@ -316,18 +316,18 @@ final class SingletonReporter {
         var unused = locks.holder(key)
                 .whenComplete((holder, unreachable) -> decisions.execute(() -> events.execute(() -> {
                     if (changes == asked) {
-                        heard(holder == null ? Optional.empty() : holder, again);
+                        onHolderAnswer(holder == null ? Optional.empty() : holder, again);
                     }
                 })));
     }
 
-    private void heard(Optional<Holder> holder, boolean again) {
+    private void onHolderAnswer(Optional<Holder> holder, boolean again) {
         if (holder.isEmpty()) {
             later(ASK_AGAIN_NANOS, () -> askForHolder(false));
         } else if (!again && holder.get().node().equals(node)) {
             later(BRIEF_NANOS, () -> askForHolder(true)); // The key may just have been granted to this node.
         } else {
-            say(LogLines.standingBy(holder.get(), node));
+            logInfo(LogLines.standingBy(holder.get(), node));
         }
     }
 }

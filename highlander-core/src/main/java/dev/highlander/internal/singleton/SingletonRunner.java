@@ -143,7 +143,7 @@ public final class SingletonRunner implements Child {
     @Override
     public void stop(StopReason why, long killBy) {
         nesting.closedBy(Thread.currentThread());
-        tell(new Event.Close(why, killBy));
+        post(new Event.Close(why, killBy));
     }
 
     @Override
@@ -152,7 +152,7 @@ public final class SingletonRunner implements Child {
     }
 
     void tick() {
-        tell(new Event.Wake());
+        post(new Event.Wake());
     }
 
     /** Treats the key as lost, because {@code other} has lost its own. */
@@ -312,7 +312,7 @@ public final class SingletonRunner implements Child {
         return true;
     }
 
-    private void tell(Event event) {
+    private void post(Event event) {
         decisions.execute(() -> handle(event));
     }
 
@@ -396,7 +396,7 @@ public final class SingletonRunner implements Child {
             steps = time.steps();
         } while (leap != time.leap());
         long now = time.nanos();
-        disturbances.look(deadBy, leap, steps, Time.plus(now, -wakeAt));
+        disturbances.recordDeadline(deadBy, leap, steps, Time.plus(now, -wakeAt));
         wakeAt = Long.MAX_VALUE;
         List<Action> actions = machine.on(event, now, deadBy, disturbances.stepped());
         if (machine.state() != State.STOPPING && machine.state() != State.STUCK) {
@@ -543,9 +543,9 @@ public final class SingletonRunner implements Child {
                             locks.time(),
                             runtime.notHeld());
             term.whenPublished(hints::locationChanged);
-            next = new ChildUnderTerm(spec, term, locks.time(), decisions, executor, this::tell, reporter::starting);
+            next = new ChildUnderTerm(spec, term, locks.time(), decisions, executor, this::post, reporter::starting);
         } catch (Throwable t) {
-            tell(new Event.Ended(Exit.notStarted(t)));
+            post(new Event.Ended(Exit.notStarted(t)));
             return;
         }
         child = next;
@@ -559,7 +559,7 @@ public final class SingletonRunner implements Child {
     }
 
     /** Passes an event of a child to the machine. Ignores events of earlier children. */
-    private void tell(ChildUnderTerm about, Event event) {
+    private void post(ChildUnderTerm about, Event event) {
         decisions.execute(() -> {
             if (child == about) {
                 handle(event);
@@ -607,7 +607,7 @@ public final class SingletonRunner implements Child {
             if (killed.hasEnded()) {
                 return;
             }
-            HaltReprieve.Verdict verdict = reprieve.look(locks.time().nanos(), killed.killedAt());
+            HaltReprieve.Verdict verdict = reprieve.decide(locks.time().nanos(), killed.killedAt());
             if (verdict == HaltReprieve.Verdict.HALT) {
                 halt.now();
                 return;
@@ -762,13 +762,13 @@ public final class SingletonRunner implements Child {
 
         @Override
         public void startable(Hold startable) {
-            hints.beforeStart(() -> tell(startable, new Event.Startable()));
+            hints.beforeStart(() -> postIfCurrent(startable, new Event.Startable()));
         }
 
         @Override
         public void lost(Hold lostHold, Loss why) {
             loss = why;
-            tell(
+            postIfCurrent(
                     lostHold,
                     new Event.Lost(
                             why, outageGrace.isPresent() ? outageGrace.get().nanosUnder(lostHold) : 0));
@@ -786,7 +786,7 @@ public final class SingletonRunner implements Child {
 
         @Override
         public void outlived(ReservedHold outlived) {
-            tell(outlived, new Event.ReservationUnneeded());
+            postIfCurrent(outlived, new Event.ReservationUnneeded());
         }
 
         @Override
@@ -813,7 +813,7 @@ public final class SingletonRunner implements Child {
             return reclaim == null ? "" : reclaim.fingerprint();
         }
 
-        private void tell(Hold about, Event event) {
+        private void postIfCurrent(Hold about, Event event) {
             decisions.execute(() -> {
                 if (currentClaim == this && hold == about) {
                     if (event instanceof Event.Lost) {

@@ -20,7 +20,7 @@ class HaltReprieveTest {
         long now = 0;
         while (!verdicts.contains(Verdict.HALT)) {
             now += every;
-            verdicts.add(reprieve.look(now, now < killedAt ? NEVER : killedAt));
+            verdicts.add(reprieve.decide(now, now < killedAt ? NEVER : killedAt));
         }
         assertThat(verdicts).containsOnlyOnce(Verdict.WARN);
         return now;
@@ -49,7 +49,7 @@ class HaltReprieveTest {
     @Test
     void half_of_the_remaining_lease_counts_from_the_beginning_of_the_reprieve() {
         HaltReprieve reprieve = new HaltReprieve(100 * SECOND, 101 * SECOND, SECOND);
-        assertThat(reprieve.look(100_490 * MS, NEVER)).isEqualTo(Verdict.WARN);
-        assertThat(reprieve.look(100_500 * MS, NEVER)).isEqualTo(Verdict.HALT);
+        assertThat(reprieve.decide(100_490 * MS, NEVER)).isEqualTo(Verdict.WARN);
+        assertThat(reprieve.decide(100_500 * MS, NEVER)).isEqualTo(Verdict.HALT);
     }
 }

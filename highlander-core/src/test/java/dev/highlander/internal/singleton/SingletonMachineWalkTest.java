@@ -367,7 +367,7 @@ class SingletonMachineWalkTest {
             }
             boolean wasOver = over;
             long law = deadBy;
-            disturbances.look(deadBy, leap, steps, 0);
+            disturbances.recordDeadline(deadBy, leap, steps, 0);
             check(deadBy == NEVER || deadBy + disturbances.stepped() <= trulyDeadBy, "no time beyond the true lease");
             if (event instanceof Event.Lost) {
                 lose();

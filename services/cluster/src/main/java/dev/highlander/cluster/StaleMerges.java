@@ -16,17 +16,17 @@ import org.jgroups.util.MessageBatch;
 final class StaleMerges extends Protocol {
     @Override
     public Object up(Message message) {
-        look(message);
+        cancelIfStale(message);
         return up_prot.up(message);
     }
 
     @Override
     public void up(MessageBatch batch) {
-        batch.forEach(this::look);
+        batch.forEach(this::cancelIfStale);
         up_prot.up(batch);
     }
 
-    private void look(Message message) {
+    private void cancelIfStale(Message message) {
         if (up_prot instanceof GMS membership) {
             GMS.GmsHeader header = message.getHeader(membership.getId());
             if (header != null

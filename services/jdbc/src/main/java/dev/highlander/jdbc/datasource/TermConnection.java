@@ -142,12 +142,13 @@ final class TermConnection {
     static TermConnection of(Connection connection, Term term, boolean detached) {
         TermConnection tied = new TermConnection(connection, term, detached);
         synchronized (tied) { // so that no other thread aborts the connection before all watches are registered
-            Future<?> looks = WATCH.scheduleWithFixedDelay(tied::look, LOOK_MILLIS, LOOK_MILLIS, MILLISECONDS);
+            Future<?> looks =
+                    WATCH.scheduleWithFixedDelay(tied::cutIfTermEnded, LOOK_MILLIS, LOOK_MILLIS, MILLISECONDS);
             tied.watches.add(() -> looks.cancel(false));
-            tied.watches.add(term.onStop((ConnectionHook<StopReason>) why -> tied.look()));
+            tied.watches.add(term.onStop((ConnectionHook<StopReason>) why -> tied.cutIfTermEnded()));
             tied.watches.add(tied.reserver.afterOutage(tied::reconnected));
         }
-        tied.look();
+        tied.cutIfTermEnded();
         return tied;
     }
 
@@ -174,7 +175,7 @@ final class TermConnection {
         if (!isTied()) {
             return work.run();
         }
-        look();
+        cutIfTermEnded();
         return await(() -> {
             Call call = begin(target, method);
             try {
@@ -196,7 +197,7 @@ final class TermConnection {
     }
 
     void close() throws SQLException {
-        look();
+        cutIfTermEnded();
         Call closing = null;
         synchronized (this) {
             if (state == State.OPEN) {
@@ -275,7 +276,7 @@ final class TermConnection {
     }
 
     private @Nullable SQLException giveUp() {
-        look();
+        cutIfTermEnded();
         return givenUp.isDone() ? ended(null) : null;
     }
 
@@ -303,7 +304,7 @@ final class TermConnection {
         }
     }
 
-    private void look() {
+    private void cutIfTermEnded() {
         Duration remaining = term.remaining();
         if (remaining.isZero() && !term.isHeld()) {
             cut();

@@ -144,7 +144,7 @@ final class Admission {
         }
     }
 
-    Server look() throws SQLException, RefusedException {
+    Server admit() throws SQLException, RefusedException {
         Server server;
         try {
             server = readServer();
@@ -219,7 +219,7 @@ final class Admission {
     private Server readServer() throws SQLException {
         // A portable node must not overwrite the incarnation that other nodes have settled.
         boolean mayReturn = identity.isPortable() || incarnationMayReturn();
-        List<Server> rows = statements.query(Sql.of(sql.look()), row -> {
+        List<Server> rows = statements.query(Sql.of(sql.selectServer()), row -> {
             String incarnation = row.getString(3);
             return new Server(
                     incarnation,

@@ -104,7 +104,7 @@ public final class TableSql {
         this.incarnation = incarnation;
     }
 
-    String look() {
+    String selectServer() {
         return "select settled, longest_lease_ms, " + incarnation + " from highlander_server where id = 1";
     }
 

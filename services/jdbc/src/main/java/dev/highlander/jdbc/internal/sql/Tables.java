@@ -117,7 +117,7 @@ public final class Tables {
                 return new Reply.Rows(0); // the first attempt succeeded, and only its reply was lost
             }
             if (!(request instanceof Request.ReadServer) && statements.lacksTable(e)) {
-                admission.look(); // otherwise a node without a key would never get its tables back
+                admission.admit(); // otherwise a node without a key would never get its tables back
             }
             throw e;
         }
@@ -125,7 +125,7 @@ public final class Tables {
 
     private Reply reply(Request request) throws SQLException, RefusedException {
         if (request instanceof Request.ReadServer) {
-            return new Reply.Looked(look());
+            return new Reply.Looked(admitAndLocate());
         } else if (request instanceof Request.Enter enter) {
             String name = AsciiText.write(identity.name(), LONGEST_NODE);
             return rows(Sql.of(
@@ -216,8 +216,8 @@ public final class Tables {
         return new Reply.Rows(deleted);
     }
 
-    private Server look() throws SQLException, RefusedException {
-        Server server = admission.look();
+    private Server admitAndLocate() throws SQLException, RefusedException {
+        Server server = admission.admit();
         if (location == null && identity.listens()) {
             announcements.probe();
         }

@@ -85,13 +85,13 @@ final class LockRequests {
      * holds nothing yet, so a server that is too slow costs no key.
      */
     void warmUp() throws SQLException, RefusedException {
-        connection.tell(List.of("mark 0")); // no session waits for it, because marks count from 1
+        connection.notifyOrThrow(List.of("mark 0")); // no session waits for it, because marks count from 1
         if (ledger != null) {
             executeAll(new Request.Read(List.of()));
         }
         executeAll(new Request.IssueTokens(List.of(), Long.MAX_VALUE), new Request.Unlock(List.of()));
         handOverNothing();
-        look();
+        readLockTableUse();
     }
 
     /**
@@ -131,7 +131,7 @@ final class LockRequests {
         boolean tries = request instanceof Request.Try;
         List<LockId> locks = request.locks();
         try {
-            return tries ? attempt(locks) : say(request);
+            return tries ? attempt(locks) : executeStatement(request);
         } catch (SQLException e) {
             if ("54000".equals(e.getSQLState())) {
                 tidyQueue();
@@ -147,7 +147,8 @@ final class LockRequests {
             }
             if (request instanceof Request.Clean || request instanceof Request.Unlock) {
                 undo(locks, e); // the failed statement may have given some locks back
-                connection.say(locks.stream().map(lock -> "free " + lock.wire()).toList());
+                connection.notifyIfRoom(
+                        locks.stream().map(lock -> "free " + lock.wire()).toList());
                 return givenBack(Set.copyOf(locks));
             }
             hinder(Problems.of(e, "this server"));
@@ -175,7 +176,7 @@ final class LockRequests {
                 .close();
     }
 
-    private Reply say(Request request) throws SQLException, RefusedException {
+    private Reply executeStatement(Request request) throws SQLException, RefusedException {
         List<LockId> locks = request.locks();
         if (ledger != null) {
             if (request instanceof Request.Read) {
@@ -220,7 +221,8 @@ final class LockRequests {
 
     /** Sends {@code back} first, so that no standby takes the locks of the session that is then ended. */
     private Reply askBack(Request.Back back) throws SQLException {
-        connection.say(back.locks().stream().map(lock -> "back " + lock.wire()).toList());
+        connection.notifyIfRoom(
+                back.locks().stream().map(lock -> "back " + lock.wire()).toList());
         try {
             String former = Query.array(back.former(), Integer::longValue);
             connection
@@ -284,7 +286,7 @@ final class LockRequests {
         room = 0;
     }
 
-    private void look() throws SQLException {
+    private void readLockTableUse() throws SQLException {
         try (ResultSet row = connection.prepare(Sql.TAKEN).executeQuery()) {
             row.next();
             seeTaken(row.getLong(1));
@@ -312,7 +314,7 @@ final class LockRequests {
         // Usually other nodes hold all these locks. So the lock table is read only after one lock has proved free.
         List<LockId> left = attempt(locks, locks.size() <= most ? most : Math.min(1, most), got);
         while (!left.isEmpty()) {
-            look(); // slower with more locks on the server; each check also updates the room
+            readLockTableUse(); // slower with more locks on the server; each check also updates the room
             most = allowance(got);
             if (most == 0) {
                 hinder(Problems.lockTableShare(held.size() + got.size()));

@@ -415,14 +415,14 @@ public final class PostgresSession implements Runnable {
     }
 
     private boolean sendTexts(SessionConnection present) throws SQLException {
-        boolean any = say(present);
+        boolean any = sendQueuedTexts(present);
         if (any) {
             runner.heard(present.notifications());
         }
         return any;
     }
 
-    private boolean say(SessionConnection present) throws SQLException {
+    private boolean sendQueuedTexts(SessionConnection present) throws SQLException {
         List<String> messages = new ArrayList<>();
         for (String next = texts.poll(); next != null; next = messages.size() < MOST_TEXTS ? texts.poll() : null) {
             messages.add("say " + next);
@@ -430,7 +430,7 @@ public final class PostgresSession implements Runnable {
         if (messages.isEmpty()) {
             return false;
         }
-        present.say(messages);
+        present.notifyIfRoom(messages);
         return true;
     }
 
@@ -600,7 +600,7 @@ public final class PostgresSession implements Runnable {
             Request request = runner.next();
             if (request != null) {
                 if (request instanceof Request.Clean || request instanceof Request.Unlock) {
-                    say(present); // a text may name the node that is to get the key
+                    sendQueuedTexts(present); // a text may name the node that is to get the key
                 }
                 Sent sent = Sent.now(time); // before anything is sent: trust counts from here
                 Reply reply = execute(present, request, poolerCheck);

@@ -160,15 +160,15 @@ public final class SessionConnection {
             return false;
         }
         List<String> batch = unsentAnswer.subList(0, Math.min(unsentAnswer.size(), PostgresProtocol.BATCH));
-        say(batch);
+        notifyIfRoom(batch);
         batch.clear();
         return true;
     }
 
     /** Sends notifications, if there is room for them. */
-    void say(List<String> messages) throws SQLException {
+    void notifyIfRoom(List<String> messages) throws SQLException {
         try {
-            tell(messages);
+            notifyOrThrow(messages);
         } catch (SQLException e) {
             if (!Problems.isLeftUndone(e)) {
                 throw e;
@@ -177,7 +177,7 @@ public final class SessionConnection {
     }
 
     /** Sends notifications, and fails if there is no room for them. */
-    void tell(List<String> messages) throws SQLException {
+    void notifyOrThrow(List<String> messages) throws SQLException {
         Array all = connection.createArrayOf("text", messages.toArray());
         prepare(Sql.ANSWER, channel, all).executeQuery().close();
     }

@@ -65,7 +65,7 @@ final class LifecycleWatch {
             try {
                 while (!closed.await(CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
                     try {
-                        check();
+                        pollRunning();
                     } catch (RuntimeException e) {
                         LOG.log(Level.DEBUG, origin + " could not be checked.", e);
                     }
@@ -77,7 +77,7 @@ final class LifecycleWatch {
             }
         }
 
-        private void check() {
+        private void pollRunning() {
             State state = singleton.state();
             boolean runs = isRunning.getAsBoolean();
             if (state != singleton.state()) {

@@ -68,7 +68,7 @@ final class SingletonBeans {
         List<SingletonAnnotations> all = new ArrayList<>();
         SingletonAnnotations.all(beans).forEach(bean -> {
             all.add(bean);
-            search.look(bean);
+            search.inspectBean(bean);
         });
         LoopCalls.check(beans, all);
         refuseDuplicates(search.found);
@@ -76,7 +76,7 @@ final class SingletonBeans {
         return new Found(List.copyOf(search.found), List.copyOf(search.refreshed), Set.copyOf(search.names));
     }
 
-    private void look(SingletonAnnotations annotations) {
+    private void inspectBean(SingletonAnnotations annotations) {
         String name = annotations.name();
         annotations.refuseUnguardedCalls();
         ClusterSingleton onBean = annotations.onBean();
