@@ -92,7 +92,7 @@ class ReservationMachine implements ReservationAction.Answers {
 
     // The child.
     /** The longest reservation that an open run asks for, in nanoseconds; zero if none does. */
-    private long wanted;
+    private long wantedNanos;
 
     private boolean hasRuns;
     private boolean isForStop;
@@ -115,13 +115,13 @@ class ReservationMachine implements ReservationAction.Answers {
     private long outageSince = NEVER;
 
     /** The length of the reservation on which the term relies; zero if it relies on none. */
-    private long granted;
+    private long reliedOnNanos;
 
     /** When the latest confirmed reservation was sent. */
     private long renewedAt = AT_ONCE;
 
     // The record.
-    private String stored;
+    private String storedText;
     private long version;
 
     /** True from the sending of a reservation until a "free" is confirmed, or another term has ended the reservation. */
@@ -129,13 +129,13 @@ class ReservationMachine implements ReservationAction.Answers {
 
     private boolean mustRenew;
 
-    /** Whether {@link #stored} may be outdated, because no request has succeeded since a reconnect or a failure. */
+    /** Whether {@link #storedText} may be outdated, because no request has succeeded since a reconnect or a failure. */
     private boolean isInDoubt;
 
-    /** Whether {@link #stored} is a reservation that this term had already freed, because a failover has lost the "free". */
+    /** Whether {@link #storedText} is a reservation that this term had already freed, because a failover has lost the "free". */
     private boolean isRevived;
 
-    private boolean isAsking;
+    private boolean isRequestInFlight;
     private @Nullable Reservation writing;
     private long askedAt = AT_ONCE;
     private long retryAt = AT_ONCE;
@@ -148,10 +148,10 @@ class ReservationMachine implements ReservationAction.Answers {
     private List<String> unmarked = List.of();
     private @Nullable String lookFailure;
 
-    /** {@code stored} is the text with which the {@link ReservationWait} has ended. */
-    ReservationMachine(Reserving term, String stored) {
+    /** {@code storedText} is the text with which the {@link ReservationWait} has ended. */
+    ReservationMachine(Reserving term, String storedText) {
         this.term = term;
-        this.stored = stored;
+        this.storedText = storedText;
         this.renewalNanos = Math.min(LONGEST_RENEWAL_NANOS, term.lease.heartbeat());
         this.stopNanos = term.lease.stopBudget() + term.lease.margin();
     }
@@ -181,10 +181,10 @@ class ReservationMachine implements ReservationAction.Answers {
         mustRenew = true;
         lookAt = AT_ONCE;
         outageSince = plus(lockEnd, -term.lease.nanos());
-        if (granted > 0 && why != Loss.EXPIRED && why != Loss.DISCONNECTED) {
+        if (reliedOnNanos > 0 && why != Loss.EXPIRED && why != Loss.DISCONNECTED) {
             lockEnd = Math.min(lockEnd, now); // after such a loss, a successor may skip its settle
         }
-        if (granted == 0 || isTooLate(deadBy())) {
+        if (reliedOnNanos == 0 || isTooLate(deadBy())) {
             stop(why);
         } else if (stopsAtLoss()) {
             actions.add(new ReservationAction.Lose(why));
@@ -194,7 +194,7 @@ class ReservationMachine implements ReservationAction.Answers {
     /** Reserves the rest of the term, so that the child has {@code nanos} more for its stop if the lock is lost. */
     void reserveForStop(long nanos) {
         isForStop = true;
-        runs(true, nanos);
+        onRunsChanged(true, nanos);
     }
 
     /** Rule G2: a term never regains its lock, so endless work must not go on without it. */
@@ -208,13 +208,13 @@ class ReservationMachine implements ReservationAction.Answers {
     }
 
     /** Says whether any run is open, and the longest reservation that one of them wants, which may be zero. */
-    void runs(boolean areOpen, long nanos) {
-        if (nanos > wanted) {
+    void onRunsChanged(boolean areOpen, long nanos) {
+        if (nanos > wantedNanos) {
             isRefused = false;
             lookAt = AT_ONCE;
         }
         hasRuns = areOpen;
-        wanted = nanos;
+        wantedNanos = nanos;
     }
 
     /** After a failover, the new server may have an older record, and other nodes may be connected to it. So read and look again. */
@@ -235,7 +235,7 @@ class ReservationMachine implements ReservationAction.Answers {
     /** Stops relying on the reservation, because another node may start despite it (rules 3 and 8). A run without the lock must stop. */
     void distrust() {
         if (hasLock()) {
-            granted = 0;
+            reliedOnNanos = 0;
         } else {
             stop(Loss.REVOKED);
         }
@@ -244,7 +244,7 @@ class ReservationMachine implements ReservationAction.Answers {
     /** The child has ended, and no other will start in this term. */
     void ended() {
         finalDeadline = Math.min(deadBy(), now);
-        granted = 0;
+        reliedOnNanos = 0;
         retryAt = AT_ONCE;
     }
 
@@ -267,7 +267,7 @@ class ReservationMachine implements ReservationAction.Answers {
     public void written() {
         Reservation record = Objects.requireNonNull(writing);
         answered(null);
-        stored = record.text();
+        storedText = record.text();
         isRevived = false;
         if (record.isFree()) {
             mayBeReserved = false;
@@ -278,31 +278,31 @@ class ReservationMachine implements ReservationAction.Answers {
 
     /** A successor may see the text right after its sending, so the reservation counts from then and not from the answer. */
     void rely(long nanos, long sentAt) {
-        granted = nanos;
+        reliedOnNanos = nanos;
         renewedAt = sentAt;
     }
 
     @Override
     public void found(String text) {
-        if (text.equals(stored) && writing != null) {
+        if (text.equals(storedText) && writing != null) {
             failed(REFUSED);
             return;
         }
         answered(null);
-        if (text.equals(stored)) {
+        if (text.equals(storedText)) {
             return;
         }
-        stored = text;
+        storedText = text;
         mustRenew = true;
         Reservation record = Reservation.stored(term.key, text);
-        isRevived = granted == 0 && !mayBeReserved && !record.isFree() && isOwn(record);
+        isRevived = reliedOnNanos == 0 && !mayBeReserved && !record.isFree() && isOwn(record);
         if (record.token() == term.token) {
             version = Math.max(version, record.version());
         }
         if (!isOwn(record) && isEndedBy(record)) {
             mayBeReserved = false;
             distrust();
-        } else if (granted > 0 && (record.token() != term.token || record.isFree())) {
+        } else if (reliedOnNanos > 0 && (record.token() != term.token || record.isFree())) {
             actions.add(new ReservationAction.DoubtStore());
         }
     }
@@ -330,7 +330,7 @@ class ReservationMachine implements ReservationAction.Answers {
     }
 
     private void answered(@Nullable String problem) {
-        isAsking = false;
+        isRequestInFlight = false;
         writing = null;
         failure = problem;
     }
@@ -344,7 +344,7 @@ class ReservationMachine implements ReservationAction.Answers {
         }
         if (!relies() && !wants()) {
             allObey = false; // rule 7: the next reservation needs a look of its own
-            unmarked = wanted > 0 ? unmarked : List.of(); // the status names them while the run lasts
+            unmarked = wantedNanos > 0 ? unmarked : List.of(); // the status names them while the run lasts
         } else if (now >= nextLook()) {
             isLooking = true;
             // All keys of a node look at the same moments, so that they share their requests.
@@ -363,7 +363,7 @@ class ReservationMachine implements ReservationAction.Answers {
         if (!unmarked.isEmpty()) {
             yieldToUnmarked();
         } else if (hasLock() && !wants()) {
-            granted = 0; // rule 4: give up the longer deadline first, and write "free" afterwards
+            reliedOnNanos = 0; // rule 4: give up the longer deadline first, and write "free" afterwards
         } else if (!hasLock() && !hasRuns && !isEnding) {
             isEnding = true;
             actions.add(new ReservationAction.EndTerm());
@@ -379,7 +379,7 @@ class ReservationMachine implements ReservationAction.Answers {
     }
 
     private void request(long wallMillis) {
-        isAsking = true;
+        isRequestInFlight = true;
         askedAt = now;
         isInDoubt = false;
         if (!mustWrite() && (hasLock() || !relies())) {
@@ -401,16 +401,16 @@ class ReservationMachine implements ReservationAction.Answers {
                 version,
                 term.writer + "." + version,
                 term.fingerprint);
-        actions.add(new ReservationAction.Write(stored, writing));
+        actions.add(new ReservationAction.Write(storedText, writing));
     }
 
     /** The length to write. It is never less than the term relies on, so it is zero ("free") only after the term has stopped relying. */
     long nextLength() {
-        return mayRaise() ? wanted : granted;
+        return mayRaise() ? wantedNanos : reliedOnNanos;
     }
 
     private boolean mayRaise() {
-        return wants() && wanted > granted && allObey;
+        return wants() && wantedNanos > reliedOnNanos && allObey;
     }
 
     /**
@@ -418,14 +418,14 @@ class ReservationMachine implements ReservationAction.Answers {
      * a later term, because tokens can fall after a loss of data.
      */
     private boolean mustWrite() {
-        return mayRaise() || (relies() && mustRenew) || (granted == 0 && mayBeReserved) || isRevived;
+        return mayRaise() || (relies() && mustRenew) || (reliedOnNanos == 0 && mayBeReserved) || isRevived;
     }
 
     private long nextRequest() {
-        if (isAsking) {
+        if (isRequestInFlight) {
             return NEVER;
         }
-        if (mustWrite() || (granted == 0 && isInDoubt)) {
+        if (mustWrite() || (reliedOnNanos == 0 && isInDoubt)) {
             return retryAt;
         }
         return relies() ? askedAt + (hasLock() ? term.lease.nanos() : renewalNanos) : NEVER;
@@ -451,12 +451,12 @@ class ReservationMachine implements ReservationAction.Answers {
     }
 
     Deadline deadline() {
-        return new Deadline(granted, hasLock() && !isStopped() ? NEVER : deadBy());
+        return new Deadline(reliedOnNanos, hasLock() && !isStopped() ? NEVER : deadBy());
     }
 
     private long deadBy() {
-        long from = granted > 0 && gainsTimeByRenewals() ? Math.max(lockEnd, renewedAt) : lockEnd;
-        return isStopped() ? finalDeadline : plus(from, granted);
+        long from = reliedOnNanos > 0 && gainsTimeByRenewals() ? Math.max(lockEnd, renewedAt) : lockEnd;
+        return isStopped() ? finalDeadline : plus(from, reliedOnNanos);
     }
 
     /** Whether a stop that has to be over by {@code deadline} must have begun. */
@@ -477,11 +477,11 @@ class ReservationMachine implements ReservationAction.Answers {
     }
 
     private boolean wants() {
-        return wanted > 0 && !shutsDown && !isStopped();
+        return wantedNanos > 0 && !shutsDown && !isStopped();
     }
 
     boolean relies() {
-        return granted > 0 && !isStopped();
+        return reliedOnNanos > 0 && !isStopped();
     }
 
     /** Whether the term has no lock, but renews its reservation as planned. */
@@ -491,7 +491,7 @@ class ReservationMachine implements ReservationAction.Answers {
 
     /** Whether a waiting run may begin: its reservation is confirmed, can't be made, or is not wanted. */
     boolean mayBegin() {
-        return granted >= wanted || isRefused || !wants();
+        return reliedOnNanos >= wantedNanos || isRefused || !wants();
     }
 
     /** Whether no reservation of this term is stored or under way. One that a failover has revived does not count. */

@@ -343,7 +343,7 @@ public final class ReservedHold implements Hold, Reserver {
 
     private void runsChanged() {
         if (machine != null) {
-            machine.runs(
+            machine.onRunsChanged(
                     !runs.isEmpty(),
                     runs.isEmpty() ? 0 : Collections.max(runs.values()).toNanos());
         }

@@ -28,8 +28,8 @@ class TallyMachine implements ReservationAction.Answers {
 
     // The text with this hash had stood for so long at that time.
     private String hash;
-    private long stood;
-    private long at;
+    private long unchangedNanos;
+    private long measuredAt;
     private long reservingToken;
 
     /** The last term in which this process has waited before; zero if there is none, or once this term has stored its tally. */
@@ -39,7 +39,7 @@ class TallyMachine implements ReservationAction.Answers {
     private boolean mayHaveReverted;
 
     // The terms from the first to this one have only waited.
-    private long first;
+    private long firstToken;
     private long previous;
 
     // The record.
@@ -56,10 +56,10 @@ class TallyMachine implements ReservationAction.Answers {
     TallyMachine(Reserving term, OptionalLong previousToken, Memory memory, long connectedAt) {
         this.term = term;
         this.hash = memory.tally.hash();
-        this.stood = memory.tally.stood().toNanos();
-        this.at = Math.max(memory.at, connectedAt);
+        this.unchangedNanos = memory.tally.stood().toNanos();
+        this.measuredAt = Math.max(memory.at, connectedAt);
         this.lastOwnWait = hash.isEmpty() ? 0 : memory.tally.last();
-        this.first = term.token();
+        this.firstToken = term.token();
         this.previous = previousToken.orElse(0);
         skip(memory.tally);
     }
@@ -74,11 +74,11 @@ class TallyMachine implements ReservationAction.Answers {
         if (!seen.equals(hash)) {
             mayHaveReverted |= token < lastOwnWait;
             hash = seen;
-            stood = 0;
-            at = now;
-        } else if (askedAt > at) {
-            stood += askedAt - at;
-            at = askedAt;
+            unchangedNanos = 0;
+            measuredAt = now;
+        } else if (askedAt > measuredAt) {
+            unchangedNanos += askedAt - measuredAt;
+            measuredAt = askedAt;
         }
         reservingToken = token;
     }
@@ -92,8 +92,8 @@ class TallyMachine implements ReservationAction.Answers {
         stored = text;
         WaitTally other = WaitTally.parse(text).orElse(WaitTally.NONE);
         if (!mayHaveReverted && other.hash().equals(hash) && now - other.stood().toNanos() < since()) {
-            stood = other.stood().toNanos();
-            at = now;
+            unchangedNanos = other.stood().toNanos();
+            measuredAt = now;
         }
         if (reservingToken < other.first()) { // none of them has started, or it would have freed this reservation
             skip(other);
@@ -106,7 +106,7 @@ class TallyMachine implements ReservationAction.Answers {
                 && waiters.first() <= previous
                 && previous <= waiters.last()
                 && waiters.last() < term.token()) {
-            first = waiters.first();
+            firstToken = waiters.first();
             previous = waiters.previous();
         }
     }
@@ -135,14 +135,14 @@ class TallyMachine implements ReservationAction.Answers {
             return List.of();
         }
         isAsking = true;
-        return List.of(isKnown ? write(tally(hash, stood).text()) : new ReadTally());
+        return List.of(isKnown ? write(tally(hash, unchangedNanos).text()) : new ReadTally());
     }
 
     /** A living holder renews more often than once a lease, so waiting for it costs only one write. */
     private boolean hasNews() {
         WaitTally old = WaitTally.parse(stored).orElse(WaitTally.NONE);
         return old.last() != term.token()
-                || stood - (old.hash().equals(hash) ? old.stood().toNanos() : 0)
+                || unchangedNanos - (old.hash().equals(hash) ? old.stood().toNanos() : 0)
                         >= term.lease().nanos();
     }
 
@@ -159,7 +159,7 @@ class TallyMachine implements ReservationAction.Answers {
 
     /** The time from which the wait for the latest text counts. */
     long since() {
-        return at - stood;
+        return measuredAt - unchangedNanos;
     }
 
     /** Whether the first read has been answered, or has failed. */
@@ -174,10 +174,10 @@ class TallyMachine implements ReservationAction.Answers {
 
     /** True only as long as this term has not started. */
     Memory memory() {
-        return new Memory(mayHaveReverted ? tally(NO_TEXT, 0) : tally(hash, stood), at);
+        return new Memory(mayHaveReverted ? tally(NO_TEXT, 0) : tally(hash, unchangedNanos), measuredAt);
     }
 
     private WaitTally tally(String ofText, long nanos) {
-        return new WaitTally(ofText, Duration.ofNanos(nanos), first, term.token(), previous);
+        return new WaitTally(ofText, Duration.ofNanos(nanos), firstToken, term.token(), previous);
     }
 }

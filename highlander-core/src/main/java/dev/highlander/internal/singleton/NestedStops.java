@@ -38,7 +38,7 @@ final class NestedStops {
         }
     }
 
-    static synchronized void closes(SingletonRunner inner) {
+    static synchronized void onClosing(SingletonRunner inner) {
         CLOSING.add(inner);
         if (!LOSING.isEmpty()) {
             wake(inner);
@@ -49,7 +49,7 @@ final class NestedStops {
         CLOSING.remove(inner);
     }
 
-    static synchronized void loses(SingletonRunner outer, boolean isLosing) {
+    static synchronized void setLosing(SingletonRunner outer, boolean isLosing) {
         if (!isLosing) {
             LOSING.remove(outer);
         } else if (LOSING.add(outer)) {

@@ -328,7 +328,7 @@ public final class SingletonRunner implements Child {
             }
             decide(event);
             if (event instanceof Event.Close close) {
-                closes(close);
+                onClose(close);
             }
             if (closing && machine.state() == State.STUCK) {
                 stuckAtClose.complete(null);
@@ -336,13 +336,13 @@ public final class SingletonRunner implements Child {
                     closed.notifyAll();
                 }
             }
-            NestedStops.loses(this, machine.isLosing());
+            NestedStops.setLosing(this, machine.isLosing());
         } finally {
-            watch();
+            scheduleWake();
         }
     }
 
-    private void closes(Event.Close close) {
+    private void onClose(Event.Close close) {
         closing = true;
         shutsDown |= close.why() != StopReason.YIELDED;
         if (closed.isDone() || !(currentClaim.hold instanceof ReservedHold hold)) {
@@ -351,14 +351,14 @@ public final class SingletonRunner implements Child {
         if (shutsDown) {
             hold.shutsDown();
         }
-        NestedStops.closes(this);
+        NestedStops.onClosing(this);
         if (close.killBy() != Long.MAX_VALUE) {
             decisions.at(StopRules.releaseBy(close.killBy(), locks.time().nanos()), this::finishRelease);
         }
     }
 
     /** Sets the timer for the next deadline, even after a failure: an unwatched child could outlive its lease. */
-    private void watch() {
+    private void scheduleWake() {
         Agenda.Timer before = timer;
         wakeAt = machine.wakeAt(deadBy());
         timer = wakeAt == Long.MAX_VALUE ? null : decisions.at(wakeAt, wake);

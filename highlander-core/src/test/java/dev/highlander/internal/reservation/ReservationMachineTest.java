@@ -73,7 +73,7 @@ class ReservationMachineTest {
 
     @Test
     void a_failed_look_and_an_older_node_permit_no_reservation() {
-        machine.runs(true, 40 * SECOND);
+        machine.onRunsChanged(true, 40 * SECOND);
         at(100);
         machine.lookFailed("down");
         assertThat(step()).isEmpty();
@@ -87,7 +87,7 @@ class ReservationMachineTest {
 
     @Test
     void later_looks_fall_on_the_same_moments_whenever_the_run_began() {
-        machine.runs(true, 40 * SECOND);
+        machine.onRunsChanged(true, 40 * SECOND);
         assertThat(at(101)).containsExactly(new ListUnmarked());
         machine.looked(List.of());
         step();
@@ -110,13 +110,13 @@ class ReservationMachineTest {
     @Test
     void another_run_raises_the_reservation_but_never_lowers_it() {
         reserve();
-        machine.runs(true, 60 * SECOND);
+        machine.onRunsChanged(true, 60 * SECOND);
         assertThat(step())
                 .containsExactly(new ListUnmarked(), new Write(own(40, true, 1).text(), own(60, true, 2)));
         assertDeadBy(150);
         machine.written();
 
-        machine.runs(true, 20 * SECOND);
+        machine.onRunsChanged(true, 20 * SECOND);
         machine.reconnected();
         assertThat(step()).containsExactly(new Write(own(60, true, 2).text(), own(60, true, 3)));
         assertDeadBy(170);
@@ -198,10 +198,10 @@ class ReservationMachineTest {
     @Test
     void the_longer_deadline_ends_before_the_key_is_freed_and_the_next_run_looks_again() {
         reserve();
-        machine.runs(false, 0);
+        machine.onRunsChanged(false, 0);
         assertFreesWithItsLock();
 
-        machine.runs(true, 40 * SECOND);
+        machine.onRunsChanged(true, 40 * SECOND);
         assertThat(step()).containsExactly(new ListUnmarked());
     }
 
@@ -233,7 +233,7 @@ class ReservationMachineTest {
     void without_its_lock_a_term_ends_before_it_frees_the_key() {
         renewWithoutLockAt120();
         machine.written();
-        machine.runs(false, 0);
+        machine.onRunsChanged(false, 0);
         assertThat(step()).containsExactly(new EndTerm());
         assertThat(at(121)).isEmpty();
 
@@ -287,7 +287,7 @@ class ReservationMachineTest {
 
     private void reconnectAfterTheEnd() {
         reserve();
-        machine.runs(false, 0);
+        machine.onRunsChanged(false, 0);
         assertFreesWithItsLock();
         machine.ended();
         machine.reconnected();
@@ -295,7 +295,7 @@ class ReservationMachineTest {
     }
 
     private List<ReservationAction> ask() {
-        machine.runs(true, 40 * SECOND);
+        machine.onRunsChanged(true, 40 * SECOND);
         assertThat(at(100)).containsExactly(new ListUnmarked());
         machine.looked(List.of());
         return step();

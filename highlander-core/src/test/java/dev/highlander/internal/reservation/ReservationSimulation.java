@@ -467,10 +467,10 @@ final class ReservationSimulation {
                 runEndlessChild();
             } else if (hasRun && (now >= FAULTS_END || onceIn(40))) {
                 hasRun = false;
-                on(() -> machine.runs(false, 0));
+                on(() -> machine.onRunsChanged(false, 0));
             } else if (!node.isOlder && now < FAULTS_END && onceIn(hasRun ? 40 : 8)) {
                 hasRun = true;
-                on(() -> machine.runs(true, random.nextInt(5) * LONGEST / 4));
+                on(() -> machine.onRunsChanged(true, random.nextInt(5) * LONGEST / 4));
             } else if (onceIn(1000)) {
                 on(machine::shutsDown);
             }

@@ -123,9 +123,9 @@ public class PostgresProtocol {
     private final Set<ProcessInstanceId> certified = new HashSet<>();
     private @Nullable Supplier<@Nullable Announcement> announcement;
     /** Whether this session has yet to send {@code ask}. It has missed the {@code run} of each term that began before it connected. */
-    private boolean asks;
+    private boolean mustSendAsk;
     /** Whether some terms may have to send {@code run} again. */
-    private boolean repeats;
+    private boolean mustRepeatRuns;
 
     private long lastHold;
     /** The number of the mark that must arrive before the latest grants are checked for evidence; 0 if there is none. */
@@ -155,7 +155,7 @@ public class PostgresProtocol {
      */
     private boolean othersFirst;
     /** The server could not carry out a request. Until the next check, this node only gives locks back. */
-    private boolean hindered;
+    private boolean onlyReleases;
 
     /** The actions of the present event. */
     private List<Action> actions = new ArrayList<>();
@@ -266,7 +266,7 @@ public class PostgresProtocol {
         }
         Contest contest = contest(lock);
         contest.leave(claim);
-        if (contest.held != null && contest.held.claim == claim && !contest.held.told) {
+        if (contest.held != null && contest.held.claim == claim && !contest.held.isGrantReported) {
             giveUp(contest.held); // the claimant never saw this hold
         }
         forgetIfIdle(lock, contest);
@@ -363,11 +363,13 @@ public class PostgresProtocol {
         if (held == null) {
             return 0;
         }
-        return isCertified(held) ? held.previous : held.ended; // the certified process has run the previous term
+        return isCertified(held)
+                ? held.previousToken
+                : held.endedToken; // the certified process has run the previous term
     }
 
     private long previous(Tenure held) {
-        return unused.skip(held.lock.wire(), held.previous);
+        return unused.skip(held.lock.wire(), held.previousToken);
     }
 
     /** The greatest token that others have announced for keys wanted here; empty if this node waits for no key. */
@@ -386,11 +388,11 @@ public class PostgresProtocol {
         keepsLedger = ceiling != null;
         beginsAt = longerLease == null ? Long.MIN_VALUE : rules.beginsAt(longerLease, now);
         openAt = ceiling == null ? NEVER : Math.max(beginsAt, rules.opensAt(ceiling, now));
-        asks = announcement != null || ownBeats.isEnabled();
-        repeats = false;
+        mustSendAsk = announcement != null || ownBeats.isEnabled();
+        mustRepeatRuns = false;
         ownBeats.connected();
         beatAt = now;
-        hindered = false;
+        onlyReleases = false;
         tries.allAt(now);
     }
 
@@ -414,7 +416,7 @@ public class PostgresProtocol {
         tries.noneSoon();
         for (Tenure held : tenures.all()) {
             boolean runs = held.phase() == Phase.STARTABLE || tenures.isUnconfirmed(held);
-            if (!held.told || held.isGivenUp()) {
+            if (!held.isGrantReported || held.isGivenUp()) {
                 // No child runs under this hold, and the server frees its lock.
                 remove(held);
             } else if (runs && held.takesBack && why == Loss.DISCONNECTED) {
@@ -435,7 +437,7 @@ public class PostgresProtocol {
     /** Standbys skip their settle when the guard that a term has named dies. A hold without its lock then has no protection left. */
     private void loseUnguarded() {
         for (Tenure held : tenures.unconfirmed()) {
-            if (announcement != null && !rules.isStillGuarded(held.by, announcement.get())) {
+            if (announcement != null && !rules.isStillGuarded(held.announcedProcess, announcement.get())) {
                 lose(held, Loss.DISCONNECTED);
             }
         }
@@ -503,13 +505,13 @@ public class PostgresProtocol {
         if (held == null || held.isGivenUp()) {
             return;
         }
-        if (!held.told) {
+        if (!held.isGrantReported) {
             giveUp(held);
         } else if (held.phase() == Phase.SETTLING) {
             lose(held, Loss.REVOKED);
         } else if (held.phase() == Phase.STARTABLE) {
             held.repeats = true;
-            repeats = true;
+            mustRepeatRuns = true;
         }
     }
 
@@ -539,7 +541,7 @@ public class PostgresProtocol {
             certified.add(process);
         }
         for (Tenure held : tenures.in(Phase.SETTLING)) {
-            if (rules.endsSettle(process, held.after, lastProcess(held.lock))) {
+            if (rules.endsSettle(process, held.previousProcess, lastProcess(held.lock))) {
                 held.startNotBefore = Math.min(held.startNotBefore, Math.max(beginsAt, now));
             }
         }
@@ -573,9 +575,9 @@ public class PostgresProtocol {
                 tenures.become(held, keepsLedger ? Phase.HEARD : Phase.BEGUN);
                 continue;
             }
-            held.after = lastHeard.lastProcess(held.lock);
-            held.previous = rules.previous(lastHeard.of(held.lock));
-            held.ended = rules.ended(lastHeard.of(held.lock));
+            held.previousProcess = lastHeard.lastProcess(held.lock);
+            held.previousToken = rules.previous(lastHeard.of(held.lock));
+            held.endedToken = rules.ended(lastHeard.of(held.lock));
             held.settlesFrom = rules.settlesFrom(lastHeard.of(held.lock), held.settlesFrom);
             boolean evidence = rules.isEvidence(lastHeard.of(held.lock));
             if (keepsLedger && !evidence && !isCertified(held)) {
@@ -589,10 +591,10 @@ public class PostgresProtocol {
     private void read(LedgerView ledger, long now) {
         for (Tenure held : tenures.in(Phase.READING)) {
             if (!tenures.isUnconfirmed(held)) {
-                if (held.previous == 0) {
-                    held.previous = rules.previous(ledger, held.lock);
+                if (held.previousToken == 0) {
+                    held.previousToken = rules.previous(ledger, held.lock);
                 }
-                held.ended = rules.ended(ledger, held.lock);
+                held.endedToken = rules.ended(ledger, held.lock);
                 settle(held, rules.leaseLeft(ledger, held.lock, lease), now);
             } else if (rules.keepsTerm(ledger.last().get(held.lock), held.token)) {
                 tenures.become(held, Phase.BEGUN);
@@ -610,13 +612,13 @@ public class PostgresProtocol {
         held.startNotBefore =
                 Math.max(beginsAt, rules.startNotBefore(proven, left.orElse(lease), held.settlesFrom, now));
         if (!held.isGivenUp()) {
-            held.told = true;
+            held.isGrantReported = true;
             actions.add(new Action.Grant(held.claim, held.id, held.lock, held.startNotBefore, held.sent));
         }
     }
 
     private boolean isCertified(Tenure held) {
-        return held.after != null && certified.contains(held.after);
+        return held.previousProcess != null && certified.contains(held.previousProcess);
     }
 
     // Requests.
@@ -673,18 +675,18 @@ public class PostgresProtocol {
             unlock.forEach(held -> tenures.become(held, Phase.UNLOCKING));
             return new Request.Unlock(locksOf(unlock));
         }
-        if (hindered) {
+        if (onlyReleases) {
             return null;
         }
         Collection<Tenure> begun = tenures.view(Phase.BEGUN);
         if (!begun.isEmpty()) {
             return run(begun.iterator().next());
         }
-        if (asks && tenures.unconfirmed().isEmpty()) {
-            asks = false;
+        if (mustSendAsk && tenures.unconfirmed().isEmpty()) {
+            mustSendAsk = false;
             return new Request.Ask();
         }
-        Request repeated = repeats ? nextRepeat(batch) : null;
+        Request repeated = mustRepeatRuns ? nextRepeat(batch) : null;
         if (repeated != null) {
             return repeated;
         }
@@ -728,34 +730,37 @@ public class PostgresProtocol {
     private Request run(Tenure first) {
         Announcement present = announcement == null ? null : announcement.get();
         for (Tenure held : tenures.view(Phase.BEGUN)) {
-            if (!held.lasts && !tenures.isUnconfirmed(held)) {
-                held.by = present;
+            if (!held.outlivesProcess && !tenures.isUnconfirmed(held)) {
+                held.announcedProcess = present;
             }
         }
-        List<Tenure> alike = tenures.in(Phase.BEGUN, Integer.MAX_VALUE, held -> Objects.equals(held.by, first.by));
+        List<Tenure> alike = tenures.in(
+                Phase.BEGUN, Integer.MAX_VALUE, held -> Objects.equals(held.announcedProcess, first.announcedProcess));
         alike.forEach(held -> tenures.become(held, Phase.ANNOUNCING));
-        return new Request.AnnounceTerms(termsOf(alike), first.by, ownBeats.run());
+        return new Request.AnnounceTerms(termsOf(alike), first.announcedProcess, ownBeats.run());
     }
 
     /** Makes running terms send {@code run} again, if it promises announced checks or names the present process. */
     private void repeatRuns() {
         Announcement by = announcement == null ? null : announcement.get();
         for (Tenure held : tenures.view(Phase.STARTABLE)) {
-            held.repeats = ownBeats.announces() || (by != null && by.equals(held.by));
-            repeats |= held.repeats;
+            held.repeats = ownBeats.announces() || (by != null && by.equals(held.announcedProcess));
+            mustRepeatRuns |= held.repeats;
         }
     }
 
     /** Returns the next batch of these terms. Each names the same process as it did at first. */
     private @Nullable Request nextRepeat(int batch) {
         List<Tenure> first = tenures.in(Phase.STARTABLE, 1, held -> held.repeats && !held.isGivenUp());
-        repeats = !first.isEmpty();
-        if (!repeats) {
+        mustRepeatRuns = !first.isEmpty();
+        if (!mustRepeatRuns) {
             return null;
         }
-        Announcement by = first.get(0).by;
+        Announcement by = first.get(0).announcedProcess;
         List<Tenure> some = tenures.in(
-                Phase.STARTABLE, batch, held -> held.repeats && !held.isGivenUp() && Objects.equals(by, held.by));
+                Phase.STARTABLE,
+                batch,
+                held -> held.repeats && !held.isGivenUp() && Objects.equals(by, held.announcedProcess));
         some.forEach(held -> held.repeats = false);
         return new Request.AnnounceTerms(termsOf(some), by, ownBeats.run());
     }
@@ -779,7 +784,7 @@ public class PostgresProtocol {
         if (!connected) {
             return Long.MAX_VALUE;
         }
-        if (hindered) {
+        if (onlyReleases) {
             return beatAt;
         }
         long wake = Math.min(beatAt, openAt);
@@ -836,13 +841,13 @@ public class PostgresProtocol {
 
     /** The server carried out no part of the request, so the request is repeated later. */
     private void notNow(Request request, long now) {
-        hindered = true;
+        onlyReleases = true;
         if (request instanceof Request.Read) {
             tenures.in(Phase.READING).forEach(held -> tenures.become(held, Phase.HEARD));
         } else if (request instanceof Request.IssueTokens) {
             tenures.in(Phase.BEGINNING).forEach(held -> tenures.become(held, Phase.SETTLING));
         } else if (request instanceof Request.Ask) {
-            asks = true;
+            mustSendAsk = true;
         } else if (request instanceof Request.AnnounceTerms) {
             List<Tenure> first = tenures.in(Phase.ANNOUNCING);
             first.forEach(held -> tenures.become(held, Phase.BEGUN));
@@ -873,7 +878,7 @@ public class PostgresProtocol {
             beatAt = sent.at() + (tenures.isEmpty() ? Intervals.idleHeartbeat(lease) : lease.heartbeat());
             longerLease = sent.at() >= beginsAt ? null : longerLease;
             othersFirst = now >= beatAt;
-            hindered = false;
+            onlyReleases = false;
             if (ownBeats.confirmed(beat.says(), checked.hasRoom() && tenures.size() <= MOST_ANNOUNCED_KEYS)) {
                 repeatRuns();
             }

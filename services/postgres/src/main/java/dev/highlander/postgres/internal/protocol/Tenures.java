@@ -23,24 +23,24 @@ final class Tenures {
         final LockId lock;
         final Sent sent;
         /** Whether the child may outlive this process. */
-        final boolean lasts;
+        final boolean outlivesProcess;
 
         long settlesFrom;
         long startNotBefore = Long.MAX_VALUE;
         /** The run whose death would end the settle. */
         @Nullable
-        ProcessInstanceId after;
+        ProcessInstanceId previousProcess;
         /** The process that this term's {@code run} named. */
         @Nullable
-        Announcement by;
+        Announcement announcedProcess;
 
         long token;
         /** The token of the term before this one; 0 if it is not certain. */
-        long previous;
+        long previousToken;
         /** The token of an earlier term whose child is known to be down; 0 if there is none. */
-        long ended;
+        long endedToken;
         /** Whether the claimant has been notified of the grant. */
-        boolean told;
+        boolean isGrantReported;
         /** Whether a child may have started. */
         boolean isUsed;
         /** Whether the term is to send {@code run} again. */
@@ -51,13 +51,13 @@ final class Tenures {
         private Phase phase = Phase.GRANTED;
         private boolean givenUp;
 
-        Tenure(long id, long claim, LockId lock, Sent sent, long settlesFrom, boolean lasts) {
+        Tenure(long id, long claim, LockId lock, Sent sent, long settlesFrom, boolean outlivesProcess) {
             this.id = id;
             this.claim = claim;
             this.lock = lock;
             this.sent = sent;
             this.settlesFrom = settlesFrom;
-            this.lasts = lasts;
+            this.outlivesProcess = outlivesProcess;
         }
 
         Phase phase() {

@@ -95,10 +95,10 @@ final class ExploreImage extends Image {
         rule(SKIP, "PostgresProtocol.claimsThatStopOnOutage", "Granted.isInterrupted");
         rule(when(held -> phaseOf(held).equals("STARTABLE"), PLAIN), "Tenure.takesBack");
         // Only jobs read it.
-        rule(SKIP, "Tenure.previous", "ServiceHold.previousToken", "LedgerRow.token");
+        rule(SKIP, "Tenure.previousToken", "ServiceHold.previousToken", "LedgerRow.token");
         rule(SKIP, "Tenure.isUsed", "PostgresProtocol.unused");
         // Only reservations use it.
-        rule(SKIP, "Tenure.ended", "Granted.endedToken", "Tenures.shared");
+        rule(SKIP, "Tenure.endedToken", "Granted.endedToken", "Tenures.shared");
         // What the ledger tells people.
         rule(SKIP, "ProtocolRunner.keysByLock", "ProtocolRunner.endings");
         rule(when(ExploreImage::isTimed, PLAIN), "ExploreNode.sent");
