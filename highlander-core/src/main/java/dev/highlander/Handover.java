@@ -46,9 +46,9 @@ public record Handover(Outcome outcome, Optional<String> node, List<String> answ
      */
     @Deprecated(since = "0.3.0")
     @SuppressWarnings("InlineMeSuggester") // callers must not inline an internal class
-    public static Handover stepDown(Messages nodes, Key key, String asker, Duration patience)
+    public static Handover stepDown(Messages nodes, Key key, String asker, Duration timeout)
             throws InterruptedException {
-        return Requester.stepDown(nodes, key, asker, patience);
+        return Requester.stepDown(nodes, key, asker, timeout);
     }
 
     /**
@@ -60,8 +60,8 @@ public record Handover(Outcome outcome, Optional<String> node, List<String> answ
      */
     @Deprecated(since = "0.3.0")
     @SuppressWarnings("InlineMeSuggester") // callers must not inline an internal class
-    public static Handover move(Messages nodes, Key key, String to, String asker, Duration patience)
+    public static Handover move(Messages nodes, Key key, String to, String asker, Duration timeout)
             throws InterruptedException {
-        return Requester.move(nodes, key, to, asker, patience);
+        return Requester.move(nodes, key, to, asker, timeout);
     }
 }

@@ -135,9 +135,9 @@ public final class Highlander implements AutoCloseable {
     public static final Duration SHORTEST_LEASE_TO_HALT = Duration.ofSeconds(5);
 
     private static final System.Logger LOG = LastingLog.named("dev.highlander");
-    private static final Duration LONGEST = Duration.ofDays(1);
+    private static final Duration MAX_DURATION = Duration.ofDays(1);
     /** The longest time that a request to other nodes may take. */
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final Locks locks;
     private final Settings settings;
@@ -520,7 +520,7 @@ public final class Highlander implements AutoCloseable {
     @CheckReturnValue
     public Highlander restartInPlace(int maxRestarts, Duration window) {
         Objects.requireNonNull(window, "window");
-        if (maxRestarts < 0 || window.isNegative() || window.isZero() || window.compareTo(LONGEST) > 0) {
+        if (maxRestarts < 0 || window.isNegative() || window.isZero() || window.compareTo(MAX_DURATION) > 0) {
             throw new IllegalArgumentException(maxRestarts + " restarts in place in " + DurationText.of(window)
                     + " are out of range. Use zero or more restarts, within a positive time of at most a day.");
         }
@@ -552,7 +552,7 @@ public final class Highlander implements AutoCloseable {
         long nanos = RestartPolicy.nanosAside(howLong);
         return with(changed -> {
             Intensity other = changed.intensity;
-            changed.intensity = new Intensity(other.most(), other.windowNanos(), other.inPlace(), nanos);
+            changed.intensity = new Intensity(other.max(), other.windowNanos(), other.inPlace(), nanos);
         });
     }
 
@@ -845,7 +845,7 @@ public final class Highlander implements AutoCloseable {
     @Deprecated(since = "0.4.0")
     public Handover stepDown(Key key) throws InterruptedException {
         Objects.requireNonNull(key, "key");
-        return Requester.stepDown(messages(), key, asker(), PATIENCE);
+        return Requester.stepDown(messages(), key, asker(), TIMEOUT);
     }
 
     /**
@@ -870,7 +870,7 @@ public final class Highlander implements AutoCloseable {
     public Handover move(Key key, String node) throws InterruptedException {
         Objects.requireNonNull(key, "key");
         Objects.requireNonNull(node, "node");
-        return Requester.move(messages(), key, node, asker(), PATIENCE);
+        return Requester.move(messages(), key, node, asker(), TIMEOUT);
     }
 
     /**

@@ -16,13 +16,13 @@ public interface Location {
     /**
      * Asks the nodes once who has {@code key}. Blocks until the holder answers.
      *
-     * @return empty if no node answers within {@code patience}: the key is free, or its holder runs an earlier version
+     * @return empty if no node answers within {@code timeout}: the key is free, or its holder runs an earlier version
      * @deprecated This was public for the command line only. Use {@link Highlander#locate(Key)}.
      */
     @Deprecated(since = "0.3.0")
     @SuppressWarnings("InlineMeSuggester") // callers must not inline an internal class
-    static Optional<Location> ask(Messages nodes, Key key, Duration patience) throws InterruptedException {
-        return Requester.locate(nodes, key, patience);
+    static Optional<Location> ask(Messages nodes, Key key, Duration timeout) throws InterruptedException {
+        return Requester.locate(nodes, key, timeout);
     }
 
     /**

@@ -48,14 +48,14 @@ public record Standstill(Kind kind, String name, String asker, Instant since, bo
     }
 
     /**
-     * Asks all nodes which standstills they obey. Waits for {@code patience}, then returns their answers.
+     * Asks all nodes which standstills they obey. Waits for {@code timeout}, then returns their answers.
      *
      * @deprecated This was public for the command line only. Use {@link Status#standstills()}.
      */
     @Deprecated(since = "0.3.0")
     @SuppressWarnings("InlineMeSuggester") // callers must not inline an internal class
-    public static List<Standstill> ask(Messages nodes, Duration patience) throws InterruptedException {
-        return StatusReader.standstills(nodes, patience);
+    public static List<Standstill> ask(Messages nodes, Duration timeout) throws InterruptedException {
+        return StatusReader.standstills(nodes, timeout);
     }
 
     /** Describes the standstill in a sentence without a full stop. */

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@link Singleton#await()} ends when the singleton is over, and never waits for something that can't happen. */
 class AwaitTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final ScriptedLocks locks = new ScriptedLocks(Time.system());
     private final Highlander highlander = Highlander.with(locks).withoutShutdownHook();
@@ -62,7 +62,7 @@ class AwaitTest {
         }
 
         Exit exit() throws Exception {
-            return result.get(PATIENCE.toSeconds(), SECONDS);
+            return result.get(TIMEOUT.toSeconds(), SECONDS);
         }
     }
 
@@ -71,7 +71,7 @@ class AwaitTest {
         Singleton singleton = highlander.run("relay", term -> never.await());
         Claimant claimant = locks.nextClaim();
         ScriptedHold hold = locks.grantTo(claimant);
-        assertThat(singleton.awaitRunning(PATIENCE)).isTrue();
+        assertThat(singleton.awaitRunning(TIMEOUT)).isTrue();
         Waiter waiter = Waiter.of(singleton).parked();
 
         claimant.lost(hold, Loss.DISCONNECTED);
@@ -100,7 +100,7 @@ class AwaitTest {
                 })
                 .start(child.restart(Restart.NEVER));
         locks.grantTo(locks.nextClaim());
-        assertThat(listenerBegun.await(PATIENCE.toSeconds(), SECONDS)).isTrue();
+        assertThat(listenerBegun.await(TIMEOUT.toSeconds(), SECONDS)).isTrue();
 
         Waiter waiter = Waiter.of(singleton).parked();
         assertThat(waiter.result()).isNotDone();
@@ -145,7 +145,7 @@ class AwaitTest {
             own.complete(singleton);
             locks.grantTo(locks.nextClaim());
 
-            assertThatThrownBy(early.get(PATIENCE.toSeconds(), SECONDS)::exit)
+            assertThatThrownBy(early.get(TIMEOUT.toSeconds(), SECONDS)::exit)
                     .hasCauseInstanceOf(IllegalStateException.class);
         }
     }
@@ -183,10 +183,10 @@ class AwaitTest {
         singleton.listen(transition -> (transition.to() == State.CLOSED ? last : early).run());
         locks.grantTo(locks.nextClaim());
 
-        assertThatThrownBy(() -> early.get(PATIENCE.toSeconds(), SECONDS))
+        assertThatThrownBy(() -> early.get(TIMEOUT.toSeconds(), SECONDS))
                 .hasCauseInstanceOf(IllegalStateException.class);
         singleton.close();
-        assertThat(last.get(PATIENCE.toSeconds(), SECONDS)).isEqualTo(Exit.stopped());
+        assertThat(last.get(TIMEOUT.toSeconds(), SECONDS)).isEqualTo(Exit.stopped());
     }
 
     @Test
@@ -202,9 +202,9 @@ class AwaitTest {
                 .start(ChildSpec.task("deaf", mayEnd::acquireUninterruptibly)
                         .shutdown(Shutdown.grace(Duration.ofMillis(1))));
         locks.grantTo(locks.nextClaim());
-        assertThat(singleton.awaitRunning(PATIENCE)).isTrue();
+        assertThat(singleton.awaitRunning(TIMEOUT)).isTrue();
         singleton.stepDown(Duration.ZERO);
-        assertThat(stuck.await(PATIENCE.toSeconds(), SECONDS)).isTrue();
+        assertThat(stuck.await(TIMEOUT.toSeconds(), SECONDS)).isTrue();
         Waiter waiter = Waiter.of(singleton).parked();
         assertThat(waiter.result()).isNotDone();
 

@@ -24,7 +24,7 @@ class FailedStartTest {
     private final CountDownLatch begun = new CountDownLatch(3);
     private final CountDownLatch never = new CountDownLatch(1);
     private final AtomicInteger running = new AtomicInteger();
-    private final AtomicInteger most = new AtomicInteger();
+    private final AtomicInteger max = new AtomicInteger();
 
     @Test
     void a_task_that_a_failed_start_has_left_is_stopped_before_the_next_start() throws Exception {
@@ -42,12 +42,12 @@ class FailedStartTest {
             assertThat(begun.await(2, TimeUnit.MINUTES)).isTrue();
             assertThat(singleton.key().toString()).isEqualTo("fails");
         }
-        assertThat(most).hasValue(1);
+        assertThat(max).hasValue(1);
         assertThat(running).hasValue(0);
     }
 
     private void run() throws InterruptedException {
-        most.accumulateAndGet(running.incrementAndGet(), Math::max);
+        max.accumulateAndGet(running.incrementAndGet(), Math::max);
         begun.countDown();
         try {
             never.await();

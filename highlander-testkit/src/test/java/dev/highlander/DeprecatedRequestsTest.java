@@ -25,7 +25,7 @@ import org.junit.jupiter.api.parallel.Execution;
 @SuppressWarnings("deprecation")
 @Tag("thorough")
 class DeprecatedRequestsTest extends NodesOfOneMachine {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Key RELAY = Key.of("relay");
 
     private Singleton first;
@@ -35,7 +35,7 @@ class DeprecatedRequestsTest extends NodesOfOneMachine {
     @BeforeEach
     void start() throws InterruptedException {
         first = relay("a");
-        assertThat(first.awaitRunning(PATIENCE)).isTrue();
+        assertThat(first.awaitRunning(TIMEOUT)).isTrue();
         messages = opened.get(0).messages().orElseThrow();
         notes = opened.get(0).notes();
     }
@@ -47,7 +47,7 @@ class DeprecatedRequestsTest extends NodesOfOneMachine {
     /** Asks again if the machine is so busy that a node has not answered in time. */
     private static <T> T ask(Callable<T> request, Predicate<T> isDone) throws Exception {
         T last = request.call();
-        for (long end = System.nanoTime() + PATIENCE.toNanos(); !isDone.test(last) && System.nanoTime() < end; ) {
+        for (long end = System.nanoTime() + TIMEOUT.toNanos(); !isDone.test(last) && System.nanoTime() < end; ) {
             last = request.call();
         }
         return last;
@@ -59,13 +59,13 @@ class DeprecatedRequestsTest extends NodesOfOneMachine {
         Singleton second = relay("b");
         Predicate<Handover> isDone = handover -> handover.outcome() == Handover.Outcome.DONE;
 
-        assertThat(Location.ask(messages, RELAY, PATIENCE).flatMap(Location::node))
+        assertThat(Location.ask(messages, RELAY, TIMEOUT).flatMap(Location::node))
                 .contains("a");
-        assertThat(ask(() -> Handover.move(messages, RELAY, "b", "anna", PATIENCE), isDone)
+        assertThat(ask(() -> Handover.move(messages, RELAY, "b", "anna", TIMEOUT), isDone)
                         .node())
                 .contains("b");
-        assertThat(second.awaitRunning(PATIENCE)).isTrue();
-        assertThat(ask(() -> Handover.stepDown(messages, RELAY, "anna", PATIENCE), isDone)
+        assertThat(second.awaitRunning(TIMEOUT)).isTrue();
+        assertThat(ask(() -> Handover.stepDown(messages, RELAY, "anna", TIMEOUT), isDone)
                         .node())
                 .contains("b");
     }
@@ -90,7 +90,7 @@ class DeprecatedRequestsTest extends NodesOfOneMachine {
                 compliance -> !compliance.nodes().isEmpty());
 
         assertThat(ended.nodes()).containsExactly("a");
-        assertThat(first.awaitRunning(PATIENCE)).isTrue();
+        assertThat(first.awaitRunning(TIMEOUT)).isTrue();
     }
 
     @Test
@@ -113,7 +113,7 @@ class DeprecatedRequestsTest extends NodesOfOneMachine {
         Subscription reading =
                 opened.get(opened.size() - 1).notes().orElseThrow().listen(stored::complete);
         try {
-            return stored.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            return stored.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } finally {
             reading.close();
         }

@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 class LocatingASingletonTest extends NodesOfOneMachine {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private static ChildSpec service() {
         return ChildSpec.service("relay", () -> () -> {});
@@ -35,7 +35,7 @@ class LocatingASingletonTest extends NodesOfOneMachine {
         Highlander b = node("b");
         Singleton first = a.start(service());
         try (Locator relay = node("c").locate("relay")) {
-            Location there = relay.await(runsOn("a"), PATIENCE).orElseThrow();
+            Location there = relay.await(runsOn("a"), TIMEOUT).orElseThrow();
             Term term = first.term().orElseThrow();
             assertThat(there.address()).contains(URI.create("http://a:8080"));
             assertThat(there.token()).hasValue(term.token());
@@ -46,12 +46,12 @@ class LocatingASingletonTest extends NodesOfOneMachine {
             Singleton second = b.start(service());
             first.close();
 
-            assertThat(second.awaitRunning(PATIENCE)).isTrue();
-            assertThat(relay.await(runsOn("b"), PATIENCE).flatMap(Location::address))
+            assertThat(second.awaitRunning(TIMEOUT)).isTrue();
+            assertThat(relay.await(runsOn("b"), TIMEOUT).flatMap(Location::address))
                     .contains(URI.create("http://b:8080"));
             Location last;
             do {
-                last = heard.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                last = heard.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             } while (last != null && !runsOn("b").test(last));
             assertThat(last).isNotNull();
         }
@@ -68,12 +68,12 @@ class LocatingASingletonTest extends NodesOfOneMachine {
                 Locator elsewhere = node("b").locate("relay")) {
             for (Locator each : List.of(here, elsewhere)) {
                 assertThat(each.await(
-                                where -> where.address().equals(Optional.of(URI.create("http://a:9090"))), PATIENCE))
+                                where -> where.address().equals(Optional.of(URI.create("http://a:9090"))), TIMEOUT))
                         .isPresent();
             }
             relay.term().orElseThrow().publish(URI.create("http://a:9091"));
             assertThat(elsewhere.await(
-                            where -> where.address().equals(Optional.of(URI.create("http://a:9091"))), PATIENCE))
+                            where -> where.address().equals(Optional.of(URI.create("http://a:9091"))), TIMEOUT))
                     .isPresent();
         }
     }
@@ -85,14 +85,14 @@ class LocatingASingletonTest extends NodesOfOneMachine {
                 FakeLocks locks = FakeLocks.withoutLease(time).automatic();
                 Singleton relay = Highlander.with(locks).withoutShutdownHook().start(service());
                 Locator elsewhere = Highlander.with(locks).locate("relay")) {
-            assertThat(elsewhere.await(runsOn("node"), PATIENCE)).isPresent();
+            assertThat(elsewhere.await(runsOn("node"), TIMEOUT)).isPresent();
 
             relay.term().orElseThrow().publish(URI.create("http://a:9090"));
-            assertThat(elsewhere.await(where -> where.address().isPresent(), PATIENCE))
+            assertThat(elsewhere.await(where -> where.address().isPresent(), TIMEOUT))
                     .isPresent();
 
             relay.stepDown(Duration.ofHours(1));
-            assertThat(elsewhere.await(where -> where.isKnown() && where.node().isEmpty(), PATIENCE))
+            assertThat(elsewhere.await(where -> where.isKnown() && where.node().isEmpty(), TIMEOUT))
                     .isPresent();
         }
     }
@@ -102,12 +102,12 @@ class LocatingASingletonTest extends NodesOfOneMachine {
         try (ManualTime time = ManualTime.running();
                 FakeLocks locks = FakeLocks.withoutLease(time).automatic();
                 Singleton relay = Highlander.with(locks).withoutShutdownHook().start(service())) {
-            assertThat(relay.awaitRunning(PATIENCE)).isTrue();
+            assertThat(relay.awaitRunning(TIMEOUT)).isTrue();
             locks.condition(Condition.connecting(
                     new Condition.Problem("FIRST_WAIT", "This node takes no key for 12.5 s.", "Wait.")));
 
             try (Locator elsewhere = Highlander.with(locks).locate("relay")) {
-                assertThat(elsewhere.await(runsOn("node"), PATIENCE)).isPresent();
+                assertThat(elsewhere.await(runsOn("node"), TIMEOUT)).isPresent();
             }
         }
     }
@@ -115,7 +115,7 @@ class LocatingASingletonTest extends NodesOfOneMachine {
     @Test
     void a_key_that_nobody_has_is_known_to_be_free() throws Exception {
         try (Locator relay = node("a").locate("relay")) {
-            assertThat(relay.await(Location::isKnown, PATIENCE).orElseThrow().node())
+            assertThat(relay.await(Location::isKnown, TIMEOUT).orElseThrow().node())
                     .isEmpty();
         }
     }
@@ -126,7 +126,7 @@ class LocatingASingletonTest extends NodesOfOneMachine {
         relay.close();
         relay.close();
 
-        assertThat(relay.await(Location::isRunning, PATIENCE)).isEmpty();
+        assertThat(relay.await(Location::isRunning, TIMEOUT)).isEmpty();
     }
 
     @Test

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.parallel.Execution;
 
 @Tag("thorough")
 class MovingASingletonTest extends NodesOfOneMachine {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private Singleton relay(String node) {
         return node(node).start(ChildSpec.service("relay", () -> () -> {}));
@@ -30,7 +30,7 @@ class MovingASingletonTest extends NodesOfOneMachine {
     /** Asks again if the machine is so busy that a node has not answered in time. */
     private static <T> T ask(Callable<T> request, Predicate<T> isDone) throws Exception {
         T last = request.call();
-        for (long end = System.nanoTime() + PATIENCE.toNanos(); !isDone.test(last) && System.nanoTime() < end; ) {
+        for (long end = System.nanoTime() + TIMEOUT.toNanos(); !isDone.test(last) && System.nanoTime() < end; ) {
             last = request.call();
         }
         assertThat(isDone.test(last)).as("%s", last).isTrue();
@@ -52,14 +52,14 @@ class MovingASingletonTest extends NodesOfOneMachine {
     @SuppressWarnings("deprecation") // tests the method and the result of 0.2.0
     void any_node_can_ask_the_holder_to_step_down() throws Exception {
         Singleton a = relay("a");
-        assertThat(a.awaitRunning(PATIENCE)).isTrue();
+        assertThat(a.awaitRunning(TIMEOUT)).isTrue();
         Singleton b = relay("b");
 
         Highlander c = node("c");
 
         assertThat(done(() -> c.stepDown("relay")).node()).contains("a");
 
-        assertThat(b.awaitRunning(PATIENCE)).isTrue();
+        assertThat(b.awaitRunning(TIMEOUT)).isTrue();
         assertThat(a.isRunning()).isFalse();
         assertThat(a.standingAside()).isPresent();
     }
@@ -71,12 +71,12 @@ class MovingASingletonTest extends NodesOfOneMachine {
         List<Singleton> all = new ArrayList<>();
         for (String name : List.of("a", "b", "c", "d")) {
             all.add(relay(name));
-            assertThat(all.get(0).awaitRunning(PATIENCE)).isTrue();
+            assertThat(all.get(0).awaitRunning(TIMEOUT)).isTrue();
         }
 
         assertThat(done(() -> nodes.get(1).move("relay", "d")).node()).contains("d");
 
-        assertThat(all.get(3).awaitRunning(PATIENCE)).isTrue();
+        assertThat(all.get(3).awaitRunning(TIMEOUT)).isTrue();
         assertThat(all.subList(0, 3)).noneMatch(Singleton::isRunning);
     }
 
@@ -85,7 +85,7 @@ class MovingASingletonTest extends NodesOfOneMachine {
     @SuppressWarnings("deprecation") // tests the method and the result of 0.2.0
     void a_paused_key_runs_nowhere_until_it_is_resumed() throws Exception {
         Singleton a = relay("a");
-        assertThat(a.awaitRunning(PATIENCE)).isTrue();
+        assertThat(a.awaitRunning(TIMEOUT)).isTrue();
         Highlander c = node("c");
 
         Compliance paused = obeyed(() -> c.pause("relay"));
@@ -95,17 +95,17 @@ class MovingASingletonTest extends NodesOfOneMachine {
         assertThat(a.state()).isEqualTo(State.STANDBY);
         assertThat(a.standstill().map(Standstill::asker)).contains("node c");
         Singleton other = nodes.get(0).start(ChildSpec.service("other", () -> () -> {}));
-        assertThat(other.awaitRunning(PATIENCE)).isTrue();
+        assertThat(other.awaitRunning(TIMEOUT)).isTrue();
 
         Compliance unused = obeyed(() -> c.resume("relay"));
-        assertThat(a.awaitRunning(PATIENCE)).isTrue();
+        assertThat(a.awaitRunning(TIMEOUT)).isTrue();
     }
 
     @Test
     @Execution(CONCURRENT)
     void a_late_repetition_does_not_undo_a_newer_request() throws Exception {
         Singleton a = relay("a");
-        assertThat(a.awaitRunning(PATIENCE)).isTrue();
+        assertThat(a.awaitRunning(TIMEOUT)).isTrue();
         Messages messages = opened.get(0).messages().orElseThrow();
         String pause = "standstill key relay 1 passing anna";
         BlockingQueue<String> heard = new LinkedBlockingQueue<>();
@@ -117,10 +117,10 @@ class MovingASingletonTest extends NodesOfOneMachine {
 
         String last = "";
         while (!last.startsWith("at ")) { // the answer to the last of them
-            last = heard.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            last = heard.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             assertThat(last).isNotNull();
         }
-        assertThat(a.awaitRunning(PATIENCE)).isTrue();
+        assertThat(a.awaitRunning(TIMEOUT)).isTrue();
         assertThat(a.standstill()).isEmpty();
     }
 
@@ -129,7 +129,7 @@ class MovingASingletonTest extends NodesOfOneMachine {
     @SuppressWarnings("deprecation") // tests the method and the result of 0.2.0
     void nothing_moves_to_a_node_that_does_not_wait_for_the_key() throws Exception {
         Singleton a = relay("a");
-        assertThat(a.awaitRunning(PATIENCE)).isTrue();
+        assertThat(a.awaitRunning(TIMEOUT)).isTrue();
 
         assertThat(node("b").move("relay", "b").outcome()).isEqualTo(Handover.Outcome.NOT_WAITING);
 
@@ -141,7 +141,7 @@ class MovingASingletonTest extends NodesOfOneMachine {
     @Execution(CONCURRENT)
     void the_store_wins_over_a_late_text() throws Exception {
         Singleton relay = relay("a");
-        assertThat(relay.awaitRunning(PATIENCE)).isTrue();
+        assertThat(relay.awaitRunning(TIMEOUT)).isTrue();
         Messages messages = opened.get(0).messages().orElseThrow();
         CountDownLatch handled = new CountDownLatch(1);
         Subscription unused = messages.listen(text -> {
@@ -153,7 +153,7 @@ class MovingASingletonTest extends NodesOfOneMachine {
         // The node answers the last request once it has handled the others.
         messages.send("standstill key relay 1 lasting anna;standstill node a 1 lasting anna;go node a 2 anna");
 
-        assertThat(handled.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(handled.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(relay.standstill()).isEmpty();
         assertThat(relay.isRunning()).isTrue();
     }

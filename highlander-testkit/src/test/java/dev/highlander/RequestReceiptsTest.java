@@ -18,7 +18,7 @@ import org.junit.jupiter.api.parallel.Execution;
 /** A request that changes nothing must not report a plain success. These tests use real nodes, on lock files. */
 @Tag("thorough")
 class RequestReceiptsTest extends NodesOfOneMachine {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static Singleton relay(Highlander node) {
         return node.start(ChildSpec.service("relay", () -> () -> {}));
@@ -26,7 +26,7 @@ class RequestReceiptsTest extends NodesOfOneMachine {
 
     private static Singleton running(Highlander node) throws InterruptedException {
         Singleton relay = relay(node);
-        assertThat(relay.awaitRunning(PATIENCE)).isTrue();
+        assertThat(relay.awaitRunning(TIMEOUT)).isTrue();
         return relay;
     }
 
@@ -79,7 +79,7 @@ class RequestReceiptsTest extends NodesOfOneMachine {
                     hasStopped.set(true);
                 })
                 .shutdown(Shutdown.forEver()));
-        assertThat(relay.awaitRunning(PATIENCE)).isTrue();
+        assertThat(relay.awaitRunning(TIMEOUT)).isTrue();
 
         Receipt stepDown = a.request(Request.stepDown("relay"));
 
@@ -137,7 +137,7 @@ class RequestReceiptsTest extends NodesOfOneMachine {
         assertThat(relay.standstill()).isPresent();
 
         assertThat(a.request(Request.resume("relay")).succeeded()).isTrue();
-        assertThat(relay.awaitRunning(PATIENCE)).isTrue();
+        assertThat(relay.awaitRunning(TIMEOUT)).isTrue();
         assertThat(a.status().gaps()).isEmpty();
     }
 }

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Whole singletons on real locks and real threads. */
 class SingletonsOnOneMachineTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @TempDir
     Path directory;
@@ -50,12 +50,12 @@ class SingletonsOnOneMachineTest {
     @Test
     void one_of_many_nodes_runs_the_child_and_another_takes_over() throws Exception {
         AtomicInteger running = new AtomicInteger();
-        AtomicInteger most = new AtomicInteger();
+        AtomicInteger max = new AtomicInteger();
         BlockingQueue<String> started = new LinkedBlockingQueue<>();
         List<Singleton> singletons = new ArrayList<>();
         for (String node : List.of("a", "b", "c", "d", "e")) {
             singletons.add(start(node, ChildSpec.task("mail-relay", () -> {
-                most.accumulateAndGet(running.incrementAndGet(), Math::max);
+                max.accumulateAndGet(running.incrementAndGet(), Math::max);
                 started.add(node);
                 try {
                     Stage.loop();
@@ -70,13 +70,13 @@ class SingletonsOnOneMachineTest {
             String node = next(started);
             ran.add(node);
             Singleton holder = singletons.get("abcde".indexOf(node));
-            assertThat(holder.awaitRunning(PATIENCE)).isTrue();
+            assertThat(holder.awaitRunning(TIMEOUT)).isTrue();
             assertThat(singletons.stream().filter(s -> s.state().hasChild())).containsExactly(holder);
             holder.close();
         }
 
         assertThat(ran).hasSize(5);
-        assertThat(most).hasValue(1);
+        assertThat(max).hasValue(1);
         assertThat(started).isEmpty();
     }
 
@@ -87,9 +87,9 @@ class SingletonsOnOneMachineTest {
         Singleton two = opened(Highlander.with(shared).start(ChildSpec.task("two", Stage::loop)));
         Singleton three = start("b", ChildSpec.task("three", Stage::loop));
 
-        assertThat(one.awaitRunning(PATIENCE)).isTrue();
-        assertThat(two.awaitRunning(PATIENCE)).isTrue();
-        assertThat(three.awaitRunning(PATIENCE)).isTrue();
+        assertThat(one.awaitRunning(TIMEOUT)).isTrue();
+        assertThat(two.awaitRunning(TIMEOUT)).isTrue();
+        assertThat(three.awaitRunning(TIMEOUT)).isTrue();
         assertThat(List.of(one.state(), two.state(), three.state())).containsOnly(State.RUNNING);
     }
 
@@ -136,9 +136,9 @@ class SingletonsOnOneMachineTest {
     void two_singletons_of_one_key_in_one_jvm_exclude_each_other() throws Exception {
         Locks shared = locks("a");
         AtomicInteger running = new AtomicInteger();
-        AtomicInteger most = new AtomicInteger();
+        AtomicInteger max = new AtomicInteger();
         ChildSpec child = ChildSpec.task("child", () -> {
-            most.accumulateAndGet(running.incrementAndGet(), Math::max);
+            max.accumulateAndGet(running.incrementAndGet(), Math::max);
             try {
                 Stage.loop();
             } finally {
@@ -147,18 +147,18 @@ class SingletonsOnOneMachineTest {
         });
         Highlander highlander = Highlander.with(shared);
         Singleton first = opened(highlander.start(child));
-        assertThat(first.awaitRunning(PATIENCE)).isTrue();
+        assertThat(first.awaitRunning(TIMEOUT)).isTrue();
         Singleton sameHighlander = opened(highlander.start(child));
         Singleton sameLocks = opened(Highlander.with(shared).start(child));
         Singleton later = opened(highlander.start(ChildSpec.task("later", Stage::loop)));
-        assertThat(later.awaitRunning(PATIENCE)).isTrue(); // by now the others have been tried as well
+        assertThat(later.awaitRunning(TIMEOUT)).isTrue(); // by now the others have been tried as well
 
         assertThat(List.of(sameHighlander.state(), sameLocks.state())).containsOnly(State.STANDBY);
 
         first.close();
         sameHighlander.close();
-        assertThat(sameLocks.awaitRunning(PATIENCE)).isTrue();
-        assertThat(most).hasValue(1);
+        assertThat(sameLocks.awaitRunning(TIMEOUT)).isTrue();
+        assertThat(max).hasValue(1);
     }
 
     @Test
@@ -180,16 +180,16 @@ class SingletonsOnOneMachineTest {
     @Test
     void start_returns_at_once_and_whoever_wants_to_wait_can() throws Exception {
         Singleton holder = start("a", ChildSpec.task("child", Stage::loop));
-        assertThat(holder.awaitRunning(PATIENCE)).isTrue();
+        assertThat(holder.awaitRunning(TIMEOUT)).isTrue();
 
         Singleton waiter = start("b", ChildSpec.task("child", Stage::loop));
 
         assertThat(waiter.state()).isEqualTo(State.STANDBY);
         assertThat(waiter.awaitRunning(Duration.ZERO)).isFalse();
         holder.close();
-        assertThat(waiter.awaitRunning(PATIENCE)).isTrue();
+        assertThat(waiter.awaitRunning(TIMEOUT)).isTrue();
         waiter.close();
-        assertThat(waiter.awaitRunning(PATIENCE)).as("closed meanwhile").isFalse();
+        assertThat(waiter.awaitRunning(TIMEOUT)).as("closed meanwhile").isFalse();
     }
 
     @Test
@@ -237,7 +237,7 @@ class SingletonsOnOneMachineTest {
 
     private static String next(BlockingQueue<String> queue) throws InterruptedException {
         String next = queue.poll(120, TimeUnit.SECONDS);
-        assertThat(next).as("something within %s", PATIENCE).isNotNull();
+        assertThat(next).as("something within %s", TIMEOUT).isNotNull();
         return next;
     }
 

@@ -240,7 +240,7 @@ class SpreadOverNodesTest {
 
     /** Nodes stop or die, several at once too, and start again. */
     private void assertNoKeyIsFreeForLongerThanATurn() {
-        Duration most = Duration.ofNanos(PlacementMachine.TURN_NANOS);
+        Duration max = Duration.ofNanos(PlacementMachine.TURN_NANOS);
         Random random = new Random(5);
         FIVE.forEach(this::start);
         for (int i = 0; i < 30; i++) {
@@ -259,6 +259,6 @@ class SpreadOverNodesTest {
         time.advance(Duration.ofSeconds(15));
 
         assertThat(load()).hasSize(5);
-        assertThat(locks.waits).allMatch(wait -> wait.compareTo(most) <= 0);
+        assertThat(locks.waits).allMatch(wait -> wait.compareTo(max) <= 0);
     }
 }

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnabledOnOs(OS.LINUX)
 @Tag("drills")
 class AgentCostIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     @ParameterizedTest
     @ValueSource(ints = {200, 1000})
@@ -54,7 +54,7 @@ class AgentCostIT {
                         .start());
             }
             Map<String, Long> connections = new TreeMap<>();
-            await().atMost(PATIENCE).pollInterval(Duration.ofMillis(500)).until(() -> {
+            await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(500)).until(() -> {
                 noteMost(connections, server);
                 return count(log, ": the run has succeeded") >= jobs / 2 && count(log, ": up") >= jobs / 2;
             });
@@ -69,8 +69,7 @@ class AgentCostIT {
             long beganNanos = System.nanoTime();
             agents.forEach(Process::destroy);
             for (Process agent : agents) {
-                assertThat(agent.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS))
-                        .isTrue();
+                assertThat(agent.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             }
             System.out.printf(
                     Locale.ROOT,

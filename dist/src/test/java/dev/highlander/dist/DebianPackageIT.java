@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 @Tag("thorough")
 class DebianPackageIT {
     private static final Path PACKAGE = Path.of(System.getProperty("highlander.package"));
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @Test
     void its_program_runs_and_all_is_where_debian_wants_it() throws Exception {
@@ -85,7 +85,7 @@ class DebianPackageIT {
                     .redirectOutput(log.toFile())
                     .start();
             try {
-                await().atMost(PATIENCE)
+                await().atMost(TIMEOUT)
                         .untilAsserted(() -> assertThat(log).content(UTF_8).contains("first: up"));
                 Files.writeString(etc.resolve("jobs.yaml"), job.formatted("second"), APPEND);
                 String reload = "MAINPID=" + agent.pid() + " "
@@ -94,7 +94,7 @@ class DebianPackageIT {
                                 .replace("$$", "$")
                                 .replace("%L", "\"" + root + "\"/var/log");
                 assertThat(packaged.works(reload)).isTrue();
-                await().atMost(PATIENCE)
+                await().atMost(TIMEOUT)
                         .untilAsserted(() -> assertThat(log).content(UTF_8).contains("second: up"));
                 Files.writeString(etc.resolve("jobs.yaml"), "  unfit: {shell: x, user: no-such-user}\n", APPEND);
                 assertThat(packaged.works(reload)).isFalse();
@@ -105,7 +105,7 @@ class DebianPackageIT {
                 assertThat(packaged.works(reload)).isFalse();
                 agent.destroy();
 
-                assertThat(agent.onExit().get(PATIENCE.toSeconds(), SECONDS).exitValue())
+                assertThat(agent.onExit().get(TIMEOUT.toSeconds(), SECONDS).exitValue())
                         .isZero();
                 assertThat(log).content(UTF_8).containsOnlyOnce("first: up");
             } finally {

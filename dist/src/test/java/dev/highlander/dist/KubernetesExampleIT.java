@@ -35,7 +35,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 @Tag("thorough")
 @Execution(ExecutionMode.CONCURRENT)
 class KubernetesExampleIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final List<Process> processes = new ArrayList<>();
     private KubernetesServer server;
@@ -83,7 +83,7 @@ class KubernetesExampleIT {
         awaitSelected(selector, List.of("second"));
         second.destroy();
 
-        assertThat(second.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(second.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         String log = Files.readString(log("second"));
         assertThat(log).doesNotContain("FORBIDDEN");
         if (!log.contains("[LABEL_")) { // a busy server may take longer than the release waits
@@ -135,7 +135,7 @@ class KubernetesExampleIT {
     }
 
     private void awaitSelected(Map<?, ?> selector, List<String> pods) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(500))
                 .untilAsserted(() -> assertThat(selected(selector))
                         .as(Files.readString(log(pods.get(0))))

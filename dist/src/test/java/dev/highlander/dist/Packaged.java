@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The archive, unpacked into a directory of its own, and its launcher as a black box: what goes in, what comes out. */
 final class Packaged implements AutoCloseable {
-    private static final long PATIENCE_SECONDS = 300;
+    private static final long TIMEOUT_SECONDS = 300;
 
     private static Packaged unpacked;
 
@@ -135,7 +135,7 @@ final class Packaged implements AutoCloseable {
         } catch (IOException e) {
             // It has ended without reading.
         }
-        if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+        if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
             process.destroyForcibly();
             throw new AssertionError("still runs: " + words + "; " + Files.readString(err));
         }

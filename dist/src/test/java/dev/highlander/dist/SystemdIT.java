@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 @Tag("thorough")
 class SystemdIT {
     private static final Path UNITS = Path.of("/run/systemd/system");
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private PostgresServer server;
     private String database;
@@ -115,7 +115,7 @@ class SystemdIT {
     }
 
     private void awaitStatus(String... expected) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofSeconds(3))
                 .untilAsserted(() -> assertThat(status()).containsExactly(expected));
     }

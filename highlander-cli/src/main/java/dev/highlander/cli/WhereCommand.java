@@ -72,7 +72,7 @@ final class WhereCommand extends LockServiceCommand {
         boolean runs = entry.orElseThrow().state() == KeyDirectory.State.RUNNING;
         Predicate<Location> isHolder = answer -> !runs || answer.token().isPresent();
         Visit<Optional<Location>> locate =
-                (nodes, notes, patience) -> Requester.locate(nodes, wanted, patience, isHolder);
+                (nodes, notes, timeout) -> Requester.locate(nodes, wanted, timeout, isHolder);
         Optional<Location> location = onlyAddress ? client.talk(locate) : client.talkOr(Optional.empty(), locate);
         Optional<String> address = location.flatMap(Location::address).map(URI::toString);
         if (!onlyAddress) {

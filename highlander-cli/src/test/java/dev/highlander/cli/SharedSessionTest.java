@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("thorough")
 @Execution(ExecutionMode.CONCURRENT)
 class SharedSessionTest extends Commands {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     /** Includes the backend, because a new session would hide what was left in the old one. */
     private static final String STATE = """
@@ -108,7 +108,7 @@ class SharedSessionTest extends Commands {
         }
         try (Highlander direct =
                 Highlander.connect(LockSettings.of(server.url(database)).set("ledger", "true"))) {
-            await().atMost(PATIENCE).until(() -> direct.locks().condition().isReached());
+            await().atMost(TIMEOUT).until(() -> direct.locks().condition().isReached());
             List<String> before = state();
 
             runCommands(url);
@@ -141,8 +141,7 @@ class SharedSessionTest extends Commands {
                 LockSettings.of("tables:" + url).node(Node.named("a")).lease(Lease.of(Duration.ofSeconds(8)));
         try (Highlander node = Highlander.connect(tables)) {
             node.schedule("report", Schedule.fixedRate(Duration.ofHours(1)), run -> {});
-            await().atMost(PATIENCE)
-                    .until(() -> node.jobs().get(0).lastSuccess().isPresent());
+            await().atMost(TIMEOUT).until(() -> node.jobs().get(0).lastSuccess().isPresent());
             assertThat(state()).isEqualTo(before);
 
             runCommands("tables:" + url);

@@ -53,7 +53,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("thorough")
 @Execution(ExecutionMode.CONCURRENT)
 class StartAndHistoryTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final String NO_HOLDER = "so nothing was started";
     private static final String WHOLE_GRANT = "grant select, insert, update, delete on";
 
@@ -85,7 +85,7 @@ class StartAndHistoryTest {
     }
 
     private static Receipt answerOfHolder(Highlander asker, Request request) {
-        return await().atMost(PATIENCE)
+        return await().atMost(TIMEOUT)
                 .until(
                         () -> asker.request(request),
                         receipt -> !receipt.message().contains(NO_HOLDER));
@@ -110,15 +110,15 @@ class StartAndHistoryTest {
 
     private Highlander holder(String url, JobSpec first, JobSpec... more) throws InterruptedException {
         Highlander node = node("a", url, first, more);
-        assertThat(node.singletons().get(0).awaitRunning(PATIENCE)).isTrue();
-        await().atMost(PATIENCE)
+        assertThat(node.singletons().get(0).awaitRunning(TIMEOUT)).isTrue();
+        await().atMost(TIMEOUT)
                 .until(() ->
                         node.history().stream().allMatch(job -> !job.schedule().isEmpty()));
         return node;
     }
 
     private static void awaitEnded(Highlander holder, int runs) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> holder.history().stream()
                                 .flatMap(job -> job.history().stream())
                                 .filter(run -> run.ended().isPresent())
@@ -192,7 +192,7 @@ class StartAndHistoryTest {
         Map<String, String> before = store.read(List.of(JobRecord.idOf(Key.of("billing"), "invoices")));
         ask(url, "acknowledge", "billing", "--job", "invoices").has(0, "billing/invoices");
         assertThat(store.readAll()).containsAllEntriesOf(before);
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> ask(url, "status", "--check").has(0, "note: billing"));
 
         ask(url, "start", "billing", "--job", "invoices").has(0, "begins");
@@ -227,7 +227,7 @@ class StartAndHistoryTest {
 
         execute(server, database, "grant insert, update, delete on highlander_jobs to of_" + database);
         ask(stranger, "start", "billing").has(0, "billing/invoices begins on a.");
-        await().atMost(PATIENCE).until(mayEnd::hasQueuedThreads);
+        await().atMost(TIMEOUT).until(mayEnd::hasQueuedThreads);
         ask(stranger, "start", "billing").has(0, "when the present run has ended");
         ask(stranger, "start", "billing").has(0, "starts no further run");
         mayEnd.release(3);
@@ -300,7 +300,7 @@ class StartAndHistoryTest {
                         .mapToObj(n -> job("job-" + n, run -> {}))
                         .toArray(JobSpec[]::new));
 
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(JobStatus.allOf(url))
                         .hasSize(500)
                         .allSatisfy(job -> assertThat(job.next()).isPresent()));
@@ -310,11 +310,11 @@ class StartAndHistoryTest {
     void forget_removes_only_the_records_of_jobs_that_no_node_has(@TempDir Path directory) throws Exception {
         String url = directory.resolve("locks").toUri().toString();
         Highlander before = holder(url, job("old", run -> {}), job("older", run -> {}));
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> before.locks().jobRecords().readAll().size() == 2);
         before.close();
         Highlander a = holder(url, job("invoices", run -> {}));
-        await().atMost(PATIENCE).until(() -> a.locks().jobRecords().readAll().size() == 3);
+        await().atMost(TIMEOUT).until(() -> a.locks().jobRecords().readAll().size() == 3);
 
         ask(url, "forget", "billing", "--job", "invoices").has(1, "a has that job");
         ask(url, "forget", "billing", "--job", "odl").has(1, "billing/old");
@@ -346,7 +346,7 @@ class StartAndHistoryTest {
             never.acquire();
         }));
         ask(url, "start", "billing", "--job", "invoices").has(0, "billing/invoices");
-        await().atMost(PATIENCE).until(never::hasQueuedThreads);
+        await().atMost(TIMEOUT).until(never::hasQueuedThreads);
 
         ask(url, "stop", "billing").has(1, "invoices, prices");
         ask(url, "stop", "billing", "--job", "prices").has(1, "billing/prices");
@@ -360,7 +360,7 @@ class StartAndHistoryTest {
     void a_request_that_starts_nothing_says_why(@TempDir Path directory) throws Exception {
         String url = directory.resolve("locks").toUri().toString();
         Highlander a = holder(url, job("invoices", run -> {}), job("prices", run -> {}));
-        assertThat(a.run("relay", term -> new Semaphore(0).acquire()).awaitRunning(PATIENCE))
+        assertThat(a.run("relay", term -> new Semaphore(0).acquire()).awaitRunning(TIMEOUT))
                 .isTrue();
 
         ask(url, "start", "billing").has(1, "has several jobs, so name one of them: invoices, prices.");

@@ -55,7 +55,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("thorough")
 @Execution(ExecutionMode.CONCURRENT)
 class UnreserveTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Key KEY = Key.of("backup");
     private static final Unreserve.Watch NO_WATCH = time -> {};
 
@@ -94,7 +94,7 @@ class UnreserveTest {
     }
 
     private static void awaitOutput(String url, String pattern, String... line) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(InProcess.ask(any -> true, Map.of("HIGHLANDER_LOCKS", url), line)
                                 .toString())
                         .containsPattern(pattern));
@@ -114,14 +114,14 @@ class UnreserveTest {
                                 + role);
                 Highlander b = node("b", url)) {
             Singleton first = schedule(a);
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> first.jobs().get(0).running().isPresent()
                             && !record(access, KEY).isFree());
             Singleton next = schedule(b.listener(HighlanderMetrics.of(meters, b.locks())));
             assertThat(Unreserve.request(KEY, access, NO_WATCH).outcome()).isEqualTo(Receipt.Outcome.NOT_DONE);
 
             cutOff(role);
-            await().atMost(PATIENCE).until(() -> NodeHealth.awaitedBy(next).isPresent());
+            await().atMost(TIMEOUT).until(() -> NodeHealth.awaitedBy(next).isPresent());
             awaitOutput(url, "(?s)backup +held +b .*unreserve", "status");
             awaitOutput(url, "backup +\\S+ +unknown ", "status");
             awaitOutput(url, "backup +\\S+ +unknown +a ", "history");
@@ -138,7 +138,7 @@ class UnreserveTest {
             awaitOutput(url, "backup +running +a .* b\\s", "status");
             awaitOutput(url, "backup +running +a ", "where", "backup");
             awaitOutput(url, "backup +\\S+ +running +a ", "history");
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(List.of(Status.of(url), b.status()))
                             .allSatisfy(status -> assertThat(status.keys()
                                             .get(0)
@@ -148,15 +148,15 @@ class UnreserveTest {
                                     .isEqualTo("a")));
             Unreserve.Watch untilRenewed = time -> {
                 Reservation before = record(access, KEY);
-                await().atMost(PATIENCE).until(() -> !record(access, KEY).equals(before));
+                await().atMost(TIMEOUT).until(() -> !record(access, KEY).equals(before));
             };
             assertThat(Unreserve.request(KEY, access, untilRenewed).outcome()).isEqualTo(Receipt.Outcome.NOT_DONE);
 
             cutOff(role);
             finish.countDown();
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> Unreserve.request(KEY, access, NO_WATCH).succeeded());
-            assertThat(next.awaitRunning(PATIENCE)).isTrue();
+            assertThat(next.awaitRunning(TIMEOUT)).isTrue();
             execute("alter role " + role + " login");
         }
     }
@@ -169,7 +169,7 @@ class UnreserveTest {
                 Highlander maker = node("a", url)) {
             finish.countDown();
             schedule(maker);
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> access.withJobRecords(store -> store.absence().isEmpty()));
             String machine = Reservation.idOf(Key.of("machine"));
             reserve(access, "machine", "");
@@ -254,20 +254,20 @@ class UnreserveTest {
                         .whenStuck(WhenStuck.REPORT)
                         .withoutShutdownHook()) {
             Singleton first = schedule(a);
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> first.jobs().get(0).running().isPresent()
                             && !record(access, KEY).isFree());
             Singleton next = b.run("backup", term -> new CountDownLatch(1).await());
 
             cutOff(role);
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> next.isRunning() || NodeHealth.awaitedBy(next).isPresent());
             boolean ranBeside = next.isRunning();
             execute("alter role " + role + " login");
             finish.countDown();
 
             assertThat(ranBeside).isFalse();
-            assertThat(next.awaitRunning(PATIENCE)).isTrue();
+            assertThat(next.awaitRunning(TIMEOUT)).isTrue();
         }
     }
 

@@ -30,7 +30,7 @@ public final class Wrapper implements AutoCloseable {
             "-Xmx64m",
             "-XX:-UsePerfData");
 
-    private static final long PATIENCE_SECONDS = 300;
+    private static final long TIMEOUT_SECONDS = 300;
 
     private final Process process;
     private final Lines out;
@@ -122,7 +122,7 @@ public final class Wrapper implements AutoCloseable {
         signal("STOP", pid);
         Path status = Path.of("/proc", Long.toString(pid), "status");
         Awaitility.await()
-                .atMost(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                .atMost(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .until(() -> Files.readString(status), text -> text.contains("State:\tT"));
     }
 
@@ -185,7 +185,7 @@ public final class Wrapper implements AutoCloseable {
 
     /** The exit status; all that was printed is read by then. */
     public int await() throws InterruptedException {
-        if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+        if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
             throw new AssertionError("still runs; " + this);
         }
         out.join();
@@ -239,7 +239,7 @@ public final class Wrapper implements AutoCloseable {
 
         /** The line that is the {@code count}th with {@code part} in it. Empty if it does not come. */
         Optional<String> await(String part, int count) throws InterruptedException {
-            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
             synchronized (lines) {
                 while (true) {
                     List<String> found =
@@ -263,7 +263,7 @@ public final class Wrapper implements AutoCloseable {
         }
 
         void join() throws InterruptedException {
-            reader.join(TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS));
+            reader.join(TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS));
         }
     }
 }

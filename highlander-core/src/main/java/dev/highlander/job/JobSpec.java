@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A {@code JobSpec} is immutable. Each setting returns a changed copy, so a call whose result you drop has no effect.
  */
 public final class JobSpec {
-    private static final Duration LONGEST = Duration.ofDays(36_500);
-    private static final int MOST_RETRIES = 100;
+    private static final Duration MAX_DURATION = Duration.ofDays(36_500);
+    private static final int MAX_RETRIES = 100;
 
     /** The policy for a tick that is due while its job still runs. Two runs of a job never overlap. */
     public enum Overlap {
@@ -106,7 +106,7 @@ public final class JobSpec {
             throw new IllegalArgumentException(
                     "The " + what + " " + DurationText.of(length) + " is too short. Use at least 1 ms.");
         }
-        return length.compareTo(LONGEST) > 0 ? LONGEST : length;
+        return length.compareTo(MAX_DURATION) > 0 ? MAX_DURATION : length;
     }
 
     /**
@@ -142,9 +142,8 @@ public final class JobSpec {
      */
     @CheckReturnValue
     public JobSpec retries(int maxRetries, Duration pause) {
-        if (maxRetries < 0 || maxRetries > MOST_RETRIES) {
-            throw new IllegalArgumentException(
-                    maxRetries + " retries are out of range. Use 0 to " + MOST_RETRIES + ".");
+        if (maxRetries < 0 || maxRetries > MAX_RETRIES) {
+            throw new IllegalArgumentException(maxRetries + " retries are out of range. Use 0 to " + MAX_RETRIES + ".");
         }
         Duration checked = positive("pause before a retry", pause);
         return with(changed -> {

@@ -17,7 +17,7 @@ import java.util.function.Function;
  * <p>A schedule belongs to the cluster. Rates and delays go on from the last run, through takeovers and deployments.
  */
 public final class Schedule {
-    private static final Duration LONGEST = Duration.ofDays(36_500);
+    private static final Duration MAX_DURATION = Duration.ofDays(36_500);
 
     /** The kinds of schedules. */
     public enum Kind {
@@ -112,11 +112,11 @@ public final class Schedule {
                 false);
     }
 
-    private static Duration checked(String what, Duration length, int leastMillis) {
+    private static Duration checked(String what, Duration length, int minMillis) {
         Objects.requireNonNull(length, what);
-        if (length.compareTo(Duration.ofMillis(leastMillis)) < 0 || length.compareTo(LONGEST) > 0) {
+        if (length.compareTo(Duration.ofMillis(minMillis)) < 0 || length.compareTo(MAX_DURATION) > 0) {
             throw new IllegalArgumentException("The " + what + " " + DurationText.of(length) + " is out of range. Use "
-                    + leastMillis + " ms to a hundred years.");
+                    + minMillis + " ms to a hundred years.");
         }
         return length;
     }

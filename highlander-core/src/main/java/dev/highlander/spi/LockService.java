@@ -144,9 +144,9 @@ public interface LockService {
     @FunctionalInterface
     interface Visit<T> {
         /**
-         * Runs the exchange. The arguments are valid until this method returns. {@code patience} is how long a node's answer may
+         * Runs the exchange. The arguments are valid until this method returns. {@code timeout} is how long a node's answer may
          * take.
          */
-        T with(Messages nodes, Optional<Notes> notes, Duration patience) throws InterruptedException;
+        T with(Messages nodes, Optional<Notes> notes, Duration timeout) throws InterruptedException;
     }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** The lock services that a program has on its class path or module path. All front ends find a provider here. */
 public final class LockServices {
     /** Limits the attempts to load providers, because a class loader that can't read its resources fails every time. */
-    private static final int MOST_FAILURES = 10;
+    private static final int MAX_FAILURES = 10;
 
     private static final String MERGE = "merge the files in META-INF/services when you shade jars into one";
 
@@ -35,7 +35,7 @@ public final class LockServices {
         LockServices services = new LockServices(context);
         Iterator<LockServiceProvider> found = ServiceLoader.load(LockServiceProvider.class, context.classLoader())
                 .iterator();
-        while (services.failures.size() < MOST_FAILURES) {
+        while (services.failures.size() < MAX_FAILURES) {
             try {
                 if (!found.hasNext()) {
                     break;

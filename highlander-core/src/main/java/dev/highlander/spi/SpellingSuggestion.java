@@ -26,20 +26,20 @@ public final class SpellingSuggestion {
 
     /** How many letters must be inserted, removed, replaced or swapped with the next one. */
     public static int distance(String from, String to) {
-        int[][] least = new int[from.length() + 1][to.length() + 1];
+        int[][] min = new int[from.length() + 1][to.length() + 1];
         for (int i = 0; i <= from.length(); i++) {
             for (int j = 0; j <= to.length(); j++) {
-                least[i][j] = i == 0 || j == 0 ? i + j : least(least, from, i, to, j);
+                min[i][j] = i == 0 || j == 0 ? i + j : min(min, from, i, to, j);
             }
         }
-        return least[from.length()][to.length()];
+        return min[from.length()][to.length()];
     }
 
-    private static int least(int[][] known, String from, int i, String to, int j) {
+    private static int min(int[][] known, String from, int i, String to, int j) {
         char last = from.charAt(i - 1);
         int replaced = known[i - 1][j - 1] + (last == to.charAt(j - 1) ? 0 : 1);
-        int least = Math.min(replaced, Math.min(known[i - 1][j], known[i][j - 1]) + 1);
+        int min = Math.min(replaced, Math.min(known[i - 1][j], known[i][j - 1]) + 1);
         boolean swapped = i > 1 && j > 1 && last == to.charAt(j - 2) && from.charAt(i - 2) == to.charAt(j - 1);
-        return swapped ? Math.min(least, known[i - 2][j - 2] + 1) : least;
+        return swapped ? Math.min(min, known[i - 2][j - 2] + 1) : min;
     }
 }

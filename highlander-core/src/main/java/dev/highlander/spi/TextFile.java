@@ -27,14 +27,14 @@ public final class TextFile {
     /**
      * Returns the text without its byte order mark. The text is UTF-8 unless that mark says otherwise.
      *
-     * @param most the largest allowed size, in bytes
+     * @param max the largest allowed size, in bytes
      * @param unusable makes the exception from a reason, such as "there is no such file"
      */
-    public static String read(Path path, int most, Function<String, ? extends RuntimeException> unusable) {
+    public static String read(Path path, int max, Function<String, ? extends RuntimeException> unusable) {
         try (InputStream stream = Files.newInputStream(path)) {
-            byte[] bytes = stream.readNBytes(most + 1);
-            if (bytes.length > most) {
-                throw unusable.apply("it has more than " + most + " bytes");
+            byte[] bytes = stream.readNBytes(max + 1);
+            if (bytes.length > max) {
+                throw unusable.apply("it has more than " + max + " bytes");
             }
             String text =
                     charset(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();

@@ -12,7 +12,7 @@ import java.util.Map;
  */
 public final class UnusedTerms {
     private static final String WORD = "unused ";
-    private static final int MOST_KEYS = 10_000;
+    private static final int MAX_KEYS = 10_000;
 
     private record Unused(long token, long previous) {}
 
@@ -46,7 +46,7 @@ public final class UnusedTerms {
 
     private void remember(String key, Unused term) {
         latest.put(key, term);
-        if (latest.size() > MOST_KEYS) {
+        if (latest.size() > MAX_KEYS) {
             latest.remove(latest.keySet().iterator().next());
         }
     }

@@ -33,7 +33,7 @@ public final class ChildRun {
     private static final System.Logger LOG = LastingLog.named("dev.highlander.supervisor");
 
     /** How long a child may take to end by itself before a warning is logged. Also how long its kill may take. */
-    private static final long PATIENCE_NANOS = 1_000_000_000L;
+    private static final long TIMEOUT_NANOS = 1_000_000_000L;
 
     /**
      * Gets the events of a run, on any thread. Every method must return at once.
@@ -207,12 +207,12 @@ public final class ChildRun {
         Runnable kill = () -> ask(ending, "-kill", present -> present.kill(StopReason.SHUTDOWN));
         try {
             Agenda timers = time.agenda(spec.id() + "-end");
-            long soon = Time.plus(time.nanos(), PATIENCE_NANOS);
+            long soon = Time.plus(time.nanos(), TIMEOUT_NANOS);
             long killAt = Math.max(soon, Time.plus(time.nanos(), spec.shutdown().nanos()));
             // On a thread of its own, because a slow log must not delay the kill.
             timers.at(soon, () -> time.fork(spec.id() + "-log", () -> logEnding(why)));
             timers.at(killAt, kill);
-            timers.at(Time.plus(killAt, PATIENCE_NANOS), () -> tell(() -> listener.broken(ignoredKill(why))));
+            timers.at(Time.plus(killAt, TIMEOUT_NANOS), () -> tell(() -> listener.broken(ignoredKill(why))));
             var unused = ending.ended().whenComplete((exit, broken) -> timers.close());
         } catch (Throwable t) { // no thread is available that could kill the child later
             kill.run();

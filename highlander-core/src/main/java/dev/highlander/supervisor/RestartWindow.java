@@ -11,13 +11,13 @@ import java.util.Deque;
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type can be hidden
 public final class RestartWindow {
-    private final int most;
+    private final int max;
     private final long lengthNanos;
     private final Deque<Long> restarts = new ArrayDeque<>();
 
-    /** Makes a window that allows {@code most} restarts within {@code lengthNanos}. */
-    public RestartWindow(int most, long lengthNanos) {
-        this.most = most;
+    /** Makes a window that allows {@code max} restarts within {@code lengthNanos}. */
+    public RestartWindow(int max, long lengthNanos) {
+        this.max = max;
         this.lengthNanos = lengthNanos;
     }
 
@@ -27,6 +27,6 @@ public final class RestartWindow {
         while (restarts.getFirst() < now - lengthNanos) {
             restarts.removeFirst();
         }
-        return restarts.size() > most;
+        return restarts.size() > max;
     }
 }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * a new spec, and each start makes another supervisor.
  */
 public final class SupervisorSpec {
-    private static final Duration LONGEST = Duration.ofDays(1);
+    private static final Duration MAX_DURATION = Duration.ofDays(1);
 
     private final Settings settings;
 
@@ -80,19 +80,19 @@ public final class SupervisorSpec {
     }
 
     /**
-     * Limits restarts. If children had to be restarted more than {@code most} times {@code within} that time, this
+     * Limits restarts. If children had to be restarted more than {@code max} times {@code within} that time, this
      * supervisor gives up and fails. The default is 3 times in 5 seconds.
      */
     @CheckReturnValue
-    public SupervisorSpec maxRestarts(int most, Duration within) {
+    public SupervisorSpec maxRestarts(int max, Duration within) {
         Objects.requireNonNull(within, "within");
-        if (most < 0 || within.isNegative() || within.isZero() || within.compareTo(LONGEST) > 0) {
+        if (max < 0 || within.isNegative() || within.isZero() || within.compareTo(MAX_DURATION) > 0) {
             throw new IllegalArgumentException(
-                    most + " restarts in " + DurationText.of(within)
+                    max + " restarts in " + DurationText.of(within)
                             + " are out of range. The number must not be negative, and the time must be positive and at most a day.");
         }
         return with(changed -> {
-            changed.maxRestarts = most;
+            changed.maxRestarts = max;
             changed.window = within;
         });
     }

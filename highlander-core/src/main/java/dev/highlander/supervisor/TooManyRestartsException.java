@@ -7,8 +7,8 @@ import java.time.Duration;
 public final class TooManyRestartsException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    TooManyRestartsException(String supervisor, int most, long window, String child) {
-        super("Supervisor " + supervisor + " gave up, because its child " + child + " needed more than " + most
+    TooManyRestartsException(String supervisor, int max, long window, String child) {
+        super("Supervisor " + supervisor + " gave up, because its child " + child + " needed more than " + max
                 + " restarts in " + DurationText.of(Duration.ofNanos(window))
                 + ". Fix what ends the child, or allow more with maxRestarts.");
     }

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class JdkDelays {
     /** The longest wait for the common pool, which may be busy. A leak is better than a start that hangs. */
-    private static final long PATIENCE_MILLIS = 1000;
+    private static final long TIMEOUT_MILLIS = 1000;
 
     private JdkDelays() {}
 
@@ -31,7 +31,7 @@ final class JdkDelays {
                         var unusedCompletion = trigger.completeAsync(String::new, ForkJoinPool.commonPool());
                     })
                     .start();
-            started.await(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+            started.await(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             interrupted = true;
         } finally {

@@ -72,7 +72,7 @@ class DefaultAccessTest {
             assertThat(access.keys()).isSameAs(KEYS);
             assertThat(access.notes()).isEqualTo(NOTES);
             assertThat(access.<JobRecords>withJobRecords(records -> records)).isSameAs(RECORDS);
-            assertThat(access.<Messages>withMessages((nodes, notes, patience) -> nodes))
+            assertThat(access.<Messages>withMessages((nodes, notes, timeout) -> nodes))
                     .isSameAs(NODES);
             assertThat(access.storesAllRequests()).isTrue();
         }
@@ -90,7 +90,7 @@ class DefaultAccessTest {
         assertThat(service.keyDirectory()).isSameAs(KEYS);
         assertThat(service.notes()).isEmpty();
         assertThat(service.visitJobRecords(JobRecords::absence)).isPresent();
-        assertThatThrownBy(() -> service.visit((nodes, notes, patience) -> nodes))
+        assertThatThrownBy(() -> service.visit((nodes, notes, timeout) -> nodes))
                 .isInstanceOf(UnsupportedOperationException.class);
     }
 

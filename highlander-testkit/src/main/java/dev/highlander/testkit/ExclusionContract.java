@@ -207,7 +207,7 @@ abstract class ExclusionContract extends MessagesContract {
         guarantee.lease().ifPresent(lease -> {
             for (Mishap mishap : List.of(Mishap.HANG, Mishap.PARTITION)) {
                 bounds.takeoverAfter(mishap)
-                        .ifPresent(most -> assertThat(most)
+                        .ifPresent(max -> assertThat(max)
                                 .as("the longest takeover after %s, which must allow for the holder's lease", mishap)
                                 .isGreaterThan(lease.length()));
             }

@@ -67,12 +67,12 @@ public final class HighlanderExtension
     public static final class Builder {
         final Optional<Lease> lease;
         final boolean automatic;
-        final Duration patience;
+        final Duration timeout;
 
-        private Builder(Optional<Lease> lease, boolean automatic, Duration patience) {
+        private Builder(Optional<Lease> lease, boolean automatic, Duration timeout) {
             this.lease = lease;
             this.automatic = automatic;
-            this.patience = patience;
+            this.timeout = timeout;
         }
 
         /**
@@ -82,13 +82,13 @@ public final class HighlanderExtension
          */
         @CheckReturnValue
         public Builder lease(Duration length) {
-            return new Builder(Optional.of(Lease.of(length)), automatic, patience);
+            return new Builder(Optional.of(Lease.of(length)), automatic, timeout);
         }
 
         /** Makes holds never expire, as with lock files. */
         @CheckReturnValue
         public Builder withoutLease() {
-            return new Builder(Optional.empty(), automatic, patience);
+            return new Builder(Optional.empty(), automatic, timeout);
         }
 
         /**
@@ -97,7 +97,7 @@ public final class HighlanderExtension
          */
         @CheckReturnValue
         public Builder grantedByHand() {
-            return new Builder(lease, false, patience);
+            return new Builder(lease, false, timeout);
         }
 
         /**

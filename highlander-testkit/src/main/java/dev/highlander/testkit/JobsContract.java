@@ -221,9 +221,8 @@ abstract class JobsContract extends ContractBase {
                 // A greater token belongs to a term that was granted, but never started. A look-alike has two locks,
                 // and the
                 // next term may know only the smaller of their tokens.
-                long least =
-                        keys.get(i - 1).equals(lookAlike) ? terms.get(i - 2).token() + 1 : before.token();
-                assertThat(previous.getAsLong()).as("term %s", i).isBetween(least, hold.token() - 1);
+                long min = keys.get(i - 1).equals(lookAlike) ? terms.get(i - 2).token() + 1 : before.token();
+                assertThat(previous.getAsLong()).as("term %s", i).isBetween(min, hold.token() - 1);
                 isEverKnown |= previous.getAsLong() == before.token();
             }
             present = next;

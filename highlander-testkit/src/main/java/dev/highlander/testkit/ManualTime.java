@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Only its timers wait for the clock to be turned.
  */
 public final class ManualTime implements Time, AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final int CIRCLES = 1_000_000;
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
@@ -229,7 +229,7 @@ public final class ManualTime implements Time, AutoCloseable {
      * @throws AssertionError if {@code wanted} is still false after twenty real seconds
      */
     public void runUntil(BooleanSupplier wanted) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             runUntilIdle();
             if (wanted.getAsBoolean()) {
@@ -238,7 +238,7 @@ public final class ManualTime implements Time, AutoCloseable {
             synchronized (this) {
                 if (work.isEmpty()) {
                     if (System.nanoTime() > end) {
-                        throw new AssertionError("The awaited condition was not met within " + PATIENCE + ".");
+                        throw new AssertionError("The awaited condition was not met within " + TIMEOUT + ".");
                     }
                     await();
                 }

@@ -27,14 +27,14 @@ final class OneNode {
      */
     private final ThreadGroup threads;
 
-    private final Duration patience;
+    private final Duration timeout;
     final ManualTime time;
     final FakeLocks locks;
     final Highlander highlander;
 
     OneNode(String test, HighlanderExtension.Builder settings) {
         this.threads = new ThreadGroup("children of " + test);
-        this.patience = settings.patience;
+        this.timeout = settings.timeout;
         this.time = ManualTime.running(work -> new Thread(threads, work));
         this.locks = settings.lease
                 .map(lease -> FakeLocks.withLease(time, lease))
@@ -51,10 +51,10 @@ final class OneNode {
         List<Closing> closing =
                 highlander.singletons().stream().map(Closing::new).toList();
         closing.forEach(Closing::begin);
-        if (!closing.stream().map(each -> each.awaitEnd(patience)).reduce(true, Boolean::logicalAnd)) {
+        if (!closing.stream().map(each -> each.awaitEnd(timeout)).reduce(true, Boolean::logicalAnd)) {
             time.advance(PAST_EVERY_GRACE); // so that the children are killed, and reported as stuck
         }
-        closing.forEach(each -> each.collect(failures, patience));
+        closing.forEach(each -> each.collect(failures, timeout));
         leaked(failures);
         collect(failures, locks::close);
         collect(failures, time::close);
@@ -79,7 +79,7 @@ final class OneNode {
 
     /** Adds a failure for the threads that the test's children have left behind. */
     private void leaked(List<Throwable> failures) {
-        long end = System.nanoTime() + patience.toNanos();
+        long end = System.nanoTime() + timeout.toNanos();
         for (Thread thread : alive()) {
             try {
                 thread.join(Math.max(1, (end - System.nanoTime()) / 1_000_000));
@@ -136,13 +136,13 @@ final class OneNode {
             closer.start();
         }
 
-        boolean awaitEnd(Duration patience) {
-            return isDoneWithin(patience, done);
+        boolean awaitEnd(Duration timeout) {
+            return isDoneWithin(timeout, done);
         }
 
-        private static boolean isDoneWithin(Duration patience, Future<?> future) {
+        private static boolean isDoneWithin(Duration timeout, Future<?> future) {
             try {
-                future.get(patience.toNanos(), TimeUnit.NANOSECONDS);
+                future.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
             } catch (TimeoutException e) {
                 return false;
             } catch (InterruptedException e) {
@@ -154,8 +154,8 @@ final class OneNode {
             return true;
         }
 
-        void collect(List<Throwable> failures, Duration patience) {
-            if (!awaitEnd(patience)) {
+        void collect(List<Throwable> failures, Duration timeout) {
+            if (!awaitEnd(timeout)) {
                 failures.add(new AssertionError("The singleton " + singleton.key() + " could not be closed: its task "
                         + singleton.whichChildren().get(0).id() + " has not ended."));
                 return;
@@ -166,7 +166,7 @@ final class OneNode {
                 Throwable why = e.getCause() == null ? e : e.getCause();
                 // The child may have been reported as stuck only because the test's clock ran ahead of it.
                 if (!(why instanceof StuckChildException)
-                        || !isDoneWithin(patience, singleton.closed().toCompletableFuture())) {
+                        || !isDoneWithin(timeout, singleton.closed().toCompletableFuture())) {
                     failures.add(why);
                 }
             }

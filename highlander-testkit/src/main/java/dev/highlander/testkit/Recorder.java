@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A claimant that records its calls and their threads, and lets a test wait for them. */
 final class Recorder implements Claimant {
-    private final Duration patience;
+    private final Duration timeout;
     private final BlockingQueue<Hold> granted = new LinkedBlockingQueue<>();
     private final BlockingQueue<Hold> startable = new LinkedBlockingQueue<>();
     private final List<String> heard = new ArrayList<>();
@@ -27,13 +27,13 @@ final class Recorder implements Claimant {
     private @Nullable Claim claim;
     private volatile boolean givesBack;
 
-    private Recorder(Duration patience) {
-        this.patience = patience;
+    private Recorder(Duration timeout) {
+        this.timeout = timeout;
     }
 
-    /** Claims {@code key}. Each later wait lasts at most {@code patience}. */
-    static Recorder claim(Locks locks, Key key, Duration patience) {
-        Recorder recorder = new Recorder(patience);
+    /** Claims {@code key}. Each later wait lasts at most {@code timeout}. */
+    static Recorder claim(Locks locks, Key key, Duration timeout) {
+        Recorder recorder = new Recorder(timeout);
         recorder.claim = locks.claim(key, recorder);
         return recorder;
     }
@@ -103,9 +103,9 @@ final class Recorder implements Claimant {
     }
 
     private Hold await(BlockingQueue<Hold> queue, String what) throws InterruptedException {
-        Hold hold = queue.poll(patience.toNanos(), TimeUnit.NANOSECONDS);
+        Hold hold = queue.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
         if (hold == null) {
-            throw new AssertionError("Nothing was " + what + " within " + patience + "; heard so far: " + heard());
+            throw new AssertionError("Nothing was " + what + " within " + timeout + "; heard so far: " + heard());
         }
         return hold;
     }

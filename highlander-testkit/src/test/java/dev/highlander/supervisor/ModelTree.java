@@ -22,7 +22,7 @@ final class ModelTree implements ModelChild {
     /** The spec of a tree; without waits if the longest is zero. */
     record Plan(
             Strategy strategy,
-            int most,
+            int max,
             long window,
             long firstWait,
             long longestWait,
@@ -162,7 +162,7 @@ final class ModelTree implements ModelChild {
         while (failed != null) {
             restarts.add(world.now());
             restarts.removeIf(at -> at < world.now() - plan.window());
-            if (restarts.size() > plan.most()) {
+            if (restarts.size() > plan.max()) {
                 finish(Exit.Kind.FAILED);
                 return;
             }

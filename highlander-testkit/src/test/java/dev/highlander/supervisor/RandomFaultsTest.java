@@ -71,9 +71,9 @@ class RandomFaultsTest {
         assertThat(seen.values()).as("%s", seen).allMatch(count -> count > TREES / 1000);
     }
 
-    /** How many trees it takes to find a fault with these decisions, up to {@code most}; 0 if none does. */
-    static int found(BiFunction<Policy, Collection<Traits>, SupervisorMachine> machines, int most) {
-        for (int number = 0; number < most; number++) {
+    /** How many trees it takes to find a fault with these decisions, up to {@code max}; 0 if none does. */
+    static int found(BiFunction<Policy, Collection<Traits>, SupervisorMachine> machines, int max) {
+        for (int number = 0; number < max; number++) {
             try {
                 new Walk(number, machines).run();
             } catch (Throwable t) {
@@ -414,12 +414,12 @@ class RandomFaultsTest {
 
             /** Of the time there is after a loss, down the tree, for as many as there are. */
             private void hasItsShare(long at) {
-                double least = (killBy - lostAt)
+                double min = (killBy - lostAt)
                         * branch().shareOfAbove
                         * 0.8
                         / (branch().children.size() + 1);
                 long grace = graces.getOrDefault(id, 0L);
-                must(at - time.nanos() >= Math.min((double) grace, least) - MS, "has not its share", id);
+                must(at - time.nanos() >= Math.min((double) grace, min) - MS, "has not its share", id);
             }
 
             @Override

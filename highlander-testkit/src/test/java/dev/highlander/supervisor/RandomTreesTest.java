@@ -69,9 +69,9 @@ class RandomTreesTest {
         assertThat(seen.values()).as("%s", seen).allMatch(count -> count > TREES / 200);
     }
 
-    /** How many trees it takes to find a difference with these decisions, up to {@code most}; 0 if none does. */
-    static int found(BiFunction<Policy, Collection<Traits>, SupervisorMachine> machines, int most) {
-        for (int number = 0; number < most; number++) {
+    /** How many trees it takes to find a difference with these decisions, up to {@code max}; 0 if none does. */
+    static int found(BiFunction<Policy, Collection<Traits>, SupervisorMachine> machines, int max) {
+        for (int number = 0; number < max; number++) {
             try {
                 new Walk(number, machines).run();
             } catch (Throwable t) {
@@ -121,7 +121,7 @@ class RandomTreesTest {
             SupervisorSpec spec = SupervisorSpec.of(
                             of.strategy(),
                             of.children().stream().map(this::spec).toArray(ChildSpec[]::new))
-                    .maxRestarts(of.most(), Duration.ofNanos(of.window()))
+                    .maxRestarts(of.max(), Duration.ofNanos(of.window()))
                     .automaticShutdown(of.automaticShutdown())
                     .time(time)
                     .wiring(actual::chance, machines);

@@ -13,7 +13,7 @@ import java.util.Map;
 /** Reports the changes of a job's singleton. Standing by and settling are left out, because an agent has hundreds of keys. */
 record JobNarrator(Narrator narrator, String program, boolean isDaemon) implements SingletonListener {
     /** A killed process takes a while to end on a busy machine. */
-    private static final Duration STUCK_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration STUCK_TIMEOUT = Duration.ofSeconds(5);
 
     @Override
     public void changed(Transition change) {
@@ -21,7 +21,7 @@ record JobNarrator(Narrator narrator, String program, boolean isDaemon) implemen
         Map<String, Object> details = RunNarrator.details(change);
         if (change.to() == State.STUCK) {
             narrator.after(
-                    STUCK_PATIENCE,
+                    STUCK_TIMEOUT,
                     () -> Highlander.find(change.key())
                             .filter(singleton -> singleton.state() == State.STUCK)
                             .ifPresent(singleton -> narrator.warn(

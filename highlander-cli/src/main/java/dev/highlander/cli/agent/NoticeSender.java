@@ -28,11 +28,11 @@ import javax.annotation.concurrent.GuardedBy;
  */
 final class NoticeSender {
     static final long LIMIT_SECONDS = 30;
-    static final int MOST_WAITING = 20;
+    static final int MAX_WAITING = 20;
     /** Queues are shorter while this many notices of one setting wait, because each holds up to 64 kB of a small heap. */
     private static final int CROWDED = 100;
     /** After an outage, every job may report a lost run, and then its missed ticks and a late run. */
-    private static final int MOST_WAITING_IF_CROWDED = 2;
+    private static final int MAX_WAITING_IF_CROWDED = 2;
 
     private final long limitSeconds;
     private final BiConsumer<Key, String> log;
@@ -125,7 +125,7 @@ final class NoticeSender {
                 .filter(each -> each.getKey().setting.equals(channel.setting))
                 .mapToInt(each -> each.getValue().size())
                 .sum();
-        return queue.size() < (ofSetting < CROWDED ? MOST_WAITING : MOST_WAITING_IF_CROWDED) && queue.add(start);
+        return queue.size() < (ofSetting < CROWDED ? MAX_WAITING : MAX_WAITING_IF_CROWDED) && queue.add(start);
     }
 
     private void sendAll(Channel channel, Start first) {
@@ -178,7 +178,7 @@ final class NoticeSender {
 
     /** Waits for the last notices, a little longer than one may take. */
     synchronized void finish() {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(limitSeconds + RunOutput.PATIENCE_SECONDS);
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(limitSeconds + RunOutput.TIMEOUT_SECONDS);
         try {
             while (!waiting.isEmpty() && end - System.nanoTime() > 0) {
                 TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());

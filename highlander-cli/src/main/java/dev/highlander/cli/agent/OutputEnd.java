@@ -43,11 +43,11 @@ final class OutputEnd extends OutputStream {
     }
 
     /** The buffer grows with the output, because most jobs write little. */
-    private synchronized void keep(byte[] bytes, int from, int length, int most) {
-        int added = Math.min(length, most);
-        int kept = Math.min(size, most - added);
-        boolean fits = kept + added <= end.length && end.length <= most;
-        byte[] next = fits ? end : new byte[Math.min(2 * (kept + added), most)];
+    private synchronized void keep(byte[] bytes, int from, int length, int max) {
+        int added = Math.min(length, max);
+        int kept = Math.min(size, max - added);
+        boolean fits = kept + added <= end.length && end.length <= max;
+        byte[] next = fits ? end : new byte[Math.min(2 * (kept + added), max)];
         System.arraycopy(end, size - kept, next, 0, kept);
         System.arraycopy(bytes, from + length - added, next, kept, added);
         end = next;

@@ -35,7 +35,7 @@ import java.util.stream.Collectors;
  */
 public record OutputFolder(Path directory, Namespace namespace) implements OutputStore {
     private static final int READABLE_CHARS = 60;
-    private static final int MOST_BYTES = 100_000;
+    private static final int MAX_BYTES = 100_000;
     /** The folder may have other files too. */
     private static final Pattern OWN = Pattern.compile("[\\w-]*\\.[0-9a-f]{8}-[0-9a-f]{4}\\.log");
 
@@ -90,7 +90,7 @@ public record OutputFolder(Path directory, Namespace namespace) implements Outpu
     @Override
     public Optional<byte[]> read(Key key) {
         try {
-            return read(key, MOST_BYTES);
+            return read(key, MAX_BYTES);
         } catch (IOException e) {
             throw new LocksUnavailableException(
                     "The file " + file(key) + " can't be read (" + e
@@ -99,9 +99,9 @@ public record OutputFolder(Path directory, Namespace namespace) implements Outpu
         }
     }
 
-    private Optional<byte[]> read(Key key, int most) throws IOException {
+    private Optional<byte[]> read(Key key, int max) throws IOException {
         try (InputStream in = Files.newInputStream(file(key), LinkOption.NOFOLLOW_LINKS)) {
-            return Optional.of(in.readNBytes(most));
+            return Optional.of(in.readNBytes(max));
         } catch (NoSuchFileException e) {
             return Optional.empty();
         }

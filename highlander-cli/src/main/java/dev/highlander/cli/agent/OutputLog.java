@@ -15,7 +15,7 @@ import javax.annotation.concurrent.GuardedBy;
 
 /** Writes the lines of all jobs to the agent's standard output. It has its own thread, so that a stuck reader blocks no job. */
 public final class OutputLog {
-    private static final int MOST_WAITING_CHARS = 1 << 20;
+    private static final int MAX_WAITING_CHARS = 1 << 20;
     /** Jobs with fewer waiting characters share as much room again, so that a flood does not crowd them out. */
     private static final int FEW_CHARS = 1 << 16;
     /** The memory of a waiting line beside its text, so that empty lines count too. */
@@ -32,7 +32,7 @@ public final class OutputLog {
     private CompletableFuture<?> emptied = CompletableFuture.completedFuture(null);
 
     @GuardedBy("this")
-    private CompletableFuture<?> patience = emptied;
+    private CompletableFuture<?> timeout = emptied;
 
     public OutputLog(PrintStream out, LogFormat format) {
         this.out = out;
@@ -43,11 +43,11 @@ public final class OutputLog {
     boolean offer(String key, String line) {
         int size = line.length() + OVERHEAD;
         AtomicInteger own = waitingCharsByKey.computeIfAbsent(key, any -> new AtomicInteger());
-        int most = own.get() < FEW_CHARS ? 2 * MOST_WAITING_CHARS : MOST_WAITING_CHARS;
-        if (waitingChars.get() + size > most) {
+        int max = own.get() < FEW_CHARS ? 2 * MAX_WAITING_CHARS : MAX_WAITING_CHARS;
+        if (waitingChars.get() + size > max) {
             room().join();
         }
-        if (waitingChars.addAndGet(size) > most) {
+        if (waitingChars.addAndGet(size) > max) {
             waitingChars.addAndGet(-size);
             return false;
         }
@@ -64,9 +64,9 @@ public final class OutputLog {
     private synchronized CompletableFuture<?> room() {
         if (emptied.isDone()) {
             emptied = flushed();
-            patience = emptied.copy().completeOnTimeout(null, 1, TimeUnit.SECONDS);
+            timeout = emptied.copy().completeOnTimeout(null, 1, TimeUnit.SECONDS);
         }
-        return patience;
+        return timeout;
     }
 
     void countDropped(long lines) {

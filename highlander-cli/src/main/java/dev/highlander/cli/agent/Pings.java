@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Tells a monitor of the runs of one job, by the paths of Healthchecks: {@code /start}, none for a success, and {@code /fail}. */
 final class Pings {
-    private static final int PATIENCE_MILLIS = 10_000;
+    private static final int TIMEOUT_MILLIS = 10_000;
     private static final int TRIES = 3;
     private static final ExecutorService THREADS = threads();
 
@@ -71,8 +71,8 @@ final class Pings {
     private @Nullable String attempt(String suffix) {
         try {
             HttpURLConnection call = (HttpURLConnection) with(suffix).toURL().openConnection();
-            call.setConnectTimeout(PATIENCE_MILLIS);
-            call.setReadTimeout(PATIENCE_MILLIS);
+            call.setConnectTimeout(TIMEOUT_MILLIS);
+            call.setReadTimeout(TIMEOUT_MILLIS);
             int status = call.getResponseCode();
             call.disconnect();
             return status / 100 == 2 ? null : "HTTP status " + status;

@@ -10,7 +10,7 @@ import javax.annotation.concurrent.GuardedBy;
 /** Passes on the output of one run, and copies its end for the notices. */
 final class RunOutput extends OutputStream {
     /** Background work may keep the output open for ever. */
-    static final long PATIENCE_SECONDS = 5;
+    static final long TIMEOUT_SECONDS = 5;
 
     private final OutputStream next;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -58,8 +58,7 @@ final class RunOutput extends OutputStream {
 
     /** Call this once, when the run has ended. */
     CompletableFuture<Copy> finish() {
-        return closed.completeOnTimeout(null, PATIENCE_SECONDS, TimeUnit.SECONDS)
-                .thenApply(done -> take());
+        return closed.completeOnTimeout(null, TIMEOUT_SECONDS, TimeUnit.SECONDS).thenApply(done -> take());
     }
 
     private synchronized Copy take() {

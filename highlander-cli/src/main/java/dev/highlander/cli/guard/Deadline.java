@@ -22,8 +22,8 @@ final class Deadline {
 
     private static final Path UPTIME = Path.of("/proc/uptime");
 
-    private static final Duration SHORTEST = Duration.ofMillis(20);
-    private static final Duration LONGEST = Duration.ofSeconds(1);
+    private static final Duration MIN_INTERVAL = Duration.ofMillis(20);
+    private static final Duration MAX_INTERVAL = Duration.ofSeconds(1);
 
     private final Supplier<Duration> remaining;
     private final Duration margin;
@@ -42,7 +42,7 @@ final class Deadline {
     /** Sends the deadline to the guard, and returns the delay until the next call. */
     synchronized Duration sendToGuard() throws IOException {
         if (guard == Guard.NOBODY) {
-            return LONGEST;
+            return MAX_INTERVAL;
         }
         // Read the clock first: a freeze between the two reads must make the deadline earlier, not later.
         long nowCentis = readClock();
@@ -52,7 +52,7 @@ final class Deadline {
                 toldCentis = Long.MIN_VALUE;
                 guard.order("idle");
             }
-            return LONGEST;
+            return MAX_INTERVAL;
         }
         long untilCentis = nowCentis + left.minus(margin).toMillis() / 10;
         if (inWholeSeconds) {
@@ -64,7 +64,7 @@ final class Deadline {
             guard.order("until " + untilCentis);
         }
         Duration next = margin.dividedBy(2);
-        return next.compareTo(SHORTEST) < 0 ? SHORTEST : next.compareTo(LONGEST) > 0 ? LONGEST : next;
+        return next.compareTo(MIN_INTERVAL) < 0 ? MIN_INTERVAL : next.compareTo(MAX_INTERVAL) > 0 ? MAX_INTERVAL : next;
     }
 
     /** Whether the last deadline that was sent has passed, so that the guard kills the command or has killed it. */
@@ -97,7 +97,7 @@ final class Deadline {
             return sendToGuard();
         } catch (IOException e) {
             LOG.log(Level.WARNING, "The uptime can't be read; trying again.", e);
-            return SHORTEST;
+            return MIN_INTERVAL;
         }
     }
 

@@ -27,12 +27,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GuardMain {
     /** How long to wait for an earlier guard at the same address, which ends once its command is dead. */
-    private static final long BIND_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long BIND_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long BIND_RETRY_NANOS = 50_000_000L;
     private static final long AGAIN_NANOS = 50_000_000L;
     /** Keeps each wait short, because a wait does not count the time for which the machine is suspended. */
-    private static final long LONGEST_WAIT_CENTIS = 200;
+    private static final long MAX_WAIT_CENTIS = 200;
 
     private static final long FIRST_LOOK_CENTIS = 1;
 
@@ -87,7 +87,7 @@ public final class GuardMain {
         }
         ListenAddress address = ListenAddress.parse(words[1]);
         ProcessInstanceId process = ProcessInstanceId.parse(words[2]);
-        long endNanos = System.nanoTime() + BIND_PATIENCE_NANOS;
+        long endNanos = System.nanoTime() + BIND_TIMEOUT_NANOS;
         while (true) {
             try {
                 return Lifeline.open(process, address, this::remark, reached -> answer("reached " + reached));
@@ -138,7 +138,7 @@ public final class GuardMain {
     }
 
     private void turn() throws InterruptedException {
-        long longestCentis = findInside() ? LONGEST_WAIT_CENTIS : FIRST_LOOK_CENTIS;
+        long longestCentis = findInside() ? MAX_WAIT_CENTIS : FIRST_LOOK_CENTIS;
         long waitCentis = Math.min(longestCentis, Math.max(0, machine.wakeAtCentis() - uptimeCentis()));
         LongFunction<List<Action>> order = orders.poll(waitCentis * 10, TimeUnit.MILLISECONDS);
         long nowCentis = uptimeCentis();

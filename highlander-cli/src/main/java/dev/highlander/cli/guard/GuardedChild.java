@@ -250,13 +250,13 @@ final class GuardedChild implements Child, SignalForwarder.Target {
         }
         // Send TERM later, because some processes ignore INT, such as a shell's background jobs.
         thread("term", () -> {
-            long patienceNanos = Math.min(graceNanos / 2, TimeUnit.SECONDS.toNanos(2));
-            LockSupport.parkNanos(patienceNanos / 4);
+            long timeoutNanos = Math.min(graceNanos / 2, TimeUnit.SECONDS.toNanos(2));
+            LockSupport.parkNanos(timeoutNanos / 4);
             if (!gone.isDone()) {
                 news.accept(tree.name()
                         + " still runs after the interrupt. It will get SIGTERM soon; a second interrupt kills it");
             }
-            LockSupport.parkNanos(patienceNanos - patienceNanos / 4);
+            LockSupport.parkNanos(timeoutNanos - timeoutNanos / 4);
             if (!gone.isDone()) {
                 tree.ask(ProcessHandle::destroy);
             }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class GuardedCommand implements TermStart {
     private static final long POLL_NANOS = 10_000_000L;
     /** How long an earlier holder's guard gets to kill its command. It normally needs a fraction of this. */
-    private static final long PATIENCE_NANOS = 500_000_000L;
+    private static final long TIMEOUT_NANOS = 500_000_000L;
     /** Tells the cookies of this process from those of an earlier holder. */
     private static final String OWN = "-" + UUID.randomUUID().toString().substring(0, 8) + "-";
 
@@ -212,7 +212,7 @@ public final class GuardedCommand implements TermStart {
     }
 
     private void awaitEarlier() throws IOException, InterruptedException {
-        long patience = System.nanoTime() + PATIENCE_NANOS;
+        long timeout = System.nanoTime() + TIMEOUT_NANOS;
         boolean told = false;
         while (true) {
             List<ProcessHandle> carriers =
@@ -222,7 +222,7 @@ public final class GuardedCommand implements TermStart {
             if (carriers.isEmpty() && enclosures.stream().allMatch(Enclosure::isEmpty)) {
                 return;
             }
-            if (System.nanoTime() - patience > 0) {
+            if (System.nanoTime() - timeout > 0) {
                 if (!told) {
                     told = true;
                     news.accept(

@@ -69,7 +69,8 @@ public final class Converters {
         @Override
         protected Duration read(String text) {
             Duration outlast = Durations.parseLimit(text);
-            if (!outlast.isZero() && (outlast.compareTo(Lease.MIN) < 0 || outlast.compareTo(Reservation.LONGEST) > 0)) {
+            if (!outlast.isZero()
+                    && (outlast.compareTo(Lease.MIN) < 0 || outlast.compareTo(Reservation.MAX_LENGTH) > 0)) {
                 throw Durations.refusal(
                         text, "is out of range. Write at least the lease and at most 1d, or 0 to reserve nothing.");
             }

@@ -38,9 +38,9 @@ public final class Passwords {
             warnings.accept("The password file " + PrintableText.of(file.toString())
                     + " is not read, since users other than its owner can read it. Run chmod 600 on it.");
             System.setProperty(FILE_PROPERTY, "/dev/null");
-        } else if (file.toFile().length() > PasswordFile.MOST_BYTES) { // the driver would read it into memory
+        } else if (file.toFile().length() > PasswordFile.MAX_BYTES) { // the driver would read it into memory
             throw FailedException.usage("The password file " + PrintableText.of(file.toString()) + " has more than "
-                    + PasswordFile.MOST_BYTES + " bytes. Shorten it, or name another file.");
+                    + PasswordFile.MAX_BYTES + " bytes. Shorten it, or name another file.");
         }
         return url;
     }

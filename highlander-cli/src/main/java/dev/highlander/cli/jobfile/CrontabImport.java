@@ -85,7 +85,7 @@ public record CrontabImport(String yaml, List<String> remarks) {
                 ? System.in
                 : new BufferedInputStream(new FileInputStream(source.toFile()))) {
             return new CrontabReader(name, user.orElse(owner), machine)
-                    .read(bytes.readNBytes(CrontabReader.MOST_BYTES + 1), known, names);
+                    .read(bytes.readNBytes(CrontabReader.MAX_BYTES + 1), known, names);
         } catch (IOException e) {
             throw FailedException.usage(
                     "The crontab can't be read: " + PrintableText.escaped(String.valueOf(e.getMessage()))

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 
 /** Turns the lines of a crontab into jobs. No remark shows a command or the value of a variable. */
 final class CrontabReader {
-    static final int MOST_BYTES = 1 << 20;
+    static final int MAX_BYTES = 1 << 20;
 
     private static final Pattern VARIABLE = Pattern.compile("(?s)(?!@)[\"']?([^\\s=\"']++)[\"']?\\s*+=\\s*+(.*)");
     private static final Pattern QUOTED = Pattern.compile("(?s)([\"'])(.*)\\1");
@@ -145,7 +145,7 @@ final class CrontabReader {
         if (raw.startsWith("\u00ff\u00fe") || raw.startsWith("\u00fe\u00ff")) {
             raw = new String(new String(bytes, UTF_16).getBytes(UTF_8), ISO_8859_1);
         }
-        if (bytes.length > MOST_BYTES || raw.lines().count() > 4L * JobFileReader.MOST_JOBS) {
+        if (bytes.length > MAX_BYTES || raw.lines().count() > 4L * JobFileReader.MAX_JOBS) {
             throw tooLarge();
         }
         List<String> lines = new ArrayList<>();
@@ -309,7 +309,7 @@ final class CrontabReader {
             comments.add("# Line " + number + " of the crontab was dropped.");
             return;
         }
-        if (size > JobFile.MOST_BYTES) {
+        if (size > JobFile.MAX_BYTES) {
             throw tooLarge();
         }
         said.forEach(remark -> remarks.add(number, remark));
@@ -320,7 +320,7 @@ final class CrontabReader {
 
     private JobDefinition definition(ImportedJob job) {
         String yaml = job.yaml();
-        if (yaml.length() > JobFile.MOST_BYTES) {
+        if (yaml.length() > JobFile.MAX_BYTES) {
             throw tooLarge();
         }
         Errors errors = new Errors();
@@ -500,7 +500,7 @@ final class CrontabReader {
         String yaml = "---\ndefaults:\n" + defaults.body("  ") + "\n"
                 + jobs.stream().map(ImportedJob::yaml).collect(Collectors.joining("\n", "jobs:\n", ""))
                 + comments.stream().map(comment -> "  " + comment + "\n").collect(Collectors.joining());
-        if (yaml.getBytes(UTF_8).length > JobFile.MOST_BYTES
+        if (yaml.getBytes(UTF_8).length > JobFile.MAX_BYTES
                 || JobFileReader.read(yaml, true, new Errors()).isEmpty()) {
             throw tooLarge(); // Each job has passed alone.
         }

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * {@code .env} file. Nothing is expanded, and the last of two equal names wins.
  */
 public final class EnvironmentFile {
-    static final int MOST_BYTES = 256 << 10;
+    static final int MAX_BYTES = 256 << 10;
 
     private static final Pattern NOTHING = Pattern.compile("\\s++|[#;][^\n]*+");
     private static final Pattern NAME = Pattern.compile("(?:export[ \t]++(?!=))?([^\\s=]++)[ \t]*+=");
@@ -46,7 +46,7 @@ public final class EnvironmentFile {
             if (Files.exists(file) && !Files.isRegularFile(file)) {
                 throw unusable("it is not a regular file"); // A pipe would block the start.
             }
-            return new EnvironmentFile(TextFile.read(file, MOST_BYTES, EnvironmentFile::unusable)).variables();
+            return new EnvironmentFile(TextFile.read(file, MAX_BYTES, EnvironmentFile::unusable)).variables();
         } catch (Refusal e) {
             throw new IOException(PrintableText.escaped("The environment file " + file + " " + e.text()), e);
         }

@@ -9,28 +9,29 @@ import java.util.Set;
 
 /** Collects the errors of a job file. An error in a value that several jobs share counts once. */
 final class Errors {
-    static final int MOST = 500;
+    static final int MAX_ERRORS = 500;
     static final int WHOLE_FILE = 0;
 
-    private static final int LONGEST = 1000;
+    private static final int MAX_MESSAGE_LENGTH = 1000;
 
     private record Entry(int line, String text) {}
 
     private final Set<Entry> entries = new LinkedHashSet<>();
 
-    private final int most;
+    private final int max;
 
     Errors() {
-        this(MOST);
+        this(MAX_ERRORS);
     }
 
-    Errors(int most) {
-        this.most = most;
+    Errors(int max) {
+        this.max = max;
     }
 
     void add(int line, String text) {
         if (!isFull()) {
-            entries.add(new Entry(line, text.length() > LONGEST ? text.substring(0, LONGEST) + "..." : text));
+            entries.add(new Entry(
+                    line, text.length() > MAX_MESSAGE_LENGTH ? text.substring(0, MAX_MESSAGE_LENGTH) + "..." : text));
         }
     }
 
@@ -39,7 +40,7 @@ final class Errors {
     }
 
     boolean isFull() {
-        return entries.size() >= most;
+        return entries.size() >= max;
     }
 
     /** The text of the first error, without its place. */
@@ -53,7 +54,7 @@ final class Errors {
                 .sorted(Comparator.comparingInt(Entry::line))
                 .forEach(error -> lines.add(line(file, error.line, error.text)));
         if (isFull()) {
-            lines.add(line(file, WHOLE_FILE, "The check stopped after " + most + " errors. Correct these first."));
+            lines.add(line(file, WHOLE_FILE, "The check stopped after " + max + " errors. Correct these first."));
         }
         return lines;
     }

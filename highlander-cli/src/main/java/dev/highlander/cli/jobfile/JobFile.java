@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * @param errors one line for each, such as {@code jobs.yaml:12: What is wrong. What to do.}
  */
 public record JobFile(Path path, List<JobDefinition> entries, List<String> errors) {
-    static final int MOST_BYTES = 2 << 20;
+    static final int MAX_BYTES = 2 << 20;
 
     public JobFile {
         entries = List.copyOf(entries);
@@ -37,11 +37,11 @@ public record JobFile(Path path, List<JobDefinition> entries, List<String> error
             }
             String text = TextFile.read(
                     file,
-                    MOST_BYTES,
+                    MAX_BYTES,
                     why -> new Refusal(
                             Errors.WHOLE_FILE,
                             "The job file can't be used: " + why + ". Give a readable UTF-8 file of at most "
-                                    + (MOST_BYTES >> 20) + " MB."));
+                                    + (MAX_BYTES >> 20) + " MB."));
             jobs = JobFileReader.read(text, asRoot, errors);
         } catch (Refusal e) {
             errors.add(e.line, e.text());

@@ -14,7 +14,7 @@ import java.util.Set;
 
 /** Finds the defaults and the jobs in the text of a job file. */
 final class JobFileReader {
-    static final int MOST_JOBS = 5_000;
+    static final int MAX_JOBS = 5_000;
 
     private static final String JOBS = "jobs";
     private static final String DEFAULTS = "defaults";
@@ -89,10 +89,10 @@ final class JobFileReader {
             throw new Refusal(line, "The file has no jobs. " + FORM);
         }
         int count = entries.pairs().size();
-        if (jobs.size() + count > MOST_JOBS) {
+        if (jobs.size() + count > MAX_JOBS) {
             throw new Refusal(
                     line,
-                    "The file has " + (jobs.size() + count) + " jobs. One agent can run at most " + MOST_JOBS + ".");
+                    "The file has " + (jobs.size() + count) + " jobs. One agent can run at most " + MAX_JOBS + ".");
         }
         size += entries.size() + (shared == null ? 0 : shared.value().size() * count);
         YamlTree.checkSize(size, line);

@@ -18,7 +18,7 @@ import java.util.Optional;
  * each symbolic link. If the check passes, nobody else can swap the file before it is read.
  */
 public final class RootOnly {
-    private static final int MOST_LINKS = 40;
+    private static final int MAX_LINKS = 40;
 
     /** The group's bits also show the mask of an access control list. */
     private static final int OTHERS_WRITE = 0b000_010_010;
@@ -41,7 +41,7 @@ public final class RootOnly {
             problem = problemOf(next);
             if (!Files.isSymbolicLink(next)) {
                 reached = next;
-            } else if (++links > MOST_LINKS) {
+            } else if (++links > MAX_LINKS) {
                 throw new IOException("its symbolic links form a loop");
             } else {
                 Path target = Files.readSymbolicLink(next);

@@ -25,7 +25,7 @@ record ShellWord(String text, Kind kind, int start, int end) {
     private static final String OPERATORS = "|&;<>()\n";
 
     /** Bounds the memory of a split. The rest of a longer line counts as a comment, so only a shell may run it. */
-    private static final int MOST = 200;
+    private static final int MAX_WORDS = 200;
 
     static List<ShellWord> split(String line) {
         List<ShellWord> words = new ArrayList<>();
@@ -37,7 +37,7 @@ record ShellWord(String text, Kind kind, int start, int end) {
                 continue;
             }
             ShellWord word;
-            if (first == '#' || words.size() == MOST) {
+            if (first == '#' || words.size() == MAX_WORDS) {
                 word = new ShellWord("", Kind.COMMENT, at, line.length());
             } else if (OPERATORS.indexOf(first) >= 0) {
                 word = new ShellWord(String.valueOf(first), Kind.OPERATOR, at, at + 1);

@@ -37,14 +37,14 @@ final class Values {
     static final String SH = "/bin/sh";
 
     /** Linux starts no program with an argument or a variable of 128 KiB. */
-    private static final int LONGEST = 100_000;
+    private static final int MAX_BYTES = 100_000;
 
-    private static final int MOST_NODES = 100;
+    private static final int MAX_NODES = 100;
     private static final Pattern USER = Pattern.compile("[\\p{L}\\d_][\\p{L}\\d_.@\\\\$-]{0,255}");
     /** Excludes all that sendmail may take for an option, a program, a file or another header. */
     private static final Pattern RECIPIENT = Pattern.compile("\\w[\\w.+='-]{0,127}(@\\w[\\w.-]{0,254})?");
 
-    private static final int MOST_RECIPIENTS = 100;
+    private static final int MAX_RECIPIENTS = 100;
     private static final Set<String> NOTHING = Set.of("", "~", "null", "Null", "NULL");
 
     private Values() {}
@@ -61,9 +61,9 @@ final class Values {
     }
 
     private static Yaml.Text checked(Yaml.Text text) {
-        if (text.text().getBytes(StandardCharsets.UTF_8).length > LONGEST) {
+        if (text.text().getBytes(StandardCharsets.UTF_8).length > MAX_BYTES) {
             throw new Refusal(
-                    text.line(), "The value has more than " + LONGEST + " bytes. Move it to a file of its own.");
+                    text.line(), "The value has more than " + MAX_BYTES + " bytes. Move it to a file of its own.");
         }
         if (text.text().indexOf('\0') >= 0) {
             throw new Refusal(text.line(), "The value has a NUL character, which no program can be given. Remove it.");
@@ -186,9 +186,9 @@ final class Values {
                 ? list.items().stream()
                         .map(item -> text(new Yaml.Pair(given.key(), item)).text())
                         .toList()
-                : List.of(text(given).text().split(",", MOST_NODES + 1));
-        if (names.size() > MOST_NODES) {
-            throw new IllegalArgumentException("The list is too long. Name at most " + MOST_NODES + " nodes.");
+                : List.of(text(given).text().split(",", MAX_NODES + 1));
+        if (names.size() > MAX_NODES) {
+            throw new IllegalArgumentException("The list is too long. Name at most " + MAX_NODES + " nodes.");
         }
         return names.stream()
                 .map(name -> new Node(name.strip(), new UUID(0, 0)).name())
@@ -205,12 +205,11 @@ final class Values {
     }
 
     static List<String> recipients(String text) {
-        List<String> all = Stream.of(text.split(",", MOST_RECIPIENTS + 1))
+        List<String> all = Stream.of(text.split(",", MAX_RECIPIENTS + 1))
                 .map(String::strip)
                 .toList();
-        if (all.size() > MOST_RECIPIENTS) {
-            throw new IllegalArgumentException(
-                    "The list is too long. Name at most " + MOST_RECIPIENTS + " recipients.");
+        if (all.size() > MAX_RECIPIENTS) {
+            throw new IllegalArgumentException("The list is too long. Name at most " + MAX_RECIPIENTS + " recipients.");
         }
         for (String each : all) {
             if (!RECIPIENT.matcher(each).matches()) {

@@ -16,7 +16,7 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
  */
 final class YamlSyntax {
     /** Each repair parses the file again. */
-    private static final int MOST_REPAIRS = 20;
+    private static final int MAX_REPAIRS = 20;
 
     private static final Pattern SETTING = Pattern.compile("( *+(?:([\\w-]++):|-)[ \t]++)(\\S.*)");
     private static final Pattern BARE_SCHEDULE = Pattern.compile("(?i) *+schedule:[ \t]++(\\*[ \t/,]|@).*");
@@ -65,7 +65,7 @@ final class YamlSyntax {
                         Errors.WHOLE_FILE,
                         "The file is not valid YAML. Check its \\ escapes, and lines that begin with a percent sign.");
             }
-            if (repairs == MOST_REPAIRS) {
+            if (repairs == MAX_REPAIRS) {
                 throw new Refusal(line, "The check stopped here. Correct the errors so far, and check again.");
             }
         }

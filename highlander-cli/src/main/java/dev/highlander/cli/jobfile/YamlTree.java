@@ -23,9 +23,9 @@ import org.snakeyaml.engine.v2.exceptions.Mark;
  * nesting or values, and a file of 1 MB could fill the heap with it.
  */
 final class YamlTree {
-    static final int MOST_VALUES = 100_000;
-    static final int MOST_LEVELS = 10;
-    static final int MOST_EXPANDED = 8 << 20;
+    static final int MAX_VALUES = 100_000;
+    static final int MAX_LEVELS = 10;
+    static final int MAX_EXPANDED = 8 << 20;
 
     /** A value begins with a character that YAML takes for a tag or an alias. */
     static final class NeedsQuotes extends RuntimeException {
@@ -93,17 +93,17 @@ final class YamlTree {
     }
 
     static void checkValues(int count, int line) {
-        if (count > MOST_VALUES) {
+        if (count > MAX_VALUES) {
             throw new Refusal(
-                    line, "The file has more than " + MOST_VALUES + " keys and values. Split it among several agents.");
+                    line, "The file has more than " + MAX_VALUES + " keys and values. Split it among several agents.");
         }
     }
 
     static void checkSize(long size, int line) {
-        if (size > MOST_EXPANDED) {
+        if (size > MAX_EXPANDED) {
             throw new Refusal(
                     line,
-                    "The file would have more than " + (MOST_EXPANDED >> 20) + " MB with its aliases and defaults"
+                    "The file would have more than " + (MAX_EXPANDED >> 20) + " MB with its aliases and defaults"
                             + " written out. Move long values to an environment-file or a script.");
         }
     }
@@ -135,11 +135,10 @@ final class YamlTree {
     }
 
     private Yaml collection(CollectionStartEvent start, int line, int level) {
-        if (level > MOST_LEVELS) {
+        if (level > MAX_LEVELS) {
             throw new Refusal(
                     line,
-                    "The file is nested more than " + MOST_LEVELS
-                            + " levels deep. Check its brackets and indentation.");
+                    "The file is nested more than " + MAX_LEVELS + " levels deep. Check its brackets and indentation.");
         }
         long before = size;
         size += Yaml.OVERHEAD;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LogSetup extends ContextAwareBase implements Configurator {
     /** The capacity of the queue, in lines. Further lines are dropped, so that logging never blocks on standard error. */
-    private static final int MOST_WAITING = 4096;
+    private static final int MAX_WAITING = 4096;
 
     private static final int LAST_LINES_MILLIS = 500;
     private static volatile @Nullable AsyncAppender queue;
@@ -39,7 +39,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         AsyncAppender behind = new AsyncAppender();
         behind.setContext(context);
         behind.setName("behind");
-        behind.setQueueSize(MOST_WAITING);
+        behind.setQueueSize(MAX_WAITING);
         behind.setDiscardingThreshold(0);
         behind.setNeverBlock(true);
         behind.setMaxFlushTime(LAST_LINES_MILLIS);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Narrator implements AutoCloseable {
     private static final String ERASE_LINE = "\r\033[K";
-    private static final long PATIENCE_MILLIS = 1_000;
+    private static final long TIMEOUT_MILLIS = 1_000;
 
     private final PrintStream err;
     private final boolean terminal;
@@ -175,7 +175,7 @@ public final class Narrator implements AutoCloseable {
         thread.shutdown();
         boolean interrupted = Thread.interrupted();
         try {
-            thread.awaitTermination(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+            thread.awaitTermination(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             interrupted = true;
         } finally {

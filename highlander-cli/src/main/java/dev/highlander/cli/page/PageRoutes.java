@@ -31,7 +31,7 @@ import tools.jackson.core.json.JsonFactory;
 /** The routes of the page. They are found under any prefix, because a proxy need not remove its own. */
 final class PageRoutes implements StatusServer.Routes {
     /** Each request or reading of output takes a connection to the lock service. */
-    private static final int MOST_AT_ONCE = 4;
+    private static final int MAX_AT_ONCE = 4;
 
     private static final Pattern API = Pattern.compile(".*/api/(state|output|request)");
 
@@ -40,7 +40,7 @@ final class PageRoutes implements StatusServer.Routes {
 
     /** Has no queue: a request that waited could take effect long after its sender has given up. */
     private final Executor workers = new ThreadPoolExecutor(
-            0, MOST_AT_ONCE, 1, TimeUnit.MINUTES, new SynchronousQueue<>(), Daemons.factory("highlander-page-request"));
+            0, MAX_AT_ONCE, 1, TimeUnit.MINUTES, new SynchronousQueue<>(), Daemons.factory("highlander-page-request"));
 
     PageRoutes(Page page, Gate gate) {
         this.page = page;
@@ -99,7 +99,7 @@ final class PageRoutes implements StatusServer.Routes {
         } catch (RejectedExecutionException e) {
             return completedFuture(Reply.error(
                     429,
-                    MOST_AT_ONCE
+                    MAX_AT_ONCE
                             + " requests are already in progress, so this one was rejected. Try again in a moment."));
         }
     }
@@ -124,6 +124,6 @@ final class PageRoutes implements StatusServer.Routes {
         return Reply.error(
                 400,
                 "The body must be a JSON object with the string fields action and name, and optionally to or job. It needs a Content-Length of at most "
-                        + IncomingRequest.LONGEST_BODY + ".");
+                        + IncomingRequest.MAX_BODY + ".");
     }
 }

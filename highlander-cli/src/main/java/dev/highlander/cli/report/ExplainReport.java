@@ -154,7 +154,7 @@ public record ExplainReport(
                         + guarantee()
                                 .bounds()
                                 .overlap()
-                                .map(most -> "up to " + atMost(most))
+                                .map(max -> "up to " + atMost(max))
                                 .orElse("an unlimited time");
         lines.add(overlap + texts.afterOverlap() + ".");
         if (lease() != null) {

@@ -44,7 +44,7 @@ public final class ChangeHook {
 
     private static final long PAUSE_SECONDS = 2;
     /** Allows for two runs: at a stop, the script for the start may still be running, and the script for the end follows. */
-    static final Duration LONGEST_WAIT = Duration.ofSeconds(2 * LIMIT_SECONDS);
+    static final Duration MAX_WAIT = Duration.ofSeconds(2 * LIMIT_SECONDS);
 
     /** Redirects the script's output to standard error, because standard output belongs to the command. */
     private static final String SHELL = "exec >&2 </dev/null; eval \"$1\"";
@@ -96,7 +96,7 @@ public final class ChangeHook {
             conflicts = cluster.listenToOverlaps(overlap -> {
                 if (overlap.key().normal().equals(key.normal())
                         && overlap.winner().run().equals(locks.node().run())) {
-                    wonConflict(LONGEST_WAIT);
+                    wonConflict(MAX_WAIT);
                 }
             });
         }
@@ -202,7 +202,7 @@ public final class ChangeHook {
         conflicts.close();
         thread.shutdown();
         try {
-            thread.awaitTermination(LONGEST_WAIT.toSeconds(), TimeUnit.SECONDS);
+            thread.awaitTermination(MAX_WAIT.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

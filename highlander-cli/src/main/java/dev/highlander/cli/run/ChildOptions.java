@@ -305,7 +305,7 @@ public final class ChildOptions implements Settings.Aware {
 
     /** The time that the scripts of {@code --on-change} may add to a stop. */
     public Duration longestScripts() {
-        return script().map(unused -> ChangeHook.LONGEST_WAIT).orElse(Duration.ZERO);
+        return script().map(unused -> ChangeHook.MAX_WAIT).orElse(Duration.ZERO);
     }
 
     /** The hook that runs the script of {@code --on-change}; empty without a script. */

@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
  * Reads the earlier runs of a command for {@code --once-per}, from the job's record and from the ledger.
  *
  * @param tick when this process was started
- * @param patience how long to try if the runs can't be read
+ * @param timeout how long to try if the runs can't be read
  */
 record EarlierRuns(
         JobRecords store,
         @Nullable PostgresRuns ledger,
         Duration window,
         Instant tick,
-        Duration patience,
+        Duration timeout,
         String program,
         Narrator narrator) {
     private static final long PAUSE_MILLIS = 500;
@@ -48,7 +48,7 @@ record EarlierRuns(
                 return success(key).map(this::needless);
             } catch (LocksUnavailableException e) {
                 String why = ", since earlier runs are not known: " + e.getMessage();
-                if (Duration.ofNanos(System.nanoTime() - startNanos).compareTo(patience) >= 0) {
+                if (Duration.ofNanos(System.nanoTime() - startNanos).compareTo(timeout) >= 0) {
                     throw new FailedException(ExitStatus.UNAVAILABLE, program + " does not run" + why);
                 }
                 if (first) {

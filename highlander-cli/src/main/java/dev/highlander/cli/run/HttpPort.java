@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class HttpPort {
     /** Each connection takes a file descriptor. If descriptors run out, highlander can't extend the guard's deadline. */
-    static final int MOST_CONNECTIONS = 64;
+    static final int MAX_CONNECTIONS = 64;
 
-    private static final long LONGEST_EXCHANGE_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long MAX_EXCHANGE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** A drain waits for its effect for over a minute. */
-    private static final long LONGEST_WAIT_NANOS = TimeUnit.MINUTES.toNanos(3);
+    private static final long MAX_WAIT_NANOS = TimeUnit.MINUTES.toNanos(3);
 
     private static final long LOOK_MILLIS = 1000;
     /** The pause after a failed accept, for example with too many open files. */
@@ -42,7 +42,7 @@ final class HttpPort {
 
     private static final class Client {
         private final SocketChannel channel;
-        private long deadline = System.nanoTime() + LONGEST_EXCHANGE_NANOS;
+        private long deadline = System.nanoTime() + MAX_EXCHANGE_NANOS;
         private final IncomingRequest request = new IncomingRequest();
         private @Nullable CompletableFuture<List<ByteBuffer>> reply;
 
@@ -60,7 +60,7 @@ final class HttpPort {
     HttpPort(InetSocketAddress wanted) throws IOException {
         server = ServerSocketChannel.open();
         try {
-            server.bind(wanted, 2 * MOST_CONNECTIONS)
+            server.bind(wanted, 2 * MAX_CONNECTIONS)
                     .configureBlocking(false)
                     .register(selector, SelectionKey.OP_ACCEPT);
             address = (InetSocketAddress) server.getLocalAddress();
@@ -89,7 +89,7 @@ final class HttpPort {
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
             for (Client client : List.copyOf(clients)) {
-                if (clients.size() > MOST_CONNECTIONS || System.nanoTime() - client.deadline > 0) {
+                if (clients.size() > MAX_CONNECTIONS || System.nanoTime() - client.deadline > 0) {
                     close(client);
                 } else {
                     resumeIfAnswered(client);
@@ -101,7 +101,7 @@ final class HttpPort {
     private void resumeIfAnswered(Client client) {
         SelectionKey key = client.channel.keyFor(selector);
         if (client.reply != null && client.reply.isDone() && key != null && key.interestOps() == 0) {
-            client.deadline = System.nanoTime() + LONGEST_EXCHANGE_NANOS;
+            client.deadline = System.nanoTime() + MAX_EXCHANGE_NANOS;
             key.interestOps(SelectionKey.OP_WRITE);
         }
     }
@@ -132,7 +132,7 @@ final class HttpPort {
                 write(key, client.channel, client.reply.join());
             } else if (client.reply != null) {
                 key.interestOps(0);
-                client.deadline = System.nanoTime() + LONGEST_WAIT_NANOS;
+                client.deadline = System.nanoTime() + MAX_WAIT_NANOS;
                 var unused = client.reply.whenComplete((reply, failure) -> selector.wakeup());
             }
         } catch (IOException | RuntimeException e) {

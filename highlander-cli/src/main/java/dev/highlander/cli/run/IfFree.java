@@ -32,7 +32,7 @@ final class IfFree {
     }
 
     private static final long LOOK_MILLIS = 100;
-    private static final long PATIENCE_SECONDS = 10;
+    private static final long TIMEOUT_SECONDS = 10;
     /**
      * A holder with this node's name is usually this node itself, whose grant is about to arrive. After this many looks, the
      * holder counts as another node with the same name.
@@ -139,7 +139,7 @@ final class IfFree {
 
     private static Optional<Holder> holder(Locks locks, Key key) throws InterruptedException {
         try {
-            return locks.holder(key).toCompletableFuture().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            return locks.holder(key).toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
             return Optional.empty(); // the next look asks again
         }

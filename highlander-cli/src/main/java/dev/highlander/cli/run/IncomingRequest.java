@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads one HTTP request, with little memory. A body that is too large is not read. */
 public final class IncomingRequest {
-    static final int MOST_BYTES = 32 * 1024;
-    public static final int LONGEST_BODY = 4096;
+    static final int MAX_BYTES = 32 * 1024;
+    public static final int MAX_BODY = 4096;
 
     private final List<String> lines = new ArrayList<>();
     private final StringBuilder line = new StringBuilder();
@@ -26,7 +26,7 @@ public final class IncomingRequest {
     public boolean add(ByteBuffer more) {
         while (body == null && more.hasRemaining()) {
             char next = (char) (more.get() & 0xff);
-            if (++bytes > MOST_BYTES) {
+            if (++bytes > MAX_BYTES) {
                 return true;
             }
             if (next == '\n') {
@@ -52,13 +52,13 @@ public final class IncomingRequest {
             body = ByteBuffer.allocate(header("Content-Length")
                     .filter(length -> length.matches("[0-9]{1,4}"))
                     .map(Integer::parseInt)
-                    .filter(length -> length <= LONGEST_BODY)
+                    .filter(length -> length <= MAX_BODY)
                     .orElse(0));
         }
     }
 
     boolean isTooLarge() {
-        return bytes > MOST_BYTES;
+        return bytes > MAX_BYTES;
     }
 
     public String method() {
@@ -86,7 +86,7 @@ public final class IncomingRequest {
                 .findFirst();
     }
 
-    /** Has no bytes if the length of the body is not given, or is above {@link #LONGEST_BODY}. */
+    /** Has no bytes if the length of the body is not given, or is above {@link #MAX_BODY}. */
     public byte[] body() {
         return body == null ? new byte[0] : Arrays.copyOf(body.array(), body.position());
     }

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 /** The options of commands that end, such as those of cron. */
 public final class JobOptions {
     /** Records may be unavailable for a moment, even if {@code --once-per} is very short. */
-    private static final Duration LEAST_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration MIN_TIMEOUT = Duration.ofSeconds(30);
 
     /** A takeover and its settle fit into this many leases. */
     private static final int TAKEOVER_LEASES = 3;
@@ -120,8 +120,8 @@ public final class JobOptions {
         }
         EarlierRuns earlier = null;
         if (oncePer != null) {
-            Duration patience = oncePer.compareTo(LEAST_PATIENCE) > 0 ? oncePer : LEAST_PATIENCE;
-            earlier = new EarlierRuns(locks.jobRecords(), ledger, oncePer, started, patience, program, narrator);
+            Duration timeout = oncePer.compareTo(MIN_TIMEOUT) > 0 ? oncePer : MIN_TIMEOUT;
+            earlier = new EarlierRuns(locks.jobRecords(), ledger, oncePer, started, timeout, program, narrator);
         }
         return Optional.of(new RunRecorder(locks, ledger, this, earlier, program, narrator));
     }

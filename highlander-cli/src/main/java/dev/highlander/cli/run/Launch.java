@@ -88,11 +88,11 @@ public final class Launch {
         feed.to(process, given);
     }
 
-    /** Waits until the command's output is copied, at most for {@code patienceNanos}. */
-    public void drain(long patienceNanos) {
+    /** Waits until the command's output is copied, at most for {@code timeoutNanos}. */
+    public void drain(long timeoutNanos) {
         OutputTap last = tap;
         if (last != null) {
-            last.drain(patienceNanos);
+            last.drain(timeoutNanos);
         }
     }
 

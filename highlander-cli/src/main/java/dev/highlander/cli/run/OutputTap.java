@@ -70,11 +70,11 @@ final class OutputTap {
     }
 
     /**
-     * Waits until the command's output is copied, at most for {@code patienceNanos}. It does not wait for the end of the
+     * Waits until the command's output is copied, at most for {@code timeoutNanos}. It does not wait for the end of the
      * stream, because an unknown process may hold it open for ever.
      */
-    void drain(long patienceNanos) {
-        long end = System.nanoTime() + patienceNanos;
+    void drain(long timeoutNanos) {
+        long end = System.nanoTime() + timeoutNanos;
         // The stream can't be asked whether it is empty: available() waits for the thread that reads.
         int idle = 0;
         while (!over.isDone() && idle < POLLS_WHILE_READING && System.nanoTime() - end < 0) {

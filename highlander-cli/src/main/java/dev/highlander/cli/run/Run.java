@@ -233,10 +233,10 @@ public final class Run {
         status(exit).ifPresent(status -> Runtime.getRuntime().halt(status));
     }
 
-    private void end(Exit exit, long outputPatienceNanos) {
+    private void end(Exit exit, long outputTimeoutNanos) {
         options.recorder.ifPresent(RunRecorder::close); // it writes through the locks
         locks.close();
-        launch.drain(outputPatienceNanos);
+        launch.drain(outputTimeoutNanos);
         options.hook.ifPresent(ChangeHook::close);
         Throwable cause = exit.cause().orElse(null);
         if (cause instanceof ReadyChild.NotReadyException || cause instanceof TimedOutException) {

@@ -35,7 +35,7 @@ public final class RunNarrator implements SingletonListener {
     private final Key key;
     private final String program;
     private final boolean awaitsReady;
-    private final Duration stuckPatience;
+    private final Duration stuckTimeout;
 
     private volatile Supplier<Optional<Duration>> settling = Optional::empty;
     private State state = State.CLOSED;
@@ -47,9 +47,9 @@ public final class RunNarrator implements SingletonListener {
         this(narrator, locks, key, program, awaitsReady, Duration.ofSeconds(5));
     }
 
-    /** @param stuckPatience how long the command must stay stuck before that is reported */
-    RunNarrator(Narrator narrator, Locks locks, Key key, String program, boolean awaitsReady, Duration stuckPatience) {
-        this.stuckPatience = stuckPatience;
+    /** @param stuckTimeout how long the command must stay stuck before that is reported */
+    RunNarrator(Narrator narrator, Locks locks, Key key, String program, boolean awaitsReady, Duration stuckTimeout) {
+        this.stuckTimeout = stuckTimeout;
         this.awaitsReady = awaitsReady;
         this.narrator = narrator;
         this.locks = locks;
@@ -124,7 +124,7 @@ public final class RunNarrator implements SingletonListener {
                 lost = !why(reason).isEmpty();
                 narrator.warnOrInfo(lost, why(reason) + "stopping " + program, details);
             }
-            case STUCK -> narrator.after(stuckPatience, () -> tellStuck(details));
+            case STUCK -> narrator.after(stuckTimeout, () -> tellStuck(details));
             case STARTING -> {
                 if (awaitsReady) {
                     narrator.info("starting " + program + term + "; waiting until it is ready", details);

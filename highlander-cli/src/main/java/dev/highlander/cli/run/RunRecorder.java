@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RunRecorder {
     private static final System.Logger LOG = System.getLogger("dev.highlander.cli");
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final long PAUSE_MILLIS = 500;
     private static final long STANDBY_LOOK_NANOS = 3_000_000_000L;
     /** The code of a lock service that stores no records because nobody has asked for them. */
@@ -120,9 +120,9 @@ public final class RunRecorder {
                 : Optional.of(new CommandRuns(store, term.key(), job.oncePer(), narrator::warn));
     }
 
-    /** Tries {@code writing} at least once, and again for as long as {@code patience}. A failure is reported, and stops nothing. */
-    private void write(Duration patience, Runnable writing) throws InterruptedException {
-        long endNanos = System.nanoTime() + patience.toNanos();
+    /** Tries {@code writing} at least once, and again for as long as {@code timeout}. A failure is reported, and stops nothing. */
+    private void write(Duration timeout, Runnable writing) throws InterruptedException {
+        long endNanos = System.nanoTime() + timeout.toNanos();
         while (true) {
             try {
                 writing.run();
@@ -134,7 +134,7 @@ public final class RunRecorder {
                 }
                 if (System.nanoTime() - endNanos >= 0) {
                     narrator.warn("the record of " + program + " can't be written"
-                            + (patience.isZero() || earlier == null ? "" : ", so another node may run it again") + ": "
+                            + (timeout.isZero() || earlier == null ? "" : ", so another node may run it again") + ": "
                             + e.getMessage());
                     return;
                 }
@@ -210,18 +210,18 @@ public final class RunRecorder {
                     .filter(any -> term.isHeld())
                     .map(Lease::length)
                     .orElse(Duration.ZERO);
-            Duration patience = succeeded && earlier != null ? Collections.max(List.of(PATIENCE, outage)) : outage;
+            Duration timeout = succeeded && earlier != null ? Collections.max(List.of(TIMEOUT, outage)) : outage;
             if (job.isGiven() || succeeded) {
                 String status = !succeeded && exit.status().isPresent()
                         ? "exit status " + exit.status().getAsInt()
                         : "";
                 String detail = hasKilledBackground.getAsBoolean() ? BackgroundWork.KILLED.notedIn(status) : status;
-                write(patience, () -> end(outcome, detail));
+                write(timeout, () -> end(outcome, detail));
             }
             PostgresRuns table = ledger;
             if (table != null) {
                 write(
-                        patience,
+                        timeout,
                         () -> table.add(term.key(), term.token(), term.node(), null, took(), exit.status(), succeeded));
             }
         }

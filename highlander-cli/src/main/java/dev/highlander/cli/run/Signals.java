@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 public final class Signals {
     private static final System.Logger LOG = System.getLogger("dev.highlander.cli");
 
-    private static final long PATIENCE_SECONDS = 10;
+    private static final long TIMEOUT_SECONDS = 10;
 
     private Signals() {}
 
@@ -59,7 +59,7 @@ public final class Signals {
         List<String> words = new ArrayList<>(List.of("/bin/sh", "-c", "kill -s \"$0\" \"$@\"", name));
         targets.accept(one -> words.add(Long.toString(one.pid())));
         if (words.size() > 4) {
-            Program.succeeds(words, PATIENCE_SECONDS); // fails if one of the processes has ended
+            Program.succeeds(words, TIMEOUT_SECONDS); // fails if one of the processes has ended
         }
     }
 }

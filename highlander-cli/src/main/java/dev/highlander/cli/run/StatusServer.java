@@ -124,7 +124,7 @@ public final class StatusServer {
 
     private Reply answer(IncomingRequest request) {
         if (request.isTooLarge()) {
-            return Reply.error(431, "a request may have " + IncomingRequest.MOST_BYTES + " bytes");
+            return Reply.error(431, "a request may have " + IncomingRequest.MAX_BYTES + " bytes");
         }
         Optional<String> path = request.path();
         if (path.isEmpty()) {

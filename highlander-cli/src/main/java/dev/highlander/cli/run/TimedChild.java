@@ -23,7 +23,7 @@ final class TimedChild extends DelegatingChild {
     }
 
     /** A killed process takes a while to end on a busy machine. */
-    private static final Duration KILL_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(5);
 
     /** Completes with true at the limit, and with false if the command ends or is stopped before. */
     private final CompletableFuture<Boolean> late = new CompletableFuture<>();
@@ -51,7 +51,7 @@ final class TimedChild extends DelegatingChild {
                         news.accept(name + " has reached" + ofLimit + ": stopping it");
                         stopWithin(grace);
                         ifRunningAfter(
-                                grace.plus(KILL_PATIENCE),
+                                grace.plus(KILL_TIMEOUT),
                                 () -> news.accept(
                                         name + " was killed and has not ended. The key is kept until it does."));
                     }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Tag("thorough")
 @Execution(ExecutionMode.CONCURRENT)
 class AgentTablesTest extends Agents {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final PostgresServer server = PostgresServer.shared(18);
     private final String database = server.newDatabase();
@@ -74,7 +74,7 @@ class AgentTablesTest extends Agents {
                 .filteredOn(line -> line.contains("can't be stored"))
                 .hasSize(1);
         assertThat(get(agent, "/metrics")).containsPattern("highlander_agent_output_failing\\S* 0");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> execute("select count(*) from pg_stat_activity where usename = '" + role + "'")
                         .equals("2"));
 

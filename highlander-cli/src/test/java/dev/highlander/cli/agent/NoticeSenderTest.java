@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 @Tag("thorough")
 class NoticeSenderTest {
     private static final Channel MAIL = Channel.mailOf(Key.of("job"));
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final List<String> log = new CopyOnWriteArrayList<>();
     private final NoticeSender sender = new NoticeSender(1, (key, line) -> log.add(line), () -> {});
@@ -27,25 +27,24 @@ class NoticeSenderTest {
     void a_hung_program_is_killed_and_is_a_problem_until_a_notice_is_sent() throws Exception {
         Process hung = new ProcessBuilder("sleep", "600").start();
         sender.send(MAIL, () -> Optional.of(hung));
-        await().atMost(PATIENCE)
-                .until(() -> !hung.isAlive() && sender.problems().size() == 1);
+        await().atMost(TIMEOUT).until(() -> !hung.isAlive() && sender.problems().size() == 1);
 
         Process good = new ProcessBuilder("true").start().onExit().get();
         sender.send(MAIL, () -> Optional.of(good));
-        await().atMost(PATIENCE).until(() -> sender.problems().isEmpty());
+        await().atMost(TIMEOUT).until(() -> sender.problems().isEmpty());
         assertThat(log).hasSize(1);
     }
 
     @Test
     void a_slow_channel_has_a_bounded_queue_and_holds_up_no_other() {
         CompletableFuture<Optional<Process>> slow = new CompletableFuture<>();
-        for (int i = 0; i < NoticeSender.MOST_WAITING + 2; i++) {
+        for (int i = 0; i < NoticeSender.MAX_WAITING + 2; i++) {
             sender.send(MAIL, slow::join);
         }
         assertThat(log).hasSize(1);
 
         sender.send(Channel.scriptOf(MAIL.key()), () -> Optional.of(new ProcessBuilder("/no/such/program").start()));
-        await().atMost(PATIENCE).until(() -> sender.problems().size() == 2);
+        await().atMost(TIMEOUT).until(() -> sender.problems().size() == 2);
         slow.complete(Optional.empty());
     }
 
@@ -64,7 +63,7 @@ class NoticeSenderTest {
         }
 
         assertAll(
-                () -> await().atMost(PATIENCE).until(() -> scripts.getCount() == 0),
+                () -> await().atMost(TIMEOUT).until(() -> scripts.getCount() == 0),
                 () -> assertThat(log).hasSizeGreaterThan(300));
         hung.complete(Optional.empty());
     }

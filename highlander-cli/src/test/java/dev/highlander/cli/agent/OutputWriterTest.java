@@ -27,7 +27,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @NeedsUnix
 class OutputWriterTest {
     private static final Key KEY = Key.of("backup");
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @TempDir
     Path directory;
@@ -79,12 +79,12 @@ class OutputWriterTest {
         OutputWriter writer = writer(Duration.ofDays(1));
         Key other = Key.of("other");
         writer.changed(KEY, output(1, true, "first"));
-        await().atMost(PATIENCE).until(() -> kept(KEY).equals("first"));
+        await().atMost(TIMEOUT).until(() -> kept(KEY).equals("first"));
 
         writer.changed(KEY, output(1, true, "second"));
         writer.changed(other, output(1, true, "second"));
         await().during(Duration.ofMillis(1500))
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> kept(KEY).equals("first"));
 
         assertThat(keptAfter(writer, output(1, true, "third"))).isEqualTo("third");
@@ -99,11 +99,11 @@ class OutputWriterTest {
             writer.changed(KEY, output(1, true, "run " + run));
             writer.flush(KEY).join();
         }
-        await().atMost(PATIENCE).until(() -> writer.problem().isPresent());
+        await().atMost(TIMEOUT).until(() -> writer.problem().isPresent());
 
         Files.delete(folder().directory());
 
-        await().atMost(PATIENCE).until(() -> writer.problem().isEmpty());
+        await().atMost(TIMEOUT).until(() -> writer.problem().isEmpty());
         assertThat(kept(KEY)).isEqualTo("run 3");
         assertThat(news).hasSize(2).endsWith(Optional.empty());
         assertThat(news.get(0).orElseThrow()).contains("--output-directory");

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(OS.LINUX)
 @Tag("thorough")
 class GuardAtProcessLimitTest {
-    private static final int MOST = 20;
+    private static final int MAX = 20;
 
     @TempDir
     private Path directory;
@@ -30,7 +30,7 @@ class GuardAtProcessLimitTest {
     /** A user of this test alone, since the limit counts all processes of a user. */
     private final String limited =
             "setpriv --reuid=" + ThreadLocalRandom.current().nextInt(1_000_000, 1_000_000_000)
-                    + " --regid=65534 --clear-groups --inh-caps=-all -- prlimit --nproc=" + MOST + ":" + MOST;
+                    + " --regid=65534 --clear-groups --inh-caps=-all -- prlimit --nproc=" + MAX + ":" + MAX;
 
     @BeforeEach
     void needsRoot() throws Exception {
@@ -52,7 +52,7 @@ class GuardAtProcessLimitTest {
                 .redirectError(ProcessBuilder.Redirect.DISCARD);
         command.environment().put(MarkedProcesses.VARIABLE, cookie);
         assertThat(command.start().waitFor(2, TimeUnit.MINUTES)).isTrue();
-        assertThat(MarkedProcesses.of(cookie)).hasSizeGreaterThan(MOST / 2);
+        assertThat(MarkedProcesses.of(cookie)).hasSizeGreaterThan(MAX / 2);
     }
 
     private void killRest() throws IOException {

@@ -141,9 +141,9 @@ class GuardDrillTest {
     }
 
     /** They settle together, and are frozen one by one. */
-    private List<Duration> freezeSome(GuardChoice enclosures, String url, String key, int most) throws Exception {
+    private List<Duration> freezeSome(GuardChoice enclosures, String url, String key, int max) throws Exception {
         List<Wrapper> wrappers = new ArrayList<>();
-        for (int i = 0; i < Math.min(AT_ONCE, most); i++) {
+        for (int i = 0; i < Math.min(AT_ONCE, max); i++) {
             wrappers.add(tree(
                     enclosures,
                     key + "-" + i,

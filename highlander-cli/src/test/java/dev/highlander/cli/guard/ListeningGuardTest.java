@@ -35,7 +35,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("thorough")
 class ListeningGuardTest {
-    private static final int PATIENCE = 120_000;
+    private static final int TIMEOUT = 120_000;
     private static final byte[] CHALLENGE = "HLlife1\n0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
     private final List<Wrapper> started = new ArrayList<>();
@@ -81,8 +81,8 @@ class ListeningGuardTest {
 
     private Socket dial() throws IOException {
         Socket socket = new Socket();
-        socket.connect(address, PATIENCE);
-        socket.setSoTimeout(PATIENCE);
+        socket.connect(address, TIMEOUT);
+        socket.setSoTimeout(TIMEOUT);
         return socket;
     }
 

@@ -19,13 +19,13 @@ import org.junit.jupiter.api.condition.OS;
 @EnabledOnOs(OS.LINUX)
 @Tag("thorough")
 class OrphanedNamespaceTest {
-    private static final long LONGEST_MILLIS = 10_000;
+    private static final long MAX_MILLIS = 10_000;
 
     /** The guard does not say when it has found the process, so this gives it more time if that was too little. */
     @Test
     void the_guard_ends_after_the_first_process() throws Exception {
         boolean dead = false;
-        for (long millis = 50; !dead && millis < LONGEST_MILLIS; millis *= 2) {
+        for (long millis = 50; !dead && millis < MAX_MILLIS; millis *= 2) {
             dead = isDeadWithItsGuard(millis);
         }
 

@@ -76,7 +76,7 @@ class EnvironmentFileTest {
     @Test
     void only_a_regular_file_of_a_bounded_size_is_read() {
         assertThatIOException()
-                .isThrownBy(() -> read("A=" + "b".repeat(EnvironmentFile.MOST_BYTES)))
+                .isThrownBy(() -> read("A=" + "b".repeat(EnvironmentFile.MAX_BYTES)))
                 .withMessageContaining("more than 262144 bytes");
         assertThatIOException()
                 .isThrownBy(() -> EnvironmentFile.read(directory, false))

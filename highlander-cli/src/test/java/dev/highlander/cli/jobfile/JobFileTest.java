@@ -372,7 +372,7 @@ class JobFileTest {
     static Stream<Arguments> excesses() {
         String variables = lines(200, i -> "    A" + i + ": b");
         return Stream.of(
-                arguments("more than 2097152 bytes", "#".repeat(JobFile.MOST_BYTES + 1)),
+                arguments("more than 2097152 bytes", "#".repeat(JobFile.MAX_BYTES + 1)),
                 arguments("more than 100000 bytes", job("shell: " + "x".repeat(100_001))),
                 arguments("10 levels", "[".repeat(100_000)),
                 arguments("100000 keys and values", "[" + "a,".repeat(200_000) + "]"),

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Execution(ExecutionMode.CONCURRENT)
 class MissingKeysTest {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Key KEY = Key.of("importer");
 
     private final PostgresServer server = PostgresServer.shared(18);
@@ -75,14 +75,14 @@ class MissingKeysTest {
         for (int i = 0; i < 20; i++) {
             var unused = node.start(i == 0 ? KEY : Key.number(i), ChildSpec.service("idle-" + i, () -> () -> {}));
         }
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() ->
                         node.singletons().stream().allMatch(each -> each.term().isPresent()));
         return node;
     }
 
     private static LastTerm awaitVacancy(Access access) {
-        return await().atMost(PATIENCE)
+        return await().atMost(TIMEOUT)
                 .until(
                         () -> Optional.ofNullable(Departures.read(access, DirectorySnapshot.of(access), List.of())
                                 .vacant()
@@ -111,19 +111,19 @@ class MissingKeysTest {
                 execute("alter role " + role + " nologin");
                 execute("select pg_terminate_backend(pid, 30000) from pg_stat_activity where usename = '" + role + "'");
             }
-            var unused = access.withMessages((nodes, notes, patience) -> true); // as an open page does
+            var unused = access.withMessages((nodes, notes, timeout) -> true); // as an open page does
             LastTerm lost = awaitVacancy(access);
             assertThat(lost.end()).isEqualTo(End.OPEN);
 
             List<String> before = rowsOfLocks();
             // On tables, the messages of a visitor have a short lease, which a stall of this machine may end.
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .ignoreExceptions()
                     .until(() -> Forget.request(Request.forget(KEY), access, List.of())
                             .succeeded());
             assertThat(awaitVacancy(access).end()).isEqualTo(End.REMOVED);
             assertThat(endsOfVacantKeys(access)).contains(End.OPEN);
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .ignoreExceptions()
                     .until(() -> ForgetNode.request(NodeNames.machineOf(name), access, "ops")
                             .succeeded());

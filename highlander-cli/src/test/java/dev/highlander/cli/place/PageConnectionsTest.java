@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The readings of a page share their connections, on real servers. The tests take turns, because they count and restart. */
 @Tag("thorough")
 class PageConnectionsTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int READINGS = 8;
 
     private static PostgresServer server;
@@ -73,7 +73,7 @@ class PageConnectionsTest {
     /** Returns a node that has created all tables. */
     private Highlander node(String kind) {
         Highlander node = Highlander.connect(settings(kind));
-        await().atMost(PATIENCE).until(() -> node.locks().condition().isReached());
+        await().atMost(TIMEOUT).until(() -> node.locks().condition().isReached());
         assertThat(node.locks().jobRecords().absence()).isEmpty();
         return node;
     }
@@ -110,7 +110,7 @@ class PageConnectionsTest {
                         settings("postgres").set("application", "shop").node(Node.named("shop-1")));
                 Access access = visit(settings("postgres"))) {
             String name = node.locks().node().name();
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(
                             () -> LockServiceClient.reading(access, false).nodes(),
                             nodes -> nodes.living().contains(name)
@@ -125,17 +125,17 @@ class PageConnectionsTest {
         try (Access access = visit(settings(kind))) {
             assertSharedConnections(() -> LockServiceClient.reading(access, false));
             assertThat(sessionStates()).isNotEmpty().doesNotContain("idle in transaction");
-            await().atMost(PATIENCE).until(this::sessionStates, states -> states.size() <= 2);
+            await().atMost(TIMEOUT).until(this::sessionStates, states -> states.size() <= 2);
 
             server.restart(Shutdown.FAST);
 
             assertThat(LockServiceClient.reading(access, true).gaps()).isEmpty();
             assertThat(History.read(access, List.of()).stored()).isTrue();
             // On tables, the messages of a visitor have a short lease, which a stall of this machine may end.
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> LockServiceClient.reading(access, false).gaps(), List::isEmpty);
         }
-        await().atMost(PATIENCE).until(this::sessionStates, List::isEmpty);
+        await().atMost(TIMEOUT).until(this::sessionStates, List::isEmpty);
     }
 
     @ParameterizedTest
@@ -144,13 +144,13 @@ class PageConnectionsTest {
         try (Highlander node = node(kind);
                 Access access = new NodeSource(node).open()) {
             assertSharedConnections(access.keys()::roster);
-            await().atMost(PATIENCE).until(this::sessionStates, states -> states.size() == 3); // two are the node's own
+            await().atMost(TIMEOUT).until(this::sessionStates, states -> states.size() == 3); // two are the node's own
 
             server.restart(Shutdown.FAST);
 
             assertThat(access.keys().read()).isEmpty();
         }
-        await().atMost(PATIENCE).until(this::sessionStates, List::isEmpty);
+        await().atMost(TIMEOUT).until(this::sessionStates, List::isEmpty);
     }
 
     @Test
@@ -161,7 +161,7 @@ class PageConnectionsTest {
                 Access access = NodeAccess.lasting(locks)) {
             access.keys().roster();
 
-            await().atMost(PATIENCE).until(() -> sessionStates().size() == 1);
+            await().atMost(TIMEOUT).until(() -> sessionStates().size() == 1);
         }
     }
 
@@ -181,7 +181,7 @@ class PageConnectionsTest {
             assertThat(access.notes()).isPresent();
             assertThat(History.read(access, List.of()).stored()).isTrue();
             // On tables, the messages of a visitor have a short lease, which a stall of this machine may end.
-            assertThat(String.valueOf(catchThrowable(() -> access.withMessages((nodes, notes, patience) -> true))))
+            assertThat(String.valueOf(catchThrowable(() -> access.withMessages((nodes, notes, timeout) -> true))))
                     .doesNotContain("TOO_MANY_CONNECTIONS");
             assertThat(access.keys().read()).isEmpty();
         }
@@ -207,7 +207,7 @@ class PageConnectionsTest {
             assertThat(access.keys().read()).isEmpty();
             assertThat(History.read(access, List.of()).stored()).isTrue();
 
-            await().atMost(PATIENCE).until(this::sessionStates, List::isEmpty);
+            await().atMost(TIMEOUT).until(this::sessionStates, List::isEmpty);
         }
     }
 
@@ -223,11 +223,11 @@ class PageConnectionsTest {
     }
 
     private static List<String> heardUntilEcho(Access access, String text) throws InterruptedException {
-        return access.withMessages((nodes, notes, patience) -> {
+        return access.withMessages((nodes, notes, timeout) -> {
             List<String> heard = new CopyOnWriteArrayList<>();
             nodes.listen(heard::add);
             nodes.send(text);
-            await().atMost(PATIENCE).until(() -> heard.contains(text));
+            await().atMost(TIMEOUT).until(() -> heard.contains(text));
             return heard;
         });
     }
@@ -249,7 +249,7 @@ class PageConnectionsTest {
             redis.startAgain();
 
             assertThat(LockServiceClient.reading(access, true).gaps()).isEmpty();
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> LockServiceClient.reading(access, false).gaps(), List::isEmpty);
         }
     }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A script that switches traffic must survive a failed request, or the traffic would lead nowhere from then on. */
 @NeedsUnix
 class ChangeHookTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final Narrator narrator =
             new Narrator(new PrintStream(OutputStream.nullOutputStream()), false, LogFormat.TEXT, Map.of(), false);
@@ -47,7 +47,7 @@ class ChangeHookTest {
         hook.begin(Key.of("job"), "older");
         hook.begin(Key.of("job"), "newer");
 
-        await().atMost(PATIENCE).until(() -> Files.readAllLines(log).size() >= 3);
+        await().atMost(TIMEOUT).until(() -> Files.readAllLines(log).size() >= 3);
         hook.close();
         assertThat(Files.readAllLines(log)).startsWith("older", "newer", "newer");
     }
@@ -57,11 +57,11 @@ class ChangeHookTest {
         Path log = Files.createFile(directory.resolve("log"));
         ChangeHook hook = hook("echo $HIGHLANDER_CHANGE $HIGHLANDER_REASON >>" + log);
         Child child = hook.around(term -> new StubCommand()).start(term(true));
-        assertThat(child.started()).succeedsWithin(PATIENCE);
+        assertThat(child.started()).succeedsWithin(TIMEOUT);
 
         hook.wonConflict(Duration.ofMillis(50));
 
-        await().atMost(PATIENCE).until(() -> Files.readAllLines(log).size() == 3);
+        await().atMost(TIMEOUT).until(() -> Files.readAllLines(log).size() == 3);
         hook.close();
         assertThat(Files.readAllLines(log)).containsExactly("started", "started conflict", "started conflict");
     }
@@ -74,7 +74,7 @@ class ChangeHookTest {
 
         child.kill(StopReason.LOST);
 
-        await().atMost(PATIENCE).until(() -> Files.readAllLines(log).contains("ended"));
+        await().atMost(TIMEOUT).until(() -> Files.readAllLines(log).contains("ended"));
         hook.close();
         assertThat(Files.readAllLines(log)).containsExactly("ended");
     }

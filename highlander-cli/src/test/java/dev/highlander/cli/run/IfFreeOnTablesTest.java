@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("thorough")
 class IfFreeOnTablesTest {
     private static final Key KEY = Key.of("backup");
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final IfFree ifFree = new IfFree();
     private String url;
@@ -41,10 +41,10 @@ class IfFreeOnTablesTest {
         url = "jdbc:h2:" + directory.resolve("keys");
         administrator = DriverManager.getConnection(url);
         holder = connect("node-a");
-        await().atMost(PATIENCE).until(() -> holder.condition().isReached());
+        await().atMost(TIMEOUT).until(() -> holder.condition().isReached());
         execute("update highlander_server set settled = (select here from highlander_here)"); // ends the first wait
         held = start(holder);
-        await().atMost(PATIENCE).until(held::isRunning);
+        await().atMost(TIMEOUT).until(held::isRunning);
     }
 
     @AfterEach
@@ -76,7 +76,7 @@ class IfFreeOnTablesTest {
                 Singleton job = start(locks)) {
             ifFree.watch(locks, KEY, job, Duration.ZERO);
 
-            assertThat(ifFree.taken()).succeedsWithin(PATIENCE).isEqualTo("node-a holds the key");
+            assertThat(ifFree.taken()).succeedsWithin(TIMEOUT).isEqualTo("node-a holds the key");
         }
     }
 
@@ -91,7 +91,7 @@ class IfFreeOnTablesTest {
                 Singleton job = start(locks)) {
             ifFree.watch(locks, KEY, job, Duration.ZERO);
 
-            await().atMost(PATIENCE).until(job::isRunning);
+            await().atMost(TIMEOUT).until(job::isRunning);
             assertThat(ifFree.taken()).isNotDone();
         }
     }

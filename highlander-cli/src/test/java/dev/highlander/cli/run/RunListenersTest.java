@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @NeedsUnix
 class RunListenersTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String STARTER = "starter of the run";
 
     private final CompletableFuture<Void> resumed = new CompletableFuture<>();
@@ -77,16 +77,16 @@ class RunListenersTest {
 
         new Thread(status, STARTER).start();
         try {
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> log.toString(Charset.defaultCharset()).contains("running job"));
-            await("the pause").atMost(PATIENCE).until(() -> resumed.getNumberOfDependents() > 0);
-            await("/ready").atMost(PATIENCE).until(() -> statusOfReady(server) == 200);
+            await("the pause").atMost(TIMEOUT).until(() -> resumed.getNumberOfDependents() > 0);
+            await("/ready").atMost(TIMEOUT).until(() -> statusOfReady(server) == 200);
         } finally {
             resumed.complete(null);
             command.end.complete(Exit.completed().withStatus(0));
         }
 
-        assertThat(status).succeedsWithin(PATIENCE).isEqualTo(0);
+        assertThat(status).succeedsWithin(TIMEOUT).isEqualTo(0);
         assertThat(Files.readAllLines(changes)).containsExactly("waiting", "started", "ended");
     }
 

@@ -9,7 +9,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class TimedChildTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final StubCommand command = new StubCommand();
 
@@ -21,7 +21,7 @@ class TimedChildTest {
     void a_command_that_ignores_its_stop_is_killed_after_the_grace() {
         TimedChild child = limited(Duration.ofMillis(1), Duration.ofMillis(1));
 
-        Exit exit = assertThat(child.ended()).succeedsWithin(PATIENCE).actual();
+        Exit exit = assertThat(child.ended()).succeedsWithin(TIMEOUT).actual();
 
         assertThat(command.asked).containsExactly("stop", "kill");
         assertThat(exit.isFailure()).isTrue();
@@ -31,7 +31,7 @@ class TimedChildTest {
     @Test
     void the_key_is_kept_until_the_command_has_ended_and_its_own_end_counts() {
         TimedChild child = limited(Duration.ofMillis(1), Duration.ofDays(1));
-        await().atMost(PATIENCE).until(() -> command.asked.contains("stop"));
+        await().atMost(TIMEOUT).until(() -> command.asked.contains("stop"));
         assertThat(child.ended()).isNotDone();
 
         command.end.complete(Exit.completed());

@@ -22,17 +22,17 @@ import javax.annotation.concurrent.GuardedBy;
 /** Judges a node. It is healthy if it runs its singletons or could, so a standby is healthy too. Any thread may ask. */
 public class NodeHealth implements AutoCloseable {
     private final Locks locks;
-    private final Duration patience;
+    private final Duration timeout;
     private final Subscription subscription;
 
     @GuardedBy("this")
     private Reachability reachability;
 
-    /** {@code patience} is how long the lock service may be unreachable. */
+    /** {@code timeout} is how long the lock service may be unreachable. */
     @SuppressWarnings("this-escape") // the listener waits for the monitor
-    public NodeHealth(Locks locks, Duration patience) {
+    public NodeHealth(Locks locks, Duration timeout) {
         this.locks = locks;
-        this.patience = patience;
+        this.timeout = timeout;
         synchronized (this) { // the condition read here must not overwrite a newer one from the listener
             this.reachability = Reachability.from(locks.time().nanos());
             this.subscription = locks.listen(this::become);
@@ -45,7 +45,7 @@ public class NodeHealth implements AutoCloseable {
     }
 
     public synchronized Reachability.Verdict verdict() {
-        return reachability.verdict(locks.time().nanos(), patience);
+        return reachability.verdict(locks.time().nanos(), timeout);
     }
 
     /** Whether the node can take keys. */

@@ -41,7 +41,7 @@ public record Reachability(Phase phase, boolean reached, boolean refused, long s
                 condition.problem().or(() -> connects && !reached ? problem : Optional.empty()));
     }
 
-    Verdict verdict(long now, Duration patience) {
+    Verdict verdict(long now, Duration timeout) {
         if (phase == Phase.CLOSED) {
             return new Verdict(false, "The lock service is closed.", Optional.empty());
         }
@@ -56,6 +56,6 @@ public record Reachability(Phase phase, boolean reached, boolean refused, long s
         }
         long nanos = Math.max(0, now - since);
         String text = "The lock service has been out of reach for " + nanos / 1_000_000_000 + " s.";
-        return new Verdict(nanos < patience.toNanos(), text, problem);
+        return new Verdict(nanos < timeout.toNanos(), text, problem);
     }
 }

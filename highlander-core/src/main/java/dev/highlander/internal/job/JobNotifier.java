@@ -29,7 +29,7 @@ final class JobNotifier {
     private final Suspicions suspicions = new Suspicions();
     private long lastToken = -1;
     private Runnable unwritten = () -> {};
-    private Agenda.Timer patience = () -> {};
+    private Agenda.Timer timeout = () -> {};
 
     JobNotifier(JobSpec spec, JobStorage storage) {
         listener = spec.task() instanceof Notice.Listener task ? Optional.of(task) : Optional.empty();
@@ -56,13 +56,13 @@ final class JobNotifier {
             giveUnwritten();
             unwritten = () -> notices.unwritten(run, record).ifPresent(task::noticed);
             long wait = locks.guarantee().lease().orElse(Lease.DEFAULT).nanos() / 2;
-            patience = agenda.at(Time.plus(locks.time().nanos(), wait), this::giveUnwritten);
+            timeout = agenda.at(Time.plus(locks.time().nanos(), wait), this::giveUnwritten);
         });
     }
 
     /** Ends that wait. Also call this at the end of a term, because the agent may end with it. */
     void giveUnwritten() {
-        patience.cancel();
+        timeout.cancel();
         unwritten.run();
         unwritten = () -> {};
     }

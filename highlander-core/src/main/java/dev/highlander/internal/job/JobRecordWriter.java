@@ -111,8 +111,8 @@ final class JobRecordWriter {
                 // The store has no record, but an earlier holder has told one. This node may have got the key before
                 // that holder's last message arrived, so ask the other nodes for it, and wait for their answers.
                 storage.ask(List.of(job));
-                long patience = TimeUnit.MILLISECONDS.toNanos(job.during(term).answer());
-                storage.agenda().at(storage.locks().time().nanos() + patience, answer);
+                long timeout = TimeUnit.MILLISECONDS.toNanos(job.during(term).answer());
+                storage.agenda().at(storage.locks().time().nanos() + timeout, answer);
             } else {
                 answer.run();
             }

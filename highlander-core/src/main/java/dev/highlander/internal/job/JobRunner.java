@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs the {@link JobMachine} of one job and one term. All methods run on the agenda of the jobs. */
 final class JobRunner {
     /** Timers follow the monotonic clock, and ticks the wall clock. A jump between the two is noticed within this time. */
-    private static final long LONGEST_WAIT_MILLIS = 10_000;
+    private static final long MAX_WAIT_MILLIS = 10_000;
 
     private static final long UNCERTAIN_WAIT_MILLIS = 100;
 
@@ -131,7 +131,7 @@ final class JobRunner {
         }
         timer.cancel();
         if (!child.isOver()) {
-            long longest = isConfirmed ? LONGEST_WAIT_MILLIS : UNCERTAIN_WAIT_MILLIS;
+            long longest = isConfirmed ? MAX_WAIT_MILLIS : UNCERTAIN_WAIT_MILLIS;
             // The agenda serves due timers first, so a timer in the past would hold up all jobs of this node.
             timer = after(Math.max(1, Math.min(machine.wakeAt() - now, longest)), () -> {});
         }

@@ -36,13 +36,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class JobsChild implements Child {
     /** How long an orderly stop waits for records after the last run. */
-    private static final long RECORD_PATIENCE_NANOS = 5_000_000_000L;
+    private static final long RECORD_TIMEOUT_NANOS = 5_000_000_000L;
 
     /** How long the hooks of a run may block at the end of the grace. A second later, the child counts as stuck. */
     private static final long HOOK_NANOS = 250_000_000L;
 
     /** After a loss, the interrupt waits only until every hook has started. */
-    private static final long HURRIED_HOOK_NANOS = 2 * StopHooks.PATIENCE_NANOS;
+    private static final long HURRIED_HOOK_NANOS = 2 * StopHooks.TIMEOUT_NANOS;
 
     private static final Agenda.Timer NO_TIMER = () -> {};
 
@@ -69,7 +69,7 @@ final class JobsChild implements Child {
     private @Nullable Exit exit;
 
     // Used on the agenda.
-    private Agenda.Timer patience = NO_TIMER;
+    private Agenda.Timer timeout = NO_TIMER;
     private @Nullable Runnable stepDown;
     private boolean isLeaving;
 
@@ -114,10 +114,10 @@ final class JobsChild implements Child {
         if (isStopping() && runners.stream().allMatch(JobRunner::isDone)) {
             end(Exit.stopped(), "");
         } else if (!isStopping() || !isIdle()) {
-            patience.cancel();
-            patience = NO_TIMER;
-        } else if (patience == NO_TIMER) {
-            patience = agenda.at(Time.plus(time.nanos(), RECORD_PATIENCE_NANOS), this::endIfIdle);
+            timeout.cancel();
+            timeout = NO_TIMER;
+        } else if (timeout == NO_TIMER) {
+            timeout = agenda.at(Time.plus(time.nanos(), RECORD_TIMEOUT_NANOS), this::endIfIdle);
         }
     }
 
@@ -162,8 +162,8 @@ final class JobsChild implements Child {
      */
     private void endIfIdle() {
         boolean outlasts = Reserver.of(term).isReserved() && !runners.get(0).endsWithNode();
-        if ((outlasts || storage.isBusy(RECORD_PATIENCE_NANOS)) && !isOver()) {
-            patience = agenda.at(Time.plus(time.nanos(), RECORD_PATIENCE_NANOS), this::endIfIdle);
+        if ((outlasts || storage.isBusy(RECORD_TIMEOUT_NANOS)) && !isOver()) {
+            timeout = agenda.at(Time.plus(time.nanos(), RECORD_TIMEOUT_NANOS), this::endIfIdle);
         } else if (isIdle()) {
             end(Exit.stopped(), "");
         }
@@ -266,8 +266,8 @@ final class JobsChild implements Child {
 
     @Override
     public void kill(StopReason why) {
-        long patienceNanos = Math.min(HOOK_NANOS, TimeUnit.NANOSECONDS.convert(term.remaining()) / 10);
-        end(Exit.stopped(), why, "it did not end within its grace", patienceNanos);
+        long timeoutNanos = Math.min(HOOK_NANOS, TimeUnit.NANOSECONDS.convert(term.remaining()) / 10);
+        end(Exit.stopped(), why, "it did not end within its grace", timeoutNanos);
         background().forEach(work -> work.kill(why));
     }
 
@@ -276,14 +276,14 @@ final class JobsChild implements Child {
         end(how, StopReason.SHUTDOWN, detail, HURRIED_HOOK_NANOS);
     }
 
-    private void end(Exit how, StopReason why, String detail, long patienceNanos) {
+    private void end(Exit how, StopReason why, String detail, long timeoutNanos) {
         List<RunThread> present;
         synchronized (this) {
             exit = exit == null ? how : exit;
             present = List.copyOf(runs);
         }
         for (RunThread run : present) {
-            run.cutShort(why, detail, patienceNanos);
+            run.cutShort(why, detail, timeoutNanos);
             leaveIfExiting(run);
         }
         background().forEach(work -> work.stop(StopReason.LOST, Long.MAX_VALUE));
@@ -301,7 +301,7 @@ final class JobsChild implements Child {
         }
         if (how != null && !finished.getAndSet(true)) {
             agenda.execute(() -> {
-                patience.cancel();
+                timeout.cancel();
                 runners.forEach(JobRunner::finish);
             });
             ended.complete(how);

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeJobs {
     static final long WATCH_MILLIS = 5_000;
     /** A long grace must not hide for hours that a job does not run. */
-    static final long LONGEST_SLACK_MILLIS = 300_000;
+    static final long MAX_SLACK_MILLIS = 300_000;
 
     private static final long REMINDER_NANOS = TimeUnit.HOURS.toNanos(1);
     private static final Duration ACKNOWLEDGEMENT_POLL = Duration.ofSeconds(30);

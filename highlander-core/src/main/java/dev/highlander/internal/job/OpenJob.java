@@ -48,7 +48,7 @@ public final class OpenJob {
     public static final Shutdown DEFAULT_GRACE = Shutdown.grace(Duration.ofSeconds(30));
 
     /** Even without a grace and a takeover, a busy machine must not lose ticks. */
-    private static final long LEAST_LATE_MILLIS = 5_000;
+    private static final long MIN_LATE_MILLIS = 5_000;
     /** Covers the failover of a managed database, and the settle after it. The wait for a long reservation may need more. */
     private static final long DEFAULT_CATCH_UP_MILLIS = 600_000;
     /** A move ends long before this time, even on a slow lock service. */
@@ -259,7 +259,7 @@ public final class OpenJob {
 
     /** After this node's start, and after an outage, some node has to get the key and to settle before a tick can begin. */
     void excuseTakeover() {
-        excuse(Math.min(lateMillis(), NodeJobs.LONGEST_SLACK_MILLIS));
+        excuse(Math.min(lateMillis(), NodeJobs.MAX_SLACK_MILLIS));
     }
 
     private void excuse(long millis) {
@@ -296,7 +296,7 @@ public final class OpenJob {
                 .max()
                 .orElse(0);
         long graceNanos = hasUnlimitedGrace() ? DEFAULT_GRACE.nanos() : settings.graceNanos;
-        return Math.max(LEAST_LATE_MILLIS, TimeUnit.NANOSECONDS.toMillis(graceNanos) + settings.takeovers * takeover);
+        return Math.max(MIN_LATE_MILLIS, TimeUnit.NANOSECONDS.toMillis(graceNanos) + settings.takeovers * takeover);
     }
 
     public boolean storesRecords() {
@@ -368,7 +368,7 @@ public final class OpenJob {
 
     public JobStatus status() {
         JobRecord record = shown;
-        long slack = Math.min(lateMillis(), NodeJobs.LONGEST_SLACK_MILLIS) + 2 * NodeJobs.WATCH_MILLIS;
+        long slack = Math.min(lateMillis(), NodeJobs.MAX_SLACK_MILLIS) + 2 * NodeJobs.WATCH_MILLIS;
         return withPresentPause(record)
                 .status(now(), slack, isStored(), storage.problem().or(() -> problemOf(record)), counts);
     }

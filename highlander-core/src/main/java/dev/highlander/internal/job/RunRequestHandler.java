@@ -44,7 +44,7 @@ public final class RunRequestHandler {
     public static final long TICKET_NANOS = 30_000_000_000L;
 
     private static final System.Logger LOG = System.getLogger("dev.highlander.requests");
-    private static final int MOST_REMEMBERED = 1000;
+    private static final int MAX_REMEMBERED = 1000;
 
     /** Outlasts both the ticket and an asker's wait for the end of a run. */
     private static final long REMEMBERED_NANOS = 3 * TICKET_NANOS;
@@ -139,7 +139,7 @@ public final class RunRequestHandler {
         Call earlier = calls.get(call.order.call());
         if (earlier != null) {
             earlier.sendAnswer();
-        } else if (calls.size() < MOST_REMEMBERED) {
+        } else if (calls.size() < MAX_REMEMBERED) {
             calls.put(call.order.call(), call);
             storage.agenda().at(Time.plus(now(), REMEMBERED_NANOS), () -> {
                 calls.remove(call.order.call());

@@ -84,9 +84,9 @@ public final class RunTerm implements Term, Reserver.Source {
         return hook;
     }
 
-    /** Takes all steps of a stop. Hooks that block delay the later steps by at most {@code patienceNanos}. */
-    void stop(StopReason why, long patienceNanos, Runnable interrupt) {
-        callHooks(why, patienceNanos, () -> {
+    /** Takes all steps of a stop. Hooks that block delay the later steps by at most {@code timeoutNanos}. */
+    void stop(StopReason why, long timeoutNanos, Runnable interrupt) {
+        callHooks(why, timeoutNanos, () -> {
             overAt.compareAndSet(Long.MAX_VALUE, time.nanos() + CLEAN_UP_NANOS);
             killed = true;
             try {
@@ -98,12 +98,12 @@ public final class RunTerm implements Term, Reserver.Source {
     }
 
     /** Calls each of the task's own hooks once, on another thread. */
-    void callHooks(StopReason why, long patienceNanos, Runnable then) {
+    void callHooks(StopReason why, long timeoutNanos, Runnable then) {
         List<Consumer<StopReason>> own = take(false, why);
         if (own.isEmpty()) {
             then.run();
         } else {
-            new StopHooks(job, time, own, why, then).start(patienceNanos);
+            new StopHooks(job, time, own, why, then).start(timeoutNanos);
         }
     }
 

@@ -145,14 +145,14 @@ final class RunThread implements Run, CommandRun {
     }
 
     /** Stops the task, unless it has returned. {@code detail} goes into the record. See {@link RunTerm#stop}. */
-    void cutShort(StopReason why, String detail, long patienceNanos) {
+    void cutShort(StopReason why, String detail, long timeoutNanos) {
         synchronized (this) {
             if (returned) {
                 return;
             }
             interrupted = interrupted == null ? detail : interrupted;
         }
-        term.stop(why, patienceNanos, this::interrupt);
+        term.stop(why, timeoutNanos, this::interrupt);
     }
 
     private synchronized void interrupt() {

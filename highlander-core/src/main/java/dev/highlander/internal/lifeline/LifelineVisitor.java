@@ -8,7 +8,7 @@ import dev.highlander.lock.Lease;
  */
 public final class LifelineVisitor {
     /** How long a whole challenge may take. */
-    static final long PATIENCE_NANOS = 10_000_000_000L;
+    static final long TIMEOUT_NANOS = 10_000_000_000L;
     /**
      * How long a standby may be silent between two challenges. A standby asks again within its lease, so this is the longest
      * possible lease. The standby could mistake an earlier close for the death of this process.
@@ -26,7 +26,7 @@ public final class LifelineVisitor {
     private int inSecond;
 
     public LifelineVisitor(long now) {
-        deadline = now + PATIENCE_NANOS;
+        deadline = now + TIMEOUT_NANOS;
         second = now;
     }
 
@@ -46,7 +46,7 @@ public final class LifelineVisitor {
             return Verdict.FOREIGN;
         }
         if (length < LifelineProof.CHALLENGE) {
-            deadline = length == 1 ? now + PATIENCE_NANOS : deadline;
+            deadline = length == 1 ? now + TIMEOUT_NANOS : deadline;
             return Verdict.MORE;
         }
         length = 0;
@@ -70,7 +70,7 @@ public final class LifelineVisitor {
 
     /** The answer is being sent. This may take as long as a challenge. */
     public void answering(long now) {
-        deadline = now + PATIENCE_NANOS;
+        deadline = now + TIMEOUT_NANOS;
     }
 
     /** The answer has been sent. */

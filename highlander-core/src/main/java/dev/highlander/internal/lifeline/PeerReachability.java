@@ -19,7 +19,7 @@ final class PeerReachability {
     private static final String UNREACHED = "unreached";
     private static final String REACHED = "reached";
     /** The leases for which a peer may be silent. By then a dead holder has been replaced, and is no longer watched. */
-    private static final int PATIENCE = 3;
+    private static final int TIMEOUT = 3;
 
     private static final String REMEDY =
             "Open that port between the nodes, or set listen to an address that they reach directly.";
@@ -36,14 +36,14 @@ final class PeerReachability {
     private record Complaint(String address, long until) {}
 
     private final String node;
-    private final long patience;
+    private final long timeout;
     private final Map<Announcement, Silence> silent = new LinkedHashMap<>();
     /** The peers that do not reach this node, by their names. */
     private final Map<String, Complaint> complaints = new HashMap<>();
 
     PeerReachability(String node, long leaseNanos) {
         this.node = node;
-        this.patience = PATIENCE * leaseNanos;
+        this.timeout = TIMEOUT * leaseNanos;
     }
 
     /** Returns the messages to send. A complaint is repeated while it holds, because it expires. */
@@ -57,9 +57,9 @@ final class PeerReachability {
                     messages.add(message(REACHED, peer));
                 }
             } else {
-                Silence silence = silent.computeIfAbsent(peer, first -> new Silence(now + patience));
+                Silence silence = silent.computeIfAbsent(peer, first -> new Silence(now + timeout));
                 if (now >= silence.reportAt) {
-                    silence.reportAt = now + patience;
+                    silence.reportAt = now + timeout;
                     silence.reported = true;
                     messages.add(message(UNREACHED, peer));
                 }
@@ -91,7 +91,7 @@ final class PeerReachability {
                     if (words[0].equals(REACHED)) {
                         complaints.remove(peer);
                     } else if (words[0].equals(UNREACHED) && complaints.size() < Certificates.RUNS) {
-                        complaints.put(peer, new Complaint(process.at().toString(), now + 2 * patience));
+                        complaints.put(peer, new Complaint(process.at().toString(), now + 2 * timeout));
                     }
                 }
             }

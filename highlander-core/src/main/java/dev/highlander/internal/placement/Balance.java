@@ -38,7 +38,7 @@ final class Balance {
 
     private static final long REST_NANOS = 2 * PlacementMachine.TURN_NANOS + NOTICE_NANOS;
     /** Each move costs some writes, which must not delay those of other jobs. */
-    private static final int MOST_MOVES = 100;
+    private static final int MAX_MOVES = 100;
 
     private static final long NEVER = Long.MAX_VALUE;
 
@@ -144,7 +144,7 @@ final class Balance {
         int left = own;
         moves.clear();
         for (Part part : held) {
-            Peer next = part.mobility() == Mobility.IDLE && moves.size() < MOST_MOVES
+            Peer next = part.mobility() == Mobility.IDLE && moves.size() < MAX_MOVES
                     ? better(part, living, left > keeps ? left : 0).orElse(null)
                     : null;
             if (next != null) {

@@ -29,7 +29,7 @@ final class FailingKeys {
     private static final long ASK_NANOS = 10_000_000_000L;
 
     private static final long FIRST_REST_NANOS = 60_000_000_000L;
-    private static final long LONGEST_REST_NANOS = 24 * 60 * FIRST_REST_NANOS;
+    private static final long MAX_REST_NANOS = 24 * 60 * FIRST_REST_NANOS;
 
     private record Rest(long length, long until) {}
 
@@ -46,7 +46,7 @@ final class FailingKeys {
     }
 
     void on(List<Part> open, Collection<Peer> peers, long now) {
-        rests.values().removeIf(rest -> now >= plus(rest.until, LONGEST_REST_NANOS));
+        rests.values().removeIf(rest -> now >= plus(rest.until, MAX_REST_NANOS));
         Set<Key> next = new HashSet<>();
         for (Part part : open) {
             boolean wasLeaving = leaving.contains(part.key());
@@ -83,7 +83,7 @@ final class FailingKeys {
 
     private void rest(Key key, long now) {
         Rest last = rests.get(key);
-        long length = last == null ? FIRST_REST_NANOS : Math.min(2 * last.length, LONGEST_REST_NANOS);
+        long length = last == null ? FIRST_REST_NANOS : Math.min(2 * last.length, MAX_REST_NANOS);
         rests.put(key, new Rest(length, plus(now, length)));
     }
 }

@@ -51,7 +51,7 @@ public final class PlacementMachine {
      * A node with more keys takes no part, because its lists would be too long. Like a node of an earlier version, it is never named and
      * claims free keys at once.
      */
-    static final int MOST_KEYS = 10_000;
+    static final int MAX_KEYS = 10_000;
 
     /**
      * How long this node waits between naming the next nodes and describing itself. Otherwise long key lists could
@@ -197,7 +197,7 @@ public final class PlacementMachine {
         actions = new ArrayList<>();
         wakeAt = NEVER;
         open = present;
-        if (open.size() > MOST_KEYS) {
+        if (open.size() > MAX_KEYS) {
             leave();
             return actions;
         }
@@ -398,8 +398,8 @@ public final class PlacementMachine {
 
     private static List<List<Integer>> inParts(List<Integer> keys) {
         List<List<Integer>> parts = new ArrayList<>();
-        for (int from = 0; from < keys.size(); from += PlacementMessage.MOST_KEYS) {
-            parts.add(keys.subList(from, Math.min(keys.size(), from + PlacementMessage.MOST_KEYS)));
+        for (int from = 0; from < keys.size(); from += PlacementMessage.MAX_KEYS) {
+            parts.add(keys.subList(from, Math.min(keys.size(), from + PlacementMessage.MAX_KEYS)));
         }
         return parts;
     }
@@ -438,7 +438,7 @@ public final class PlacementMachine {
             say(new Has(id, name, singletons, asks));
         }
         if (isNew) {
-            say(new Takes(id, true, keys.subList(0, Math.min(keys.size(), PlacementMessage.MOST_KEYS))));
+            say(new Takes(id, true, keys.subList(0, Math.min(keys.size(), PlacementMessage.MAX_KEYS))));
             inParts(keys).stream().skip(1).forEach(more -> say(new Takes(id, false, more)));
             if (isAgent) {
                 say(new Balances(id));

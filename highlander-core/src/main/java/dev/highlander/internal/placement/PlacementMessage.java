@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface PlacementMessage {
     /** The most keys in one message, so that it fits in a text. */
-    int MOST_KEYS = 900;
+    int MAX_KEYS = 900;
 
     /**
      * The node has or is about to get this many singletons. If it {@code asks}, the others describe themselves, too.

@@ -58,10 +58,10 @@ public sealed interface MoveMessage {
      * @param target the node that should get the key; empty in a step-down, and from an asker of 0.4.0
      */
     record Leave(String id, Key key, long nanos, String asker, String target) implements MoveMessage {
-        static final long LONGEST_NANOS = TimeUnit.DAYS.toNanos(1);
+        static final long MAX_NANOS = TimeUnit.DAYS.toNanos(1);
 
         public Leave {
-            if (nanos < 0 || nanos > LONGEST_NANOS) {
+            if (nanos < 0 || nanos > MAX_NANOS) {
                 throw new IllegalArgumentException("The time to stand aside, " + nanos + " ns, is out of range.");
             }
             MessageCodec.check(asker);

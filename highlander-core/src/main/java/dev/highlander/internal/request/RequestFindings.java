@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 public record RequestFindings(
         Request request, String self, DirectorySnapshot snapshot, List<SharedRecord> stored, Answers answers) {
     /** The most keys of a node for which a drain looks for a standby. */
-    private static final int MOST_KEYS = 20;
+    private static final int MAX_KEYS = 20;
 
     static Subject subjectOf(Request request) {
         boolean isNode = request.action() == Action.DRAIN || request.action() == Action.UNDRAIN;
@@ -55,7 +55,7 @@ public record RequestFindings(
         return request.action() == Action.DRAIN
                 ? snapshot.held(subjectOf(request))
                         .map(Entry::key)
-                        .limit(MOST_KEYS)
+                        .limit(MAX_KEYS)
                         .toList()
                 : List.of();
     }

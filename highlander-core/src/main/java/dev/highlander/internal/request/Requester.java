@@ -58,7 +58,7 @@ import java.util.stream.Stream;
  *
  * @param asker names the caller in the logs of the nodes
  * @param self the caller's own name as a node. It need not answer, because it may have no singleton
- * @param patience how long a node's answer may take
+ * @param timeout how long a node's answer may take
  * @param lease the caller's own lease, which stands in for that of a disconnected holder if the lock service shows none
  * @param access reads the reservations. Without it, the nodes do that
  */
@@ -67,13 +67,13 @@ public record Requester(
         Optional<Notes> notes,
         String asker,
         String self,
-        Duration patience,
+        Duration timeout,
         Lease lease,
         Optional<Access> access) {
-    private static final Duration LONGEST = Duration.ofMinutes(1);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
-    public Requester(Messages nodes, Optional<Notes> notes, String asker, String self, Duration patience) {
-        this(nodes, notes, asker, self, patience, Lease.DEFAULT, Optional.empty());
+    public Requester(Messages nodes, Optional<Notes> notes, String asker, String self, Duration timeout) {
+        this(nodes, notes, asker, self, timeout, Lease.DEFAULT, Optional.empty());
     }
 
     public interface Work<T> {
@@ -83,14 +83,14 @@ public record Requester(
     /** Gives {@code work} a requester that is valid until it returns. */
     public static <T> T with(Access access, String asker, Work<T> work) throws InterruptedException {
         Lease lease = access.node().flatMap(node -> node.guarantee().lease()).orElse(Lease.DEFAULT);
-        return access.withMessages((nodes, notes, patience) ->
-                work.with(new Requester(nodes, notes, asker, self(access), patience, lease, Optional.of(access))));
+        return access.withMessages((nodes, notes, timeout) ->
+                work.with(new Requester(nodes, notes, asker, self(access), timeout, lease, Optional.of(access))));
     }
 
     /** Returns a requester for a question about all keys, whose answers may take a millisecond longer for each key. */
     public Requester aboutAll(DirectorySnapshot snapshot) {
         return new Requester(
-                nodes, notes, asker, self, patience.plusMillis(snapshot.keys().size()), lease, access);
+                nodes, notes, asker, self, timeout.plusMillis(snapshot.keys().size()), lease, access);
     }
 
     /** Returns the name of the node that {@code access} belongs to, or else that of this process. */
@@ -152,7 +152,7 @@ public record Requester(
     private Receipt sendHandover(Request request, DirectorySnapshot snapshot) throws InterruptedException {
         RequestFindings before = inquire(request, snapshot);
         Key key = Key.parse(request.name());
-        MoveMachine machine = runMove(nodes, key, request.target(), asker, LONGEST);
+        MoveMachine machine = runMove(nodes, key, request.target(), asker, MAX_WAIT);
         if (!machine.isConnected()) {
             throw new LocksUnavailableException(Sentences.CUT_OFF, null);
         }
@@ -170,7 +170,7 @@ public record Requester(
                 .flatMap(entry -> entry.holder().stream())
                 .filter(holder -> holder.node().equals(node))
                 .toList();
-        long end = Time.plus(Time.system().nanos(), LONGEST.toNanos());
+        long end = Time.plus(Time.system().nanos(), MAX_WAIT.toNanos());
         Key key = Key.parse(before.request().name());
         while (term.isEmpty() ? hasReserved(node, key) : before.snapshot().isStillHeld(key, term.get(0))) {
             if (Time.system().nanos() >= end) {
@@ -223,7 +223,7 @@ public record Requester(
         Step step = machine.begin();
         while (true) {
             if (step instanceof Step.CallRoll roll) {
-                Requester caller = roll.readsReservations() ? this : new Requester(nodes, notes, asker, self, patience);
+                Requester caller = roll.readsReservations() ? this : new Requester(nodes, notes, asker, self, timeout);
                 RollCall call = caller.rollCall(
                                 Optional.of(before.subject()), request, before.snapshot(), roll.awaited(), true)
                         .lastingUntil(Time.plus(Time.system().nanos(), roll.nanos()));
@@ -339,7 +339,7 @@ public record Requester(
     public List<String> silentAmong(List<String> names) throws InterruptedException {
         Roll roll = new Roll(UUID.randomUUID().toString(), Optional.empty());
         long now = Time.system().nanos();
-        RollCall call = new RollCall(roll, List.of(), Optional.of(names), names, false, patience.toNanos(), now);
+        RollCall call = new RollCall(roll, List.of(), Optional.of(names), names, false, timeout.toNanos(), now);
         Answers answers = run(nodes, call, List::of, texts -> texts);
         return names.stream()
                 .filter(name -> !answers.cutOff() && !answers.names().contains(name))
@@ -366,28 +366,28 @@ public record Requester(
         long now = Time.system().nanos();
         Roll roll = new Roll((access.isPresent() ? Roll.READS_RESERVATIONS : "") + UUID.randomUUID(), subject);
         return new RollCall(
-                roll, preamble, snapshot.roster().connected(), awaited, waitsForStops, patience.toNanos(), now);
+                roll, preamble, snapshot.roster().connected(), awaited, waitsForStops, timeout.toNanos(), now);
     }
 
     /** Asks the holder of {@code key} to leave it to others for a minute. Returns when the holder answers, before its child has stopped. */
     @SuppressWarnings("deprecation") // serves the deprecated requests
-    public static Handover stepDown(Messages nodes, Key key, String asker, Duration patience)
+    public static Handover stepDown(Messages nodes, Key key, String asker, Duration timeout)
             throws InterruptedException {
-        return runMove(nodes, key, Optional.empty(), asker, patience).result().orElseThrow();
+        return runMove(nodes, key, Optional.empty(), asker, timeout).result().orElseThrow();
     }
 
     /** Asks all other nodes to leave {@code key} to the standby {@code to}, and waits until {@code to} has the key. */
     @SuppressWarnings("deprecation") // serves the deprecated requests
-    public static Handover move(Messages nodes, Key key, String to, String asker, Duration patience)
+    public static Handover move(Messages nodes, Key key, String to, String asker, Duration timeout)
             throws InterruptedException {
-        return runMove(nodes, key, Optional.of(to), asker, patience).result().orElseThrow();
+        return runMove(nodes, key, Optional.of(to), asker, timeout).result().orElseThrow();
     }
 
     /** Returns the machine when it has finished. */
-    private static MoveMachine runMove(Messages nodes, Key key, Optional<String> to, String asker, Duration patience)
+    private static MoveMachine runMove(Messages nodes, Key key, Optional<String> to, String asker, Duration timeout)
             throws InterruptedException {
         long now = Time.system().nanos();
-        long end = Time.plus(now, patience.toNanos());
+        long end = Time.plus(now, timeout.toNanos());
         MoveMachine machine = to.isPresent()
                 ? MoveMachine.move(key.normal(), to.get(), asker, now, end)
                 : MoveMachine.stepDown(key.normal(), asker, now, end);
@@ -425,12 +425,12 @@ public record Requester(
     }
 
     /** Asks who has {@code key}. Returns empty if no node answers in time: the key is free, or its holder runs an earlier version. */
-    public static Optional<Location> locate(Messages nodes, Key key, Duration patience) throws InterruptedException {
-        return locate(nodes, key, patience, any -> true);
+    public static Optional<Location> locate(Messages nodes, Key key, Duration timeout) throws InterruptedException {
+        return locate(nodes, key, timeout, any -> true);
     }
 
     /** Ignores the answers that do not {@code count}. */
-    public static Optional<Location> locate(Messages nodes, Key key, Duration patience, Predicate<Location> count)
+    public static Optional<Location> locate(Messages nodes, Key key, Duration timeout, Predicate<Location> count)
             throws InterruptedException {
         Key wanted = key.normal();
         Function<String, Stream<Location>> answersIn = text -> LocationMessage.parse(text).stream()
@@ -442,7 +442,7 @@ public record Requester(
         Subscription subscription = nodes.listen(text -> answersIn.apply(text).forEach(answers::add));
         try (subscription) {
             question.forEach(nodes::send);
-            return Optional.ofNullable(answers.poll(patience.toNanos(), TimeUnit.NANOSECONDS));
+            return Optional.ofNullable(answers.poll(timeout.toNanos(), TimeUnit.NANOSECONDS));
         }
     }
 }

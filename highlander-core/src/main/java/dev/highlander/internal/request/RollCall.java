@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class RollCall implements RequestMachine<String, RollCall.Answers> {
     static final long LONGER_NANOS = 5_000_000_000L;
     static final long ECHO_NANOS = 10_000_000_000L;
-    static final long LONGEST_NANOS = 60_000_000_000L;
+    static final long MAX_NANOS = 60_000_000_000L;
 
     private static final long NEVER = Long.MAX_VALUE;
 
@@ -72,7 +72,7 @@ public final class RollCall implements RequestMachine<String, RollCall.Answers> 
     private final List<String> question;
     private final Optional<List<String>> connected;
     private final Collection<String> awaited;
-    private final long patience;
+    private final long timeout;
     private final long round;
     private final boolean waitsForStops;
 
@@ -93,7 +93,7 @@ public final class RollCall implements RequestMachine<String, RollCall.Answers> 
      * @param preamble messages to send before the question: a request, or questions that nodes of 0.2.0 understand
      * @param connected all nodes that should answer, if they are known
      * @param awaited the nodes whose answers matter most
-     * @param patience how long a healthy node may take to answer
+     * @param timeout how long a healthy node may take to answer
      */
     RollCall(
             Roll roll,
@@ -101,7 +101,7 @@ public final class RollCall implements RequestMachine<String, RollCall.Answers> 
             Optional<List<String>> connected,
             Collection<String> awaited,
             boolean waitsForStops,
-            long patience,
+            long timeout,
             long now) {
         List<String> messages = new ArrayList<>(preamble);
         messages.add(StandstillMessage.write(roll));
@@ -110,9 +110,9 @@ public final class RollCall implements RequestMachine<String, RollCall.Answers> 
         this.connected = connected;
         this.awaited = awaited;
         this.waitsForStops = waitsForStops;
-        this.patience = patience;
-        this.round = Math.max(MoveMachine.ROUND_NANOS / 4, Math.min(MoveMachine.ROUND_NANOS, patience / 3));
-        this.endAt = Time.plus(now, Math.max(LONGEST_NANOS, patience));
+        this.timeout = timeout;
+        this.round = Math.max(MoveMachine.ROUND_NANOS / 4, Math.min(MoveMachine.ROUND_NANOS, timeout / 3));
+        this.endAt = Time.plus(now, Math.max(MAX_NANOS, timeout));
         this.askAt = now;
         this.lastEcho = now;
     }
@@ -130,17 +130,17 @@ public final class RollCall implements RequestMachine<String, RollCall.Answers> 
         if (completeAt == NEVER
                 && firstEcho != NEVER
                 && connected.filter(this::haveAnswered).isPresent()) {
-            completeAt = Time.plus(now, patience / 10); // one process may answer several times
+            completeAt = Time.plus(now, timeout / 10); // one process may answer several times
         }
         List<String> names = answers.values().stream().map(Here::node).toList();
         long longer = names.containsAll(awaited) ? 0 : LONGER_NANOS;
-        long enoughAt = Math.min(longer == 0 ? completeAt : NEVER, Time.plus(Time.plus(firstEcho, patience), longer));
+        long enoughAt = Math.min(longer == 0 ? completeAt : NEVER, Time.plus(Time.plus(firstEcho, timeout), longer));
         enoughAt = Math.max(enoughAt, notBefore);
         boolean stopping = waitsForStops
                 && answers.values().stream().anyMatch(each -> each.stand() == Stand.BUSY && !hasVanished(each));
         // Silence proves nothing unless the asker has heard itself lately.
-        boolean isHeard = now >= completeAt || now - lastEcho <= Time.plus(patience, round);
-        boolean cutOff = now - lastEcho >= Math.max(ECHO_NANOS, patience);
+        boolean isHeard = now >= completeAt || now - lastEcho <= Time.plus(timeout, round);
+        boolean cutOff = now - lastEcho >= Math.max(ECHO_NANOS, timeout);
         if (cutOff || now >= endAt || (now >= enoughAt && isHeard && !stopping)) {
             result = new Answers(
                     answers.values().stream().filter(each -> !hasVanished(each)).toList(),
@@ -226,7 +226,7 @@ public final class RollCall implements RequestMachine<String, RollCall.Answers> 
     private boolean hasVanished(Here answer) {
         return answer.stand() == Stand.BUSY
                 && lastEcho - heardAt.getOrDefault(answer.id(), lastEcho)
-                        > Time.plus(patience, 2 * MoveMachine.ROUND_NANOS);
+                        > Time.plus(timeout, 2 * MoveMachine.ROUND_NANOS);
     }
 
     @Override

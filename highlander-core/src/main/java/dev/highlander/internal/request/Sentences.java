@@ -16,8 +16,8 @@ public final class Sentences {
     public static final String CUT_OFF =
             "This program receives no messages from the lock service, so it can't hear the nodes. Check its connection to the lock service.";
 
-    private static final int MOST_NAMED = 10;
-    private static final int MOST_SIMILAR = 3;
+    private static final int MAX_NAMED = 10;
+    private static final int MAX_SIMILAR = 3;
 
     /** Follows the news that a node has not stopped in time. It names no key, because a job of a group has its own. */
     static final String HOW_TO_STOP =
@@ -60,9 +60,9 @@ public final class Sentences {
 
     public static String list(Collection<String> names) {
         List<String> all = names.stream().distinct().sorted().toList();
-        return all.size() <= MOST_NAMED
+        return all.size() <= MAX_NAMED
                 ? String.join(", ", all)
-                : String.join(", ", all.subList(0, MOST_NAMED)) + " and " + (all.size() - MOST_NAMED) + " others";
+                : String.join(", ", all.subList(0, MAX_NAMED)) + " and " + (all.size() - MAX_NAMED) + " others";
     }
 
     /** Returns a question that begins with a blank, or nothing if no known name is like {@code name}. */
@@ -76,7 +76,7 @@ public final class Sentences {
                 .distinct()
                 .sorted(Comparator.comparingInt((String each) -> SpellingSuggestion.distance(name, each))
                         .thenComparing(each -> each))
-                .limit(MOST_SIMILAR)
+                .limit(MAX_SIMILAR)
                 .toList();
         return near.isEmpty() ? "" : " Did you mean " + String.join(" or ", near) + "?";
     }

@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 class StandstillMachine {
     static final long READ_NANOS = 10_000_000_000L;
     /** A read that takes longer counts as failed, so that requests do not wait for it. */
-    static final long LONGEST_READ_NANOS = 10_000_000_000L;
+    static final long MAX_READ_NANOS = 10_000_000_000L;
 
     private static final long NEVER = Long.MAX_VALUE;
 
@@ -204,7 +204,7 @@ class StandstillMachine {
         if (hasNotes) {
             claims = records.claims();
             readAt = nextRead(now);
-            readFailsAt = endOfPatience(now);
+            readFailsAt = endOfTimeout(now);
             out.add(new Action.Load(++reads));
         } else {
             readAt = NEVER;
@@ -216,8 +216,8 @@ class StandstillMachine {
         return Time.plus(now, READ_NANOS);
     }
 
-    long endOfPatience(long now) {
-        return Time.plus(now, LONGEST_READ_NANOS);
+    long endOfTimeout(long now) {
+        return Time.plus(now, MAX_READ_NANOS);
     }
 
     private void endRead(String failure, long now) {

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * <p>This class is not final, so that tests can drop each rule.
  */
 class StandstillRecords {
-    private static final int MOST_SEEN = 1000;
+    private static final int MAX_SEEN = 1000;
 
     private final List<String> names;
     private final Gossip gossip;
@@ -210,7 +210,7 @@ class StandstillRecords {
 
     boolean isNew(Change change) {
         boolean isNew = seen.add(change);
-        if (seen.size() > MOST_SEEN) {
+        if (seen.size() > MAX_SEEN) {
             seen.remove(seen.iterator().next());
         }
         return isNew;

@@ -54,7 +54,7 @@ public final class StandstillRunner {
     private static final String ONLY_STORED = "It obeys only requests that the lock service has stored.";
 
     private static final long LOOK_AGAIN_NANOS = 20_000_000L;
-    private static final int MOST_ASKERS = 16;
+    private static final int MAX_ASKERS = 16;
 
     /** Identifies this runner, because a process may have several. */
     private final String id = UUID.randomUUID().toString();
@@ -235,7 +235,7 @@ public final class StandstillRunner {
         for (StandstillMessage each : StandstillMessage.parse(text)) {
             if (each instanceof Change change && !lastHeard.contains(change)) {
                 lastHeard = Stream.concat(Stream.of(change), lastHeard.stream())
-                        .limit(MOST_ASKERS)
+                        .limit(MAX_ASKERS)
                         .toList();
                 if (change instanceof End end) {
                     concerned(end.subject()).forEach(singleton -> singleton.cancelHandover(end.at()));

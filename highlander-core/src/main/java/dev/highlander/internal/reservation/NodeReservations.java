@@ -217,9 +217,9 @@ public final class NodeReservations implements AutoCloseable {
 
     private record Call<Q, A>(Q question, Consumer<A> then, Consumer<String> failed) {}
 
-    /** Asks up to {@code most} waiting questions in one request. None joins a request that is under way, whose answer may be too old. */
+    /** Asks up to {@code max} waiting questions in one request. None joins a request that is under way, whose answer may be too old. */
     private final class Lane<Q, A> implements Runnable {
-        private final int most;
+        private final int max;
         private final Function<List<Q>, A> request;
 
         @GuardedBy("this")
@@ -228,8 +228,8 @@ public final class NodeReservations implements AutoCloseable {
         @GuardedBy("this")
         private boolean isWorking;
 
-        Lane(int most, Function<List<Q>, A> request) {
-            this.most = most;
+        Lane(int max, Function<List<Q>, A> request) {
+            this.max = max;
             this.request = request;
         }
 
@@ -247,7 +247,7 @@ public final class NodeReservations implements AutoCloseable {
         }
 
         private synchronized List<Call<Q, A>> take() {
-            List<Call<Q, A>> first = waiting.subList(0, Math.min(most, waiting.size()));
+            List<Call<Q, A>> first = waiting.subList(0, Math.min(max, waiting.size()));
             List<Call<Q, A>> taken = List.copyOf(first);
             first.clear();
             isWorking = !taken.isEmpty();

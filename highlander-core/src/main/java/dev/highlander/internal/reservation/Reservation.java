@@ -38,12 +38,12 @@ public record Reservation(
     /** The length of a reservation by default. */
     public static final Duration USUAL = Duration.ofMinutes(3);
 
-    public static final Duration LONGEST = Duration.ofDays(1);
+    public static final Duration MAX_LENGTH = Duration.ofDays(1);
 
     private static final String WORD = "reservation";
 
     public Reservation {
-        if (length.isNegative() || length.compareTo(LONGEST) > 0) {
+        if (length.isNegative() || length.compareTo(MAX_LENGTH) > 0) {
             throw new IllegalArgumentException("A reservation of " + length + " is out of range.");
         }
     }
@@ -64,11 +64,11 @@ public record Reservation(
 
     /** Throws {@link IllegalArgumentException} for a wrong value of {@code outlast}. Less than a lease would leave no time for a renewal. */
     public static void checkSetting(Duration outlast, Optional<Lease> lease) {
-        Duration least = lease.map(Lease::length).orElse(Lease.MIN);
-        if (!outlast.isZero() && (outlast.compareTo(least) < 0 || outlast.compareTo(LONGEST) > 0)) {
+        Duration min = lease.map(Lease::length).orElse(Lease.MIN);
+        if (!outlast.isZero() && (outlast.compareTo(min) < 0 || outlast.compareTo(MAX_LENGTH) > 0)) {
             throw new IllegalArgumentException(
                     "An outlast of " + DurationText.of(outlast) + " is out of range. Use at least the lease ("
-                            + DurationText.of(least) + ") and at most a day, or 0 to reserve nothing.");
+                            + DurationText.of(min) + ") and at most a day, or 0 to reserve nothing.");
         }
     }
 

@@ -59,7 +59,7 @@ class ReservationMachine implements ReservationAction.Answers {
 
     private static final long NEVER = Long.MAX_VALUE;
     private static final long AT_ONCE = Long.MIN_VALUE;
-    private static final long LONGEST_RENEWAL_NANOS = 2_000_000_000L;
+    private static final long MAX_RENEWAL_NANOS = 2_000_000_000L;
 
     /**
      * The term that waits or reserves. Its values go into each {@link Reservation} that it makes.
@@ -152,7 +152,7 @@ class ReservationMachine implements ReservationAction.Answers {
     ReservationMachine(Reserving term, String storedText) {
         this.term = term;
         this.storedText = storedText;
-        this.renewalNanos = Math.min(LONGEST_RENEWAL_NANOS, term.lease.heartbeat());
+        this.renewalNanos = Math.min(MAX_RENEWAL_NANOS, term.lease.heartbeat());
         this.stopNanos = term.lease.stopBudget() + term.lease.margin();
     }
 

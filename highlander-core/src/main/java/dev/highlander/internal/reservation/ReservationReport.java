@@ -26,7 +26,7 @@ public record ReservationReport(
     private static final String KNOWN = "claims-know-reservations";
 
     /** All nodes hear an answer, and one unreadable table can hold up a thousand keys. */
-    private static final int MOST_TEXTS = 10;
+    private static final int MAX_TEXTS = 10;
 
     /** Whether the node has the lock, but may not start yet. */
     public boolean isHeldUp() {
@@ -45,7 +45,7 @@ public record ReservationReport(
         return MessageCodec.texts(Stream.concat(Stream.of(MessageCodec.message(KNOWN, node)), reports)
                         .toList())
                 .stream()
-                .limit(MOST_TEXTS)
+                .limit(MAX_TEXTS)
                 .toList();
     }
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is not final, so that tests can drop each rule.
  */
 class ReservationWait implements ReservationAction.Answers {
-    private static final long LONGEST_POLL_NANOS = 1_000_000_000L;
+    private static final long MAX_POLL_NANOS = 1_000_000_000L;
 
     final TallyMachine tally;
 
@@ -63,7 +63,7 @@ class ReservationWait implements ReservationAction.Answers {
         this.key = term.key();
         this.writer = term.writer();
         this.within = term.within();
-        this.pollNanos = Math.min(LONGEST_POLL_NANOS, term.lease().margin());
+        this.pollNanos = Math.min(MAX_POLL_NANOS, term.lease().margin());
         this.hasSeenEndOf = hasSeenEndOf;
     }
 

@@ -29,7 +29,7 @@ final class Applications {
     private static final long AGAIN_NANOS = 60 * SECOND_NANOS;
 
     private static final long FORGOTTEN_NANOS = 3 * AGAIN_NANOS;
-    private static final int LONGEST_NAME = 100;
+    private static final int MAX_NAME = 100;
     /** This many hashes fit into a text, beside the longest name. */
     private static final int KEYS_A_MESSAGE = 150;
 
@@ -49,7 +49,7 @@ final class Applications {
     private record Met(Key key, String application, long at) {}
 
     Applications(String own, Namespace namespace) {
-        this.own = MessageCodec.fitted(own.replaceFirst("(?s)(.{" + LONGEST_NAME + "}).*", "$1"));
+        this.own = MessageCodec.fitted(own.replaceFirst("(?s)(.{" + MAX_NAME + "}).*", "$1"));
         this.namespace = namespace.name();
     }
 
@@ -101,8 +101,8 @@ final class Applications {
             toAnswer = Set.of();
             nextAnswer = now + SECOND_NANOS;
         }
-        long patience = hasNewKeys ? SECOND_NANOS : AGAIN_NANOS;
-        if ((hasNewKeys || !met.isEmpty()) && (!isIntroduced || now - lastIntroduction >= patience)) {
+        long timeout = hasNewKeys ? SECOND_NANOS : AGAIN_NANOS;
+        if ((hasNewKeys || !met.isEmpty()) && (!isIntroduced || now - lastIntroduction >= timeout)) {
             // With a long lease, questions are rare. An application that has answered the last one is still there.
             met.values().removeIf(other -> other.at < lastIntroduction && now - other.at >= FORGOTTEN_NANOS);
             hasNewKeys = false;

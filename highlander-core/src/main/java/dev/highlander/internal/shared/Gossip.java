@@ -34,7 +34,7 @@ import java.util.function.Predicate;
 public class Gossip {
     public static final long ROUND_NANOS = 5_000_000_000L;
     /** The most spent records that are kept. They must outlive every copy of the records that they replaced. */
-    public static final int MOST_SPENT = 200;
+    public static final int MAX_SPENT = 200;
 
     private static final long JOIN_AGAIN_NANOS = 250_000_000L;
     /** A silent node waits this much longer than a round, because the next digest may be slow. */
@@ -43,8 +43,8 @@ public class Gossip {
     /** Nodes often ask at the same moment. One answer serves all questions that arrive within this time. */
     private static final long GATHER_NANOS = 10_000_000L;
 
-    private static final int LONGEST_DELAY_NANOS = 100_000_000;
-    private static final long LONGEST_LEAP = 1L << 32;
+    private static final int MAX_DELAY_NANOS = 100_000_000;
+    private static final long MAX_LEAP = 1L << 32;
     private static final long NEVER = Long.MAX_VALUE;
 
     private final String id;
@@ -52,7 +52,7 @@ public class Gossip {
     /** Sorted, so that equal records give equal digests. */
     private final Map<String, SharedRecord> records = new TreeMap<>();
 
-    private long credibleVersion = LONGEST_LEAP;
+    private long credibleVersion = MAX_LEAP;
     private long compareAt = NEVER;
     private long answerAt = NEVER;
     private boolean answersWithRecords;
@@ -91,7 +91,7 @@ public class Gossip {
             return false; // it could never be passed on
         }
         records.put(record.name(), record);
-        if (records.size() > MOST_SPENT) {
+        if (records.size() > MAX_SPENT) {
             surplus(records.values(), isSpent).forEach(each -> records.remove(each.name()));
         }
         compareSoon(now);
@@ -105,18 +105,18 @@ public class Gossip {
     /** Each refusal raises the limit by one leap, so a version that other nodes have accepted is accepted here in the end. */
     boolean isCredible(long version) {
         boolean credible = version <= credibleVersion;
-        credibleVersion = Math.max(credibleVersion, Math.min(version, credibleVersion) + LONGEST_LEAP);
+        credibleVersion = Math.max(credibleVersion, Math.min(version, credibleVersion) + MAX_LEAP);
         return credible;
     }
 
-    /** Returns the oldest spent records beyond {@link #MOST_SPENT}. All nodes choose the same ones. */
+    /** Returns the oldest spent records beyond {@link #MAX_SPENT}. All nodes choose the same ones. */
     static List<SharedRecord> surplus(Collection<SharedRecord> records, Predicate<SharedRecord> isSpent) {
         return records.stream()
                 .filter(isSpent)
                 .sorted(Comparator.comparing(SharedRecord::stamp)
                         .thenComparing(SharedRecord::name)
                         .reversed())
-                .skip(MOST_SPENT)
+                .skip(MAX_SPENT)
                 .toList();
     }
 
@@ -130,14 +130,14 @@ public class Gossip {
 
     /** Adds this node's own delay. Without it, all nodes that have heard one text would speak at the same moment. */
     long after(long now, long nanos) {
-        return Time.plus(now, nanos + Math.floorMod(id.hashCode(), LONGEST_DELAY_NANOS));
+        return Time.plus(now, nanos + Math.floorMod(id.hashCode(), MAX_DELAY_NANOS));
     }
 
-    /** Asks for the records of other nodes, and repeats that until one has answered or {@code patience} has passed. */
-    public void join(long now, long patience) {
+    /** Asks for the records of other nodes, and repeats that until one has answered or {@code timeout} has passed. */
+    public void join(long now, long timeout) {
         informed = false;
         joinAt = now;
-        joinedAt = Time.plus(now, patience);
+        joinedAt = Time.plus(now, timeout);
     }
 
     /** Whether the latest {@link #join} has ended. */
@@ -210,7 +210,7 @@ public class Gossip {
 
     /** How long a joining node goes on listening after the first answer. */
     long lingerNanos() {
-        return 2L * LONGEST_DELAY_NANOS;
+        return 2L * MAX_DELAY_NANOS;
     }
 
     private void endJoin() {

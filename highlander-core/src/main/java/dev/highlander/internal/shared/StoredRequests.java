@@ -20,8 +20,8 @@ import java.util.function.Supplier;
  * <p>All methods block. They throw {@link LocksUnavailableException} if the notes can't be read or written.
  */
 public final class StoredRequests {
-    private static final long PATIENCE_SECONDS = 20;
-    private static final int MOST_ATTEMPTS = 50;
+    private static final long TIMEOUT_SECONDS = 20;
+    private static final int MAX_ATTEMPTS = 50;
 
     private final Notes notes;
     private final Supplier<String> ids;
@@ -56,7 +56,7 @@ public final class StoredRequests {
      */
     public SharedRecord write(String name, String content, long known) throws InterruptedException {
         String id = ids.get();
-        for (int attempt = 0; attempt < MOST_ATTEMPTS; attempt++) {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             Map<String, String> all = read().orElseThrow(UnsupportedOperationException::new);
             String expected = all.getOrDefault(name, "");
             if (SharedRecord.of(name, expected).stamp().token() > 0) {
@@ -72,8 +72,7 @@ public final class StoredRequests {
             }
         }
         throw new LocksUnavailableException(
-                "Other processes changed the same drain or pause " + MOST_ATTEMPTS
-                        + " times in a row. Try again later.",
+                "Other processes changed the same drain or pause " + MAX_ATTEMPTS + " times in a row. Try again later.",
                 null);
     }
 
@@ -86,10 +85,10 @@ public final class StoredRequests {
 
     private static <T> T await(CompletionStage<T> result) throws InterruptedException {
         try {
-            return result.toCompletableFuture().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            return result.toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             throw new LocksUnavailableException(
-                    "The lock service did not answer within " + PATIENCE_SECONDS
+                    "The lock service did not answer within " + TIMEOUT_SECONDS
                             + " s. Check whether it runs, and try again.",
                     e);
         } catch (ExecutionException e) {

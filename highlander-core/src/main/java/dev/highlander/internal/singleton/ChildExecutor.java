@@ -16,7 +16,7 @@ import javax.annotation.concurrent.GuardedBy;
  */
 final class ChildExecutor implements Executor {
     /** How long one task may block the other tasks. */
-    static final long PATIENCE_NANOS = 20_000_000;
+    static final long TIMEOUT_NANOS = 20_000_000;
 
     private final Time time;
     private final String name;
@@ -68,7 +68,7 @@ final class ChildExecutor implements Executor {
     }
 
     private void lookAgain(long before) {
-        watch.at(Time.plus(time.nanos(), PATIENCE_NANOS), () -> replaceWorkerIfBlocked(before));
+        watch.at(Time.plus(time.nanos(), TIMEOUT_NANOS), () -> replaceWorkerIfBlocked(before));
     }
 
     private synchronized void replaceWorkerIfBlocked(long before) {

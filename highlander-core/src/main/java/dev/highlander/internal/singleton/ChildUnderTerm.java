@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChildUnderTerm implements Start, ChildRun.Listener {
     private static final System.Logger LOG = LastingLog.named("dev.highlander");
-    private static final long LONGEST_HOOK_NANOS = 5_000_000_000L;
+    private static final long MAX_HOOK_NANOS = 5_000_000_000L;
 
     private final ChildSpec spec;
     private final HeldTerm term;
@@ -132,7 +132,7 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
             }
         };
         long now = time.nanos();
-        long longest = term.isHeld() ? LONGEST_HOOK_NANOS : 2 * StopHooks.PATIENCE_NANOS;
+        long longest = term.isHeld() ? MAX_HOOK_NANOS : 2 * StopHooks.TIMEOUT_NANOS;
         decisions.at(now + Math.min((killAt - now) / 4, longest), () -> executor.execute(ask));
         new StopHooks(spec.id(), time, hooks, why, ask).start();
     }

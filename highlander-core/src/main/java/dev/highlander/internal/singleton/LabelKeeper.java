@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LabelKeeper {
     private static final long FIRST_PAUSE_NANOS = 100_000_000L;
-    private static final long LONGEST_PAUSE_NANOS = 5_000_000_000L;
+    private static final long MAX_PAUSE_NANOS = 5_000_000_000L;
     /** The holder repeats its work this often, because a late request of another pod or an operator may have undone it. */
     private static final long CHECK_NANOS = 10_000_000_000L;
 
@@ -156,7 +156,7 @@ final class LabelKeeper {
             attempt();
         } else if (found != null) {
             repeatAfter(pauseNanos);
-            pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS);
+            pauseNanos = Math.min(2 * pauseNanos, MAX_PAUSE_NANOS);
         } else if (wasRemoval) {
             removed = true;
             stopWaiting();

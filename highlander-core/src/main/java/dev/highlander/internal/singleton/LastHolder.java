@@ -25,7 +25,7 @@ final class LastHolder {
     /** How long a message counts, and how long a node then leaves the key to its sender. */
     static final long TURN_NANOS = 5_000_000_000L;
     /** A holder of 0.4.0 never answers. This is longer than a successor's wait for a default reservation. */
-    static final int MOST_REPEATS = 300;
+    static final int MAX_REPEATS = 300;
 
     private final Key key;
     private final long settleNanos;
@@ -114,7 +114,7 @@ final class LastHolder {
         if (wantsBack() ? now < repeatAt : !owesAnswer) {
             return Optional.empty();
         }
-        if (wantsBack() && ++repeats > MOST_REPEATS) {
+        if (wantsBack() && ++repeats > MAX_REPEATS) {
             leaves();
         }
         owesAnswer = false;

@@ -22,12 +22,12 @@ public final class RestartPolicy implements Restarts {
     /**
      * The limit on restarts.
      *
-     * @param most the number of restarts that are allowed within the window
+     * @param max the number of restarts that are allowed within the window
      * @param windowNanos the time in which restarts are counted
      * @param inPlace whether restarts happen here, under the same term
      * @param standAsideNanos how long the key is left to other nodes when the limit is exceeded; 0 for not at all
      */
-    public record Intensity(int most, long windowNanos, boolean inPlace, long standAsideNanos) {}
+    public record Intensity(int max, long windowNanos, boolean inPlace, long standAsideNanos) {}
 
     private final Restart when;
     private final Intensity intensity;
@@ -92,7 +92,7 @@ public final class RestartPolicy implements Restarts {
 
     @GuardedBy("this")
     private boolean isOneTooMany(long now) {
-        RestartWindow present = restarts == null ? new RestartWindow(intensity.most, intensity.windowNanos) : restarts;
+        RestartWindow present = restarts == null ? new RestartWindow(intensity.max, intensity.windowNanos) : restarts;
         restarts = present;
         return present.isOneTooMany(now);
     }
@@ -118,7 +118,7 @@ public final class RestartPolicy implements Restarts {
         }
         restarts = null;
         long wait = waits.nanos(inARow++, random.getAsDouble());
-        boolean loop = intensity.inPlace || inARow > intensity.most;
+        boolean loop = intensity.inPlace || inARow > intensity.max;
         return loop && intensity.standAsideNanos > 0
                 ? new Next.Aside(Math.max(wait, intensity.standAsideNanos))
                 : new Next.Later(wait);

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SingletonHints implements LocalSingleton, Placeable, Locatable {
     /** A daemon of an agent claims its key after this time, even if it was not dealt. */
-    private static final long LONGEST_OPENING_NANOS = 60_000_000_000L;
+    private static final long MAX_OPENING_NANOS = 60_000_000_000L;
 
     /**
      * The settings of these features.
@@ -126,7 +126,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         mobility = first == Mobility.OPENS ? Mobility.STAYS : first;
         if (first == Mobility.OPENS) {
             decisions.execute(() -> {
-                defer(LONGEST_OPENING_NANOS);
+                defer(MAX_OPENING_NANOS);
                 mobility = first;
             });
         } else if (betterRanks > 0) {

@@ -48,13 +48,13 @@ final class SingletonReporter {
     private static final long ASK_AGAIN_NANOS = 10_000_000_000L;
 
     /** With more singletons than this, standbys are not logged: their lines would flood the log, and each line costs a query. */
-    private static final int MOST_STANDBYS_TOLD = 100;
+    private static final int MAX_STANDBYS_TOLD = 100;
 
     /** A child in a crash loop may run whenever somebody looks, so a failure is reported for this long. */
     private static final Duration RECENT = Duration.ofMinutes(5);
 
     /** The alert for a key without a running copy waits equally long. */
-    private static final Duration LONGEST_START = Duration.ofMinutes(2);
+    private static final Duration MAX_START = Duration.ofMinutes(2);
 
     private static final Set<Reason> FAILURES =
             EnumSet.of(Reason.START_FAILED, Reason.FAILED, Reason.NO_PROGRESS, Reason.CRASH_LOOP);
@@ -140,7 +140,7 @@ final class SingletonReporter {
             loopsUntil = lastEnd.plus(RECENT);
             lastEnd = transition.at();
         }
-        readyBy = change.to() == State.STARTING ? transition.at().plus(LONGEST_START) : Instant.MAX;
+        readyBy = change.to() == State.STARTING ? transition.at().plus(MAX_START) : Instant.MAX;
         events.execute(() -> publishTransition(transition, wait));
     }
 
@@ -304,7 +304,7 @@ final class SingletonReporter {
 
     /** {@code again} is true if the previous answer named this node as the holder. */
     private void askForHolder(boolean again) {
-        if (runtime.size() > MOST_STANDBYS_TOLD) {
+        if (runtime.size() > MAX_STANDBYS_TOLD) {
             return;
         }
         if (locks.condition().phase() != Phase.READY) {

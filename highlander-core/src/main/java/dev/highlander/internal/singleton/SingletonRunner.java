@@ -442,8 +442,8 @@ public final class SingletonRunner implements Child {
     private boolean awaitsOutcomes(Runnable then) {
         CompletableFuture<Void> over = new CompletableFuture<>();
         var unused = over.thenRun(then);
-        long patience = locks.guarantee().lease().orElse(Lease.DEFAULT).margin();
-        decisions.at(Time.plus(locks.time().nanos(), patience), () -> over.complete(null));
+        long timeout = locks.guarantee().lease().orElse(Lease.DEFAULT).margin();
+        decisions.at(Time.plus(locks.time().nanos(), timeout), () -> over.complete(null));
         jobs().get(0).afterWrites(() -> decisions.execute(() -> over.complete(null)));
         return true;
     }

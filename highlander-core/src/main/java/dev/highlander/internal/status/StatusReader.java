@@ -147,9 +147,9 @@ public final class StatusReader {
                 .toList();
     }
 
-    /** Asks all nodes which standstills they obey, and waits for {@code patience}. */
-    public static List<Standstill> standstills(Messages nodes, Duration patience) throws InterruptedException {
-        return question(new Requester(nodes, Optional.empty(), "", "", patience), DirectorySnapshot.NONE)
+    /** Asks all nodes which standstills they obey, and waits for {@code timeout}. */
+    public static List<Standstill> standstills(Messages nodes, Duration timeout) throws InterruptedException {
+        return question(new Requester(nodes, Optional.empty(), "", "", timeout), DirectorySnapshot.NONE)
                 .standstills();
     }
 }

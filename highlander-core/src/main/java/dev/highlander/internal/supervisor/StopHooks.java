@@ -14,10 +14,10 @@ import java.util.function.Consumer;
 
 /**
  * Runs the hooks of one stop, in order and on one thread. A hook may block, as the close of a TLS socket does while another
- * thread writes to it. So each hook that still waits for its turn after {@link #PATIENCE_NANOS} gets a thread of its own.
+ * thread writes to it. So each hook that still waits for its turn after {@link #TIMEOUT_NANOS} gets a thread of its own.
  */
 public final class StopHooks {
-    public static final long PATIENCE_NANOS = 20_000_000L;
+    public static final long TIMEOUT_NANOS = 20_000_000L;
 
     private static final System.Logger LOG = LastingLog.named("dev.highlander");
 
@@ -49,7 +49,7 @@ public final class StopHooks {
 
     public void start() {
         if (waiting.size() > 1) {
-            after(PATIENCE_NANOS, () -> drain(hook -> fork(() -> run(hook))));
+            after(TIMEOUT_NANOS, () -> drain(hook -> fork(() -> run(hook))));
         }
         fork(() -> drain(this::run));
     }

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 /** Decides the state and the concerns of one key. */
 final class KeyRules {
     /** One outage loses a key once or twice. */
-    private static final int MOST_LOSSES = 3;
+    private static final int MAX_LOSSES = 3;
 
     private static final Duration LATELY = Duration.ofMinutes(5);
 
@@ -346,7 +346,7 @@ final class KeyRules {
         long losses = facts.terms.stream()
                 .filter(term -> term.lost() && !isOver(term.ended().orElse(Instant.EPOCH), LATELY))
                 .count();
-        if (losses > MOST_LOSSES && !facts.isPaused()) { // such a key is running in most readings
+        if (losses > MAX_LOSSES && !facts.isPaused()) { // such a key is running in most readings
             add(
                     WARNING,
                     "Nodes keep losing the key.",

@@ -40,7 +40,7 @@ public record Listing(String node, boolean refused, List<Job> jobs, boolean noti
     private static final String PART = "agent-part";
     private static final String NOTICES_FAIL = "notices-fail";
     private static final int PART_LENGTH = Messages.MAX_LENGTH - 200;
-    private static final int MOST_BYTES = 4 << 20;
+    private static final int MAX_BYTES = 4 << 20;
 
     public Listing(String node, boolean refused, List<Job> jobs) {
         this(node, refused, jobs, false);
@@ -179,7 +179,7 @@ public record Listing(String node, boolean refused, List<Job> jobs, boolean noti
     private static Optional<String> unpack(String packed) {
         try (InputStream in = new InflaterInputStream(
                 new ByteArrayInputStream(Base64.getUrlDecoder().decode(packed)))) {
-            String text = new String(in.readNBytes(MOST_BYTES), StandardCharsets.US_ASCII);
+            String text = new String(in.readNBytes(MAX_BYTES), StandardCharsets.US_ASCII);
             return in.read() < 0 ? Optional.of(text) : Optional.empty();
         } catch (IOException | IllegalArgumentException e) {
             return Optional.empty();

@@ -37,8 +37,8 @@ import java.util.stream.Stream;
 
 /** Collects a {@link Reading}, with one roll call for all its parts. A part that can't be read becomes a gap. */
 public final class NamespaceReader {
-    private static final int MOST_TERMS = 3000;
-    private static final int MOST_CALLS = 3;
+    private static final int MAX_TERMS = 3000;
+    private static final int MAX_CALLS = 3;
 
     private final Access access;
     private final StatusReader status;
@@ -98,7 +98,7 @@ public final class NamespaceReader {
 
     private Reading reading(Instant at, Optional<Locks> own, List<JobStatus> ownJobs) throws InterruptedException {
         if (access.keys() instanceof TermHistory history) {
-            attempt(Gap.Part.TERMS, "The history of holders can't be read.", () -> terms = history.terms(MOST_TERMS));
+            attempt(Gap.Part.TERMS, "The history of holders can't be read.", () -> terms = history.terms(MAX_TERMS));
         }
         try {
             jobs.readStore();
@@ -175,7 +175,7 @@ public final class NamespaceReader {
                 && nodes.living().isEmpty()) {
             return; // a question is a write, which must leave no trace in a mistyped database
         }
-        nodes = Requester.with(access, "", requester -> poll(requester, MOST_CALLS));
+        nodes = Requester.with(access, "", requester -> poll(requester, MAX_CALLS));
         if (!nodes.silent()
                 .isEmpty()) { // a node that has ended since the listing, as after a run from cron, is not silent
             List<String> still =

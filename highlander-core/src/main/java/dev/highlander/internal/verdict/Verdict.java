@@ -40,7 +40,7 @@ public record Verdict(
     public static final Duration TAKEOVER = Duration.ofMinutes(2);
 
     /** Keys may be made up on the fly, such as one for each order. */
-    private static final int MOST_GONE = 200;
+    private static final int MAX_GONE = 200;
 
     /** The verdict in one word. */
     public enum Overall {
@@ -61,7 +61,7 @@ public record Verdict(
                 && key.jobs().isEmpty();
         List<KeyVerdict> keys = Stream.concat(
                         all.stream().filter(isPast.negate()),
-                        all.stream().filter(isPast).limit(MOST_GONE))
+                        all.stream().filter(isPast).limit(MAX_GONE))
                 .sorted(Comparator.comparing(key -> key.key().toString()))
                 .toList();
         boolean knowsDeaths = reading.departures().scope() == Departures.Scope.ALL_KEYS;

@@ -127,7 +127,7 @@ final class OtherUser implements AutoCloseable {
     }
 
     private static String say(Path directory) throws InterruptedException {
-        return new FileService(Namespace.DEFAULT, directory).visit().withMessages((nodes, notes, patience) -> {
+        return new FileService(Namespace.DEFAULT, directory).visit().withMessages((nodes, notes, timeout) -> {
             CompletableFuture<String> heard = new CompletableFuture<>();
             nodes.listen(heard::complete);
             nodes.send("heard");

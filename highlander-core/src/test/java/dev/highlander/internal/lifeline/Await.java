@@ -6,15 +6,15 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Waits for a state that sends no signal. */
 final class Await {
-    static final Duration PATIENCE = Duration.ofMinutes(2);
+    static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private Await() {}
 
     static void until(Callable<Boolean> reached) throws Exception {
         long start = System.nanoTime();
         while (!reached.call()) {
-            if (System.nanoTime() - start > PATIENCE.toNanos()) {
-                throw new AssertionError("The state was not reached within " + PATIENCE + ".");
+            if (System.nanoTime() - start > TIMEOUT.toNanos()) {
+                throw new AssertionError("The state was not reached within " + TIMEOUT + ".");
             }
             LockSupport.parkNanos(5_000_000);
         }

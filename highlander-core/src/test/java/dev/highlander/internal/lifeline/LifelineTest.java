@@ -31,7 +31,7 @@ import org.junit.jupiter.api.condition.OS;
 
 /** The listener by which other nodes know that a process lives: with real connections, and real processes. */
 class LifelineTest {
-    private static final int PATIENCE = 120_000;
+    private static final int TIMEOUT = 120_000;
     private static final ListenAddress ANY_PORT = ListenAddress.parse("127.0.0.1:0");
 
     private final ProcessInstanceId instanceId = ProcessInstanceId.random();
@@ -59,8 +59,8 @@ class LifelineTest {
     private Socket dial(InetSocketAddress where) throws IOException {
         Socket socket = new Socket();
         sockets.add(socket);
-        socket.connect(where, PATIENCE);
-        socket.setSoTimeout(PATIENCE);
+        socket.connect(where, TIMEOUT);
+        socket.setSoTimeout(TIMEOUT);
         return socket;
     }
 
@@ -196,7 +196,7 @@ class LifelineTest {
         for (Socket each : kept) {
             assertThat(answers(each, instanceId, 1)).isTrue();
         }
-        assertThat(remarks.poll(PATIENCE, TimeUnit.MILLISECONDS)).contains("has too many connections");
+        assertThat(remarks.poll(TIMEOUT, TimeUnit.MILLISECONDS)).contains("has too many connections");
 
         kept.get(0).close();
         Socket next = dial();

@@ -64,11 +64,11 @@ class LifelineVisitorTest {
 
     @Test
     void a_challenge_has_ten_seconds_from_the_connection_or_its_first_byte_not_more_by_trickling() {
-        assertThat(visitor.deadline()).isEqualTo(LifelineVisitor.PATIENCE_NANOS);
+        assertThat(visitor.deadline()).isEqualTo(LifelineVisitor.TIMEOUT_NANOS);
         visitor.next(CHALLENGE[0], 5);
         visitor.next(CHALLENGE[1], 9);
 
-        assertThat(visitor.deadline()).isEqualTo(5 + LifelineVisitor.PATIENCE_NANOS);
+        assertThat(visitor.deadline()).isEqualTo(5 + LifelineVisitor.TIMEOUT_NANOS);
     }
 
     @Test
@@ -76,7 +76,7 @@ class LifelineVisitorTest {
         send(CHALLENGE, 3);
         assertThat(visitor.deadline()).isEqualTo(3 + LifelineVisitor.IDLE_NANOS);
         visitor.answering(4);
-        assertThat(visitor.deadline()).isEqualTo(4 + LifelineVisitor.PATIENCE_NANOS);
+        assertThat(visitor.deadline()).isEqualTo(4 + LifelineVisitor.TIMEOUT_NANOS);
         visitor.answered(5);
         assertThat(visitor.deadline()).isEqualTo(5 + LifelineVisitor.IDLE_NANOS);
     }

@@ -109,7 +109,7 @@ class LifelinesTest {
         ProcessInstanceId process = ProcessInstanceId.random();
         String holder;
         try (ServerSocket listener = new ServerSocket(0, 2, InetAddress.getLoopbackAddress())) {
-            listener.setSoTimeout((int) Await.PATIENCE.toMillis());
+            listener.setSoTimeout((int) Await.TIMEOUT.toMillis());
             holder = process.hex() + " 127.0.0.1:" + listener.getLocalPort();
             standby.lifelines.watch(Set.of(holder));
             Socket first = answerOnce(listener.accept(), process);
@@ -192,13 +192,13 @@ class LifelinesTest {
         Watching standby = node("standby", AUTO, Lease.of(Lease.MIN));
         standby.lifelines.watch(Set.of(elsewhere));
 
-        holder.messages.arrived(standby.sent.poll(Await.PATIENCE.toSeconds(), TimeUnit.SECONDS));
+        holder.messages.arrived(standby.sent.poll(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         stranger.destroyForcibly().waitFor();
 
         Await.until(() -> holder.problem().matches("The node standby .*" + address + ".*\\[NOT_REACHED]"));
         Await.until(() -> standby.problem().endsWith("[PEER_NOT_REACHED]"));
         standby.sent.clear();
-        assertThat(standby.sent.poll(Await.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+        assertThat(standby.sent.poll(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .isNotNull();
         assertThat(standby.told).isEmpty();
     }
@@ -266,7 +266,7 @@ class LifelinesTest {
                 .redirectError(LogOfFailures.ofChild())
                 .start();
         try {
-            assertThat(process.waitFor(Await.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            assertThat(process.waitFor(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
             assertThat(process.exitValue()).isZero();
         } finally {

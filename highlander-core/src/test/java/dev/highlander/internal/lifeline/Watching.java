@@ -28,7 +28,7 @@ final class Watching implements Lifelines.Watcher, AutoCloseable {
     }
 
     String next() throws InterruptedException {
-        return told.poll(Await.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return told.poll(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     String problem() {

@@ -53,9 +53,9 @@ class PlacementMessageTest {
     @Test
     void a_full_message_fits_in_a_text() {
         String id = "123e4567-e89b-12d3-a456-426614174000";
-        List<Integer> most = Collections.nCopies(PlacementMessage.MOST_KEYS, 0xffffff);
+        List<Integer> max = Collections.nCopies(PlacementMessage.MAX_KEYS, 0xffffff);
 
-        assertThat(PlacementMessage.write(List.of(new Takes(id, true, most))))
+        assertThat(PlacementMessage.write(List.of(new Takes(id, true, max))))
                 .allMatch(text -> text.length() <= Messages.MAX_LENGTH);
     }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 @SuppressWarnings("deprecation") // the result is that of 0.2.0
 class MoveMachineTest {
     private static final Key KEY = Key.of("relay");
-    private static final long PATIENCE = 100 * MoveMachine.ROUND_NANOS;
+    private static final long TIMEOUT = 100 * MoveMachine.ROUND_NANOS;
 
     private long now = 7;
 
@@ -29,11 +29,11 @@ class MoveMachineTest {
     }
 
     private MoveMachine stepDown() {
-        return MoveMachine.stepDown(KEY, "anna", now, now + PATIENCE);
+        return MoveMachine.stepDown(KEY, "anna", now, now + TIMEOUT);
     }
 
     private MoveMachine moveTo(String node) {
-        return MoveMachine.move(KEY, node, "anna", now, now + PATIENCE);
+        return MoveMachine.move(KEY, node, "anna", now, now + TIMEOUT);
     }
 
     private List<MoveMessage> hear(MoveMachine machine, MoveMessage... heard) {
@@ -94,7 +94,7 @@ class MoveMachineTest {
         hear(machine);
         hear(machine, says("a", Share.HAS));
 
-        now += PATIENCE;
+        now += TIMEOUT;
         assertThat(machine.wakeAt()).isLessThanOrEqualTo(now);
         hear(machine);
         assertThat(outcome(machine)).isEqualTo(Handover.Outcome.LATE);
@@ -164,7 +164,7 @@ class MoveMachineTest {
         }
 
         assertThat(outcome(machine)).isEqualTo(Handover.Outcome.LATE);
-        assertThat(now).isEqualTo(7 + PATIENCE);
+        assertThat(now).isEqualTo(7 + TIMEOUT);
     }
 
     @Test

@@ -227,7 +227,7 @@ class StandstillMachineTest {
         Begin drain = new Begin(new Standstill(Kind.NODE, "web-1", "anna", Instant.EPOCH, false));
         connect();
         hear(record(drain, 1).text());
-        for (int version = 2; version < Gossip.MOST_SPENT + 2; version++) {
+        for (int version = 2; version < Gossip.MAX_SPENT + 2; version++) {
             hearCopy(new SharedRecord("r" + version, new Stamp(0, version, "a"), "spent"));
         }
         assertThat(obeyed()).containsExactly(drain.what());

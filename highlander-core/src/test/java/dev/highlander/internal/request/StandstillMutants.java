@@ -78,8 +78,8 @@ enum StandstillMutants implements StandstillSim.Parts {
         }
 
         @Override
-        long endOfPatience(long now) {
-            return mistake == WAITS_FOR_A_READ_FOR_EVER ? Long.MAX_VALUE - 1 : super.endOfPatience(now);
+        long endOfTimeout(long now) {
+            return mistake == WAITS_FOR_A_READ_FOR_EVER ? Long.MAX_VALUE - 1 : super.endOfTimeout(now);
         }
 
         @Override

@@ -40,7 +40,7 @@ final class StandstillSim implements SimulatedNodes.Watcher {
      * The time from the last fault until all nodes obey the same. A request may wait for a read that hangs. Then its node sends a
      * digest, and a node without records asks a round later. The second covers the delays of nodes and texts.
      */
-    static final long BOUND = StandstillMachine.LONGEST_READ_NANOS + 2 * Gossip.ROUND_NANOS + SECOND;
+    static final long BOUND = StandstillMachine.MAX_READ_NANOS + 2 * Gossip.ROUND_NANOS + SECOND;
 
     private static final long CALM_AT = 30 * SECOND;
     private static final int QUIET_ROUNDS = 4;
@@ -98,7 +98,7 @@ final class StandstillSim implements SimulatedNodes.Watcher {
     private final Set<Node> starting = new HashSet<>();
 
     private long changedAt;
-    private int mostTexts = Integer.MAX_VALUE;
+    private int maxTexts = Integer.MAX_VALUE;
 
     StandstillSim(Mode mode, long seed, Parts parts) {
         this.mode = mode;
@@ -206,7 +206,7 @@ final class StandstillSim implements SimulatedNodes.Watcher {
 
     @Override
     public void afterStep(Node node) {
-        check(world.texts <= mostTexts, "the channel is not flooded");
+        check(world.texts <= maxTexts, "the channel is not flooded");
         Map<String, Standstill> obeys = node.machine.standstills().byId();
         if (!obeys.equals(node.obeys)) {
             node.obeys = obeys;
@@ -392,14 +392,14 @@ final class StandstillSim implements SimulatedNodes.Watcher {
 
     /** First all nodes connect without an answer. Then more join them, and want their records. */
     private void inACrowd() {
-        mostTexts = 2 * 100;
+        maxTexts = 2 * 100;
         startNodes(100);
         world.runUntil(2 * ANSWER_NANOS);
         checkQuiet();
         world.send(stamped(new Begin(PAUSE), 1));
         world.runUntil(world.now + 2 * Gossip.ROUND_NANOS);
         checkQuiet();
-        mostTexts = world.texts + 2 * 30;
+        maxTexts = world.texts + 2 * 30;
         startInformed(30);
     }
 

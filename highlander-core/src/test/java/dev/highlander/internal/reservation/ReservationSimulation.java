@@ -60,7 +60,7 @@ final class ReservationSimulation {
     private static final long SECOND = 1_000_000_000L;
     private static final long STEP = SECOND / 4;
     private static final long STOP = LEASE.stopBudget() + LEASE.margin();
-    private static final long LONGEST = 40 * SECOND;
+    private static final long MAX = 40 * SECOND;
     private static final long FAULTS_END = 600 * SECOND;
 
     private record Due(long at, Runnable event) {}
@@ -112,7 +112,7 @@ final class ReservationSimulation {
     }
 
     Set<Seen> run() {
-        for (; now < FAULTS_END + 6 * LONGEST && !hasLeftCondition; now += STEP) {
+        for (; now < FAULTS_END + 6 * MAX && !hasLeftCondition; now += STEP) {
             if (terms.stream().filter(Term::runs).count() + (now < statementEnd ? 1 : 0) > 1) {
                 seen.add(Seen.TWO_COPIES);
             }
@@ -146,7 +146,7 @@ final class ReservationSimulation {
     private void strike() {
         Node node = nodes.get(random.nextInt(nodes.size()));
         if (onceIn(30)) {
-            node.awayUntil = now + random.nextLong(2 * LONGEST);
+            node.awayUntil = now + random.nextLong(2 * MAX);
             node.frozenUntil = random.nextInt(8) == 0 ? node.awayUntil : 0;
             lock = lock == node.term ? null : lock;
         } else if (onceIn(crashSeconds)) {
@@ -323,7 +323,7 @@ final class ReservationSimulation {
                     network.add(new Due(now + delay(), () -> on(asker, () -> asker.failed("timed out"))));
                 }
                 if (!node.isAway) {
-                    network.add(new Due(now + (fails ? random.nextLong(LONGEST) : delay()), () -> {
+                    network.add(new Due(now + (fails ? random.nextLong(MAX) : delay()), () -> {
                         Runnable answer = execute(action, asker);
                         network.add(new Due(now + delay(), () -> on(asker, fails ? () -> {} : answer)));
                     }));
@@ -368,7 +368,7 @@ final class ReservationSimulation {
     }
 
     private long delay() {
-        return isCalm() || random.nextInt(25) > 0 ? random.nextInt(2) * STEP : random.nextLong(LONGEST);
+        return isCalm() || random.nextInt(25) > 0 ? random.nextInt(2) * STEP : random.nextLong(MAX);
     }
 
     /** One hold and its runner. It outlives its child until it has freed the key. */
@@ -470,11 +470,11 @@ final class ReservationSimulation {
                 on(() -> machine.onRunsChanged(false, 0));
             } else if (!node.isOlder && now < FAULTS_END && onceIn(hasRun ? 40 : 8)) {
                 hasRun = true;
-                on(() -> machine.onRunsChanged(true, random.nextInt(5) * LONGEST / 4));
+                on(() -> machine.onRunsChanged(true, random.nextInt(5) * MAX / 4));
             } else if (onceIn(1000)) {
                 on(machine::shutsDown);
             }
-            if (runs() && node.clock() > lockEnd + LONGEST) {
+            if (runs() && node.clock() > lockEnd + MAX) {
                 seen.add(Seen.LONG_RUN_WITHOUT_LOCK);
             }
         }
@@ -482,7 +482,7 @@ final class ReservationSimulation {
         private void runEndlessChild() {
             if (!hasRun && !node.isOlder && onceIn(2)) {
                 hasRun = true;
-                on(() -> machine.reserveForStop(random.nextInt(1, 5) * LONGEST / 4));
+                on(() -> machine.reserveForStop(random.nextInt(1, 5) * MAX / 4));
             } else if (!isCalm() && onceIn(100)) {
                 end(!node.isAway);
             } else if (onceIn(1000)) {
@@ -611,13 +611,13 @@ final class ReservationSimulation {
                 network.add(new Due(now + delay(), () -> on(failure)));
             }
             if (!node.isAway) {
-                network.add(new Due(now + (fails ? random.nextLong(LONGEST) : delay()), () -> {
+                network.add(new Due(now + (fails ? random.nextLong(MAX) : delay()), () -> {
                     Runnable answer = request.get();
                     if (!fails) {
                         long delay = lock == this ? delay() : Math.max(delay(), delay());
                         network.add(new Due(now + delay, () -> on(answer)));
                         if (delay > SECOND && lock != this && random.nextBoolean()) {
-                            node.awayUntil = now + 2 * LONGEST; // a slow answer is often the last one
+                            node.awayUntil = now + 2 * MAX; // a slow answer is often the last one
                         }
                     }
                 }));

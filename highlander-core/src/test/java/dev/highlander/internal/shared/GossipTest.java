@@ -29,12 +29,12 @@ class GossipTest {
     @Test
     void only_the_oldest_spent_records_are_pruned() {
         gossip.offer(record(0, 1, "a"), 0);
-        for (int version = 2; version < Gossip.MOST_SPENT + 4; version++) {
+        for (int version = 2; version < Gossip.MAX_SPENT + 4; version++) {
             gossip.offer(new SharedRecord("r" + version, new Stamp(0, version, "a"), "spent"), 0);
         }
 
         assertThat(gossip.all())
-                .hasSize(Gossip.MOST_SPENT + 1)
+                .hasSize(Gossip.MAX_SPENT + 1)
                 .extracting(SharedRecord::name)
                 .contains("job")
                 .doesNotContain("r2", "r3");

@@ -78,7 +78,7 @@ class StoredRequestsTest {
     @Test
     void pruning_keeps_requests_that_stand_or_have_just_been_written() throws InterruptedException {
         notes.keep("job", text(0, 1, "stands"));
-        for (int version = 2; version < Gossip.MOST_SPENT + 4; version++) {
+        for (int version = 2; version < Gossip.MAX_SPENT + 4; version++) {
             notes.keep("r" + version, text(0, version, "spent"));
         }
         Map<String, String> read = notes.all();
@@ -87,7 +87,7 @@ class StoredRequestsTest {
         store.prune(read, record -> record.content().equals("spent"));
 
         assertThat(notes.all())
-                .hasSize(Gossip.MOST_SPENT + 2)
+                .hasSize(Gossip.MAX_SPENT + 2)
                 .containsKeys("job", "r2")
                 .doesNotContainKey("r3");
     }

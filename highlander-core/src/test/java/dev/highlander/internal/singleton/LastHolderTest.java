@@ -95,13 +95,13 @@ class LastHolderTest {
 
     @Test
     void unanswered_questions_end_but_not_during_a_run_without_its_lock() {
-        for (int i = 0; i < 2 * LastHolder.MOST_REPEATS; i++) {
+        for (int i = 0; i < 2 * LastHolder.MAX_REPEATS; i++) {
             a.runs(7, false);
             talkAfter(REPEAT_NANOS);
         }
         assertThat(b.givesWay(now)).isTrue();
 
-        for (int i = 0; i < LastHolder.MOST_REPEATS; i++) {
+        for (int i = 0; i < LastHolder.MAX_REPEATS; i++) {
             talkAfter(REPEAT_NANOS);
         }
         assertThat(a.wantsBack()).isFalse();

@@ -47,9 +47,9 @@ class RestartPolicyTest {
 
     @Nested
     class Started {
-        private RestartPolicy restarting(int most, boolean inPlace, long standAside) {
+        private RestartPolicy restarting(int max, boolean inPlace, long standAside) {
             return RestartPolicy.started(
-                    Restart.ALWAYS, new Intensity(most, 5 * SECOND, inPlace, standAside * SECOND), backoff, () -> 0);
+                    Restart.ALWAYS, new Intensity(max, 5 * SECOND, inPlace, standAside * SECOND), backoff, () -> 0);
         }
 
         @Test

@@ -25,7 +25,7 @@ public final class Page implements AutoCloseable {
     public static final Duration LINGER_OF_NODE = Duration.ofHours(1);
 
     /** A first reading takes longer only if the lock service or a node hangs. */
-    private static final long PATIENCE_SECONDS = 8;
+    private static final long TIMEOUT_SECONDS = 8;
 
     private final Source source;
     private final Site site;
@@ -84,7 +84,7 @@ public final class Page implements AutoCloseable {
                         .orElseGet(() -> new Reply(200, Reply.JSON, shot.overview())))
                 .completeOnTimeout(
                         Reply.error(503, "The lock service has not answered yet. Check whether it runs."),
-                        PATIENCE_SECONDS,
+                        TIMEOUT_SECONDS,
                         TimeUnit.SECONDS);
     }
 

@@ -80,22 +80,22 @@ public record Picture(
             List<JobView> jobs,
             List<TermView> terms) {
         /** The latest lost or failed term stays in a shortened list, unless this many have followed it. */
-        private static final int MOST_AFTER_LOSS = 20;
+        private static final int MAX_AFTER_LOSS = 20;
 
-        KeyView withLatest(int most) {
+        KeyView withLatest(int max) {
             List<JobView> shortened =
-                    jobs.stream().map(job -> job.withLatest(most)).toList();
+                    jobs.stream().map(job -> job.withLatest(max)).toList();
             int beforeLoss = (int) terms.stream()
                     .takeWhile(term -> !term.lost && !Endings.isFailure(term.reason.orElse("")))
                     .count();
-            int kept = beforeLoss < Math.min(terms.size(), MOST_AFTER_LOSS) ? Math.max(most, beforeLoss + 1) : most;
+            int kept = beforeLoss < Math.min(terms.size(), MAX_AFTER_LOSS) ? Math.max(max, beforeLoss + 1) : max;
             return new KeyView(key, state, level, holder, standbys, pause, sameMachine, shortened, first(terms, kept));
         }
 
-        int entries(int most) {
-            return Math.min(terms.size(), most)
+        int entries(int max) {
+            return Math.min(terms.size(), max)
                     + jobs.stream()
-                            .mapToInt(job -> Math.min(job.runs.size(), most))
+                            .mapToInt(job -> Math.min(job.runs.size(), max))
                             .sum();
         }
     }
@@ -124,8 +124,8 @@ public record Picture(
                     job.history());
         }
 
-        JobView withLatest(int most) {
-            return new JobView(name, state, level, schedule, next, lastSuccess, overdue, problem, first(runs, most));
+        JobView withLatest(int max) {
+            return new JobView(name, state, level, schedule, next, lastSuccess, overdue, problem, first(runs, max));
         }
     }
 
@@ -152,12 +152,12 @@ public record Picture(
         if (whole <= entries) {
             return this;
         }
-        int most = IntStream.iterate(100, each -> each > 2, each -> each - 1)
+        int max = IntStream.iterate(100, each -> each > 2, each -> each - 1)
                 .filter(each -> keys.stream().mapToInt(key -> key.entries(each)).sum() <= entries)
                 .findFirst()
                 .orElse(2);
         Past past = new Past(history.storesTerms, history.storesRuns, history.seenSince, true);
-        List<KeyView> shortened = keys.stream().map(key -> key.withLatest(most)).toList();
+        List<KeyView> shortened = keys.stream().map(key -> key.withLatest(max)).toList();
         return new Picture(site, at, error, verdict, headline, past, concerns, shortened, nodes);
     }
 
@@ -171,7 +171,7 @@ public record Picture(
         return new Picture(site, at, error, part.overall(), part.headline(), history, own, views, nodes);
     }
 
-    private static <T> List<T> first(List<T> all, int most) {
-        return all.subList(0, Math.min(all.size(), most));
+    private static <T> List<T> first(List<T> all, int max) {
+        return all.subList(0, Math.min(all.size(), max));
     }
 }

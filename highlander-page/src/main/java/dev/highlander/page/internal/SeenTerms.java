@@ -25,9 +25,9 @@ import java.util.function.Function;
 
 /** The terms of one key that the readings have shown, the latest first. This class has no threads, no I/O and no clock. */
 final class SeenTerms {
-    private static final int MOST = 20;
+    private static final int MAX_TERMS = 20;
     /** The page reads only while it has viewers. After a longer gap, the present says little about the end of a term. */
-    private static final Duration LONGEST_GAP = Duration.ofMinutes(5);
+    private static final Duration MAX_GAP = Duration.ofMinutes(5);
 
     private final Deque<Seen> terms = new ArrayDeque<>();
 
@@ -89,11 +89,10 @@ final class SeenTerms {
                 .forEach(term -> {
                     term.missedAt = Optional.of(now);
                     term.isLost |= key.hasDied();
-                    term.circumstance = term.lastAlive
-                            .filter(now.minus(LONGEST_GAP)::isBefore)
-                            .flatMap(at -> ofNode.apply(term.node));
+                    term.circumstance =
+                            term.lastAlive.filter(now.minus(MAX_GAP)::isBefore).flatMap(at -> ofNode.apply(term.node));
                 });
-        while (terms.size() > MOST) {
+        while (terms.size() > MAX_TERMS) {
             terms.removeLast();
         }
     }

@@ -28,7 +28,7 @@ final class Watch implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger("dev.highlander");
 
     /** More terms and runs than this would make the overview slow to send and to draw. */
-    private static final int MOST_ENTRIES = 3000;
+    private static final int MAX_ENTRIES = 3000;
 
     private static final long CLOSE_MILLIS = 1000;
 
@@ -99,7 +99,7 @@ final class Watch implements AutoCloseable {
             do {
                 Picture picture = readings.next(known);
                 known = picture.error().orElse("");
-                publish(new Shot(picture, readings.history.verdict(), Json.bytes(picture.limitedTo(MOST_ENTRIES))));
+                publish(new Shot(picture, readings.history.verdict(), Json.bytes(picture.limitedTo(MAX_ENTRIES))));
             } while (awaitNext());
         } catch (InterruptedException e) {
             // The watch is closed.

@@ -42,7 +42,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 class PageTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final Duration NEVER = Duration.ofDays(1);
     private static final String ODD = "\"\\\n\u001b[31m</script> \ud83d\ude00";
 
@@ -174,8 +174,8 @@ class PageTest {
     @AfterEach
     void close() {
         pages.forEach(Page::close);
-        await().atMost(PATIENCE).until(() -> readers.stream().noneMatch(Thread::isAlive));
-        await().atMost(PATIENCE).untilAsserted(() -> {
+        await().atMost(TIMEOUT).until(() -> readers.stream().noneMatch(Thread::isAlive));
+        await().atMost(TIMEOUT).untilAsserted(() -> {
             assertThat(accesses)
                     .as("one for each thread")
                     .hasValue(Set.copyOf(readers).size());
@@ -212,7 +212,7 @@ class PageTest {
     void the_readings_end_after_the_last_viewer_and_the_next_one_gets_a_new_picture() {
         Page page = page(Permit.ON, Duration.ofMillis(10), Duration.ofMillis(50));
         state(page);
-        await().atMost(PATIENCE).until(() -> readers.stream().noneMatch(Thread::isAlive));
+        await().atMost(TIMEOUT).until(() -> readers.stream().noneMatch(Thread::isAlive));
         Instant later = Instant.now().truncatedTo(ChronoUnit.MILLIS);
 
         assertThat(Instant.parse(state(page).at("/at").asString())).isAfterOrEqualTo(later);
@@ -224,18 +224,18 @@ class PageTest {
         state(page);
 
         failure = Optional.of(new LocksUnavailableException("The server is down.", null));
-        JsonNode down = await().atMost(PATIENCE).until(() -> state(page), state -> state.has("error"));
+        JsonNode down = await().atMost(TIMEOUT).until(() -> state(page), state -> state.has("error"));
         assertThat(down.at("/error").asString()).isEqualTo("The server is down.");
         assertThat(down.at("/keys/0/key").asString()).isEqualTo("relay");
         assertThat(page.request("pause", "relay", null, null).status()).isEqualTo(503);
 
         failure = Optional.of(new IllegalStateException("a secret"));
-        JsonNode bug = await().atMost(PATIENCE)
+        JsonNode bug = await().atMost(TIMEOUT)
                 .until(() -> state(page), state -> state.toString().contains("IllegalStateException"));
         assertThat(bug.toString()).doesNotContain("a secret");
 
         failure = Optional.empty();
-        await().atMost(PATIENCE).until(() -> !state(page).has("error"));
+        await().atMost(TIMEOUT).until(() -> !state(page).has("error"));
     }
 
     @Test
@@ -267,7 +267,7 @@ class PageTest {
                         "stop billing --job invoices",
                         "acknowledge billing --job invoices",
                         "drain b");
-        await().atMost(PATIENCE).until(() -> readings.get() > 1);
+        await().atMost(TIMEOUT).until(() -> readings.get() > 1);
     }
 
     @Test
@@ -276,15 +276,15 @@ class PageTest {
         Page page = page(Permit.ON, Duration.ofMillis(10), NEVER);
         JsonNode first = state(page).at("/at");
         int atStart = 4; // no node answers here, and the first incomplete reading is repeated
-        await().atMost(PATIENCE).until(() -> readings.get() >= atStart);
+        await().atMost(TIMEOUT).until(() -> readings.get() >= atStart);
         int before = glances.get();
 
-        await().atMost(PATIENCE).until(() -> glances.get() > before + 5 || readings.get() > atStart);
+        await().atMost(TIMEOUT).until(() -> glances.get() > before + 5 || readings.get() > atStart);
         assertThat(readings).hasValue(atStart);
         assertThat(state(page).at("/at")).isNotEqualTo(first);
 
         page.request("start", "relay", null, null);
-        await().atMost(PATIENCE).until(() -> readings.get() > atStart);
+        await().atMost(TIMEOUT).until(() -> readings.get() > atStart);
     }
 
     @Test

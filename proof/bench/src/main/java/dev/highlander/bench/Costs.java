@@ -72,8 +72,7 @@ final class Costs {
     }
 
     private static Row highlander(String service, Supplier<Optional<CostServer>> server, int nodes) {
-        return new Row(
-                "**Highlander** on " + service, server, nodes, CostNode::startHighlander, JobRecord.MOST_ENTRIES);
+        return new Row("**Highlander** on " + service, server, nodes, CostNode::startHighlander, JobRecord.MAX_ENTRIES);
     }
 
     /** With {@code words}, only the rows whose title contains one of them. */

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 @Tag("drills")
 class SharedWithFabric8Test {
     private static final Duration THEIR_LEASE = Duration.ofSeconds(15);
-    private static final long PATIENCE_SECONDS = 120;
+    private static final long TIMEOUT_SECONDS = 120;
 
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
@@ -95,14 +95,14 @@ class SharedWithFabric8Test {
     }
 
     private void assertNext(String event) throws InterruptedException {
-        assertThat(events.poll(PATIENCE_SECONDS, TimeUnit.SECONDS)).isEqualTo(event);
+        assertThat(events.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isEqualTo(event);
     }
 
     /** These heartbeats take longer than either side waits for a Lease that stands still. */
     private void assertNothingChanges(Highlander node) throws InterruptedException {
         CountDownLatch checks = new CountDownLatch(14);
         var unused = node.locks().listenToChecks(check -> checks.countDown());
-        assertThat(checks.await(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+        assertThat(checks.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
         assertThat(events).isEmpty();
     }
 }

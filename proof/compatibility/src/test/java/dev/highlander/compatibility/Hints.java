@@ -24,7 +24,7 @@ final class Hints implements AutoCloseable {
     static final String TEXT = "who mail-relay;and more";
 
     private static final long SINCE = 1_797_570_000_000L;
-    private static final long PATIENCE_SECONDS = 120;
+    private static final long TIMEOUT_SECONDS = 120;
 
     private final Locks locks;
     private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
@@ -39,7 +39,7 @@ final class Hints implements AutoCloseable {
 
     /** Sends {@code text} until it comes back, since a node that is not yet connected loses it. */
     void send(String text) throws InterruptedException {
-        for (int i = 0; i < PATIENCE_SECONDS; i++) {
+        for (int i = 0; i < TIMEOUT_SECONDS; i++) {
             locks.messages().orElseThrow().send(text);
             if (hears(text, 1)) {
                 return;
@@ -49,7 +49,7 @@ final class Hints implements AutoCloseable {
     }
 
     void assertTextArrives() throws InterruptedException {
-        assertThat(hears(TEXT, PATIENCE_SECONDS))
+        assertThat(hears(TEXT, TIMEOUT_SECONDS))
                 .as("the text of an earlier version arrives")
                 .isTrue();
     }
@@ -72,7 +72,7 @@ final class Hints implements AutoCloseable {
         Requester anna = new Requester(locks.messages().orElseThrow(), locks.notes(), "anna", "", Duration.ZERO);
         Awaitility.await("the lock service keeps a note")
                 .pollDelay(Duration.ZERO)
-                .atMost(Duration.ofSeconds(PATIENCE_SECONDS))
+                .atMost(Duration.ofSeconds(TIMEOUT_SECONDS))
                 .ignoreExceptions() // while the node connects again after a pause
                 .until(() -> anna.comply(request.force(), Optional.empty()).lasting());
     }
@@ -89,7 +89,7 @@ final class Hints implements AutoCloseable {
         Subscription listening = locks.notes().orElseThrow().listen(notes::complete);
         try {
             Instant since = Instant.ofEpochMilli(SINCE);
-            assertThat(StatusReader.standstillsIn(notes.get(PATIENCE_SECONDS, TimeUnit.SECONDS)))
+            assertThat(StatusReader.standstillsIn(notes.get(TIMEOUT_SECONDS, TimeUnit.SECONDS)))
                     .containsExactlyInAnyOrder(
                             new Standstill(Kind.NODE, "web-1", "anna", since, true),
                             new Standstill(Kind.KEY, "mail relay", "anna", since, true));

@@ -38,7 +38,7 @@ import org.postgresql.PGNotification;
 @SuppressWarnings("deprecation") // also covers the released directory, which delegates
 @Tag("thorough")
 class PromisedDatabaseTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String CHANNEL = "highlander_fc7cb8c212ba7349"; // of the namespace "default"
 
     private final SortedSet<String> lines = new TreeSet<>();
@@ -76,7 +76,7 @@ class PromisedDatabaseTest {
             database.execute(String.join(";", PostgresLedger.jobRecords(schema, List.of())));
         }
         try (PostgresLocks locks = PostgresLocks.builder().url(database.url()).connect()) {
-            await().atMost(PATIENCE).until(() -> locks.condition().isReached());
+            await().atMost(TIMEOUT).until(() -> locks.condition().isReached());
             lines.addAll(database.query("select mode, classid, objid, objsubid from pg_locks l join pg_database d"
                     + " on d.oid = l.database where locktype = 'advisory' and datname = current_database()"
                     + " and objsubid = 2")); // a new session also takes two random locks of the other kind for a moment
@@ -98,7 +98,7 @@ class PromisedDatabaseTest {
                     Key.of("mail-relay"), highlander.task("relay", term -> new CountDownLatch(1).await()))) {
                 Optional<Term> term;
                 do { // a pause of the machine can end the term
-                    relay.awaitRunning(PATIENCE);
+                    relay.awaitRunning(TIMEOUT);
                     term = relay.term();
                     lines.addAll(database.query("select application_name, mode, classid, objid, objsubid from pg_locks"
                             + " join pg_stat_activity using (pid) where locktype = 'advisory'"));
@@ -115,7 +115,7 @@ class PromisedDatabaseTest {
     }
 
     private static boolean isShownAsRunning(String url) {
-        return PostgresDirectory.read(DatabaseUrl.parse(url), Namespace.DEFAULT, PATIENCE).stream()
+        return PostgresDirectory.read(DatabaseUrl.parse(url), Namespace.DEFAULT, TIMEOUT).stream()
                 .anyMatch(relay -> relay.state() == KeyStatus.State.RUNNING);
     }
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.function.Executable;
 
 /** The helpers that the drills of this package share. */
 final class Drills {
-    static final Duration PATIENCE = Duration.ofMinutes(4);
+    static final Duration TIMEOUT = Duration.ofMinutes(4);
 
     private Drills() {}
 
@@ -89,7 +89,7 @@ final class Drills {
     }
 
     static void await(String what, Callable<Boolean> isSo) throws Exception {
-        long deadline = MachineClock.nanos() + PATIENCE.toNanos();
+        long deadline = MachineClock.nanos() + TIMEOUT.toNanos();
         while (!isSo.call()) {
             if (MachineClock.nanos() > deadline) {
                 throw new AssertionError("The drill timed out while it waited for " + what + ".");

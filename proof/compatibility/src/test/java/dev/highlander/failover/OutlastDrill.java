@@ -42,12 +42,12 @@ final class OutlastDrill {
         PAST_THE_LIMIT(LIMIT, WAIT + LEASE),
         PAST_THE_TAKEOVER(WAIT + LEASE, WAIT + 2 * LEASE);
 
-        private final long least;
-        private final long most;
+        private final long min;
+        private final long max;
 
-        Aim(long least, long most) {
-            this.least = least;
-            this.most = most;
+        Aim(long min, long max) {
+            this.min = min;
+            this.max = max;
         }
     }
 
@@ -78,7 +78,7 @@ final class OutlastDrill {
         List<Lane.Member> others = lane.members().stream()
                 .filter(each -> !each.equals(holder) && !each.isOld())
                 .toList();
-        long length = strike == Strike.KILL && aim == Aim.AT_THE_LEASE ? 0 : random.nextLong(aim.least, aim.most);
+        long length = strike == Strike.KILL && aim == Aim.AT_THE_LEASE ? 0 : random.nextLong(aim.min, aim.max);
         MachineClock.until(MachineClock.nanos() + random.nextLong(Lane.LEASE.heartbeat()));
 
         long from = MachineClock.nanos();

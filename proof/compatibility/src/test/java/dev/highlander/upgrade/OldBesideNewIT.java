@@ -59,7 +59,7 @@ class OldBesideNewIT {
     private static final String PAUSED = "the key job is paused";
     private static final String DRAINED = "the node \\S+ is drained";
     private static final String TICK = "report: tick ";
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final boolean LONG = "long".equals(System.getProperty("highlander.drills"));
 
     private static Version old;
@@ -288,10 +288,10 @@ class OldBesideNewIT {
             };
             Running newer = agent(at.apply(proxy.port()), present, file);
             newer.await("export: exports");
-            await().atMost(PATIENCE).until(isReserved);
+            await().atMost(TIMEOUT).until(isReserved);
 
             Running older = agent(at.apply(server.port()), old, file);
-            await().atMost(PATIENCE).until(() -> !isReserved.call());
+            await().atMost(TIMEOUT).until(() -> !isReserved.call());
             proxy.silence(true, true);
             older.await("export: exports");
             assertThat(isReserved.call()).as("%s", story).isFalse();
@@ -299,7 +299,7 @@ class OldBesideNewIT {
             proxy.heal();
             older.killAll();
             newer.await("export: exports", 2);
-            await().atMost(PATIENCE).until(isReserved);
+            await().atMost(TIMEOUT).until(isReserved);
         }
     }
 
@@ -610,7 +610,7 @@ class OldBesideNewIT {
             String command,
             String... more)
             throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             Running asked = command(service, version, peers, command, more);
             int status = asked.awaitStatus();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @DisabledIfSystemProperty(named = "highlander.released", matches = "0\\.[12]\\.0", disabledReason = "needs 0.3.0")
 @Tag("thorough")
 class ReleasedLockServiceIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String SAMPLE = Version.COMMITS.get(Version.TESTED) + ":samples/lock-service/src/main";
 
     private final List<Process> processes = new ArrayList<>();
@@ -59,7 +59,7 @@ class ReleasedLockServiceIT {
                 "-c",
                 "touch \"$0\"; exec sleep 600",
                 started.toString()));
-        await().atMost(PATIENCE).until(() -> Files.exists(started));
+        await().atMost(TIMEOUT).until(() -> Files.exists(started));
 
         assertThat(output(0, highlander("status"))).containsPattern("relay +held +first +- +1 ");
         assertThat(output(64, highlander("step-down", "relay"))).contains("carries no messages");
@@ -109,7 +109,7 @@ class ReleasedLockServiceIT {
 
     private String output(int status, ProcessBuilder builder) throws Exception {
         Process process = start(builder);
-        assertThat(process.onExit()).succeedsWithin(PATIENCE);
+        assertThat(process.onExit()).succeedsWithin(TIMEOUT);
         String output = Files.readString(builder.redirectOutput().file().toPath());
         assertThat(process.exitValue()).as(output).isEqualTo(status);
         return output;

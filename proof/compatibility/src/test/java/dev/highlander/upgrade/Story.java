@@ -15,7 +15,7 @@ final class Story {
     /** The last line of each process. */
     static final String ENDED = "- ended -";
 
-    private static final long PATIENCE_SECONDS = 300;
+    private static final long TIMEOUT_SECONDS = 300;
 
     private final long begin = System.nanoTime();
     private final List<Line> lines = new ArrayList<>();
@@ -46,7 +46,7 @@ final class Story {
     /** Waits for {@code number} lines of a process that match the regular expression, and returns the last. Fails once two copies ran. */
     synchronized String await(String process, String expression, int number) throws InterruptedException {
         Pattern pattern = Pattern.compile(expression);
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         while (true) {
             if (lines.stream().anyMatch(line -> line.text.contains(TWO_COPIES))) {
                 throw new AssertionError("The versions do not exclude each other." + this);

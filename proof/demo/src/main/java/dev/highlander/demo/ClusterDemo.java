@@ -34,7 +34,7 @@ import org.jgroups.protocols.pbcast.STABLE;
 
 /** A peer cluster whose network is split and heals, in one JVM: without a quorum, then with one. */
 final class ClusterDemo {
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
     private static final int NODES = 4;
     private static final int QUORUM = 3;
 
@@ -219,10 +219,10 @@ final class ClusterDemo {
     }
 
     private boolean awaitThat(BooleanSupplier what) throws InterruptedException {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         while (!what.getAsBoolean()) {
             if (System.nanoTime() > end) {
-                paper.line(Ink.BAD, "timed out: the next step did not happen within " + PATIENCE_SECONDS + " s");
+                paper.line(Ink.BAD, "timed out: the next step did not happen within " + TIMEOUT_SECONDS + " s");
                 return false;
             }
             Object unused = news.poll(200, TimeUnit.MILLISECONDS);

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A Postgres, three agents and {@code highlander page}, each a real process. Faults strike the agents. */
 final class Stage implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final Belongings belongings = new Belongings();
     private final List<String> launcher;
@@ -184,7 +184,7 @@ final class Stage implements AutoCloseable {
 
     /** Waits for an answer of {@code api/state} that is {@code wanted}, and returns its JSON. */
     String await(String what, Predicate<String> wanted) throws IOException, InterruptedException {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (System.nanoTime() - end < 0
                 && processes.values().stream().anyMatch(Process::isAlive)
                 && process("").isAlive()) {

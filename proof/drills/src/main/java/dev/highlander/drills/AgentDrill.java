@@ -50,7 +50,7 @@ public final class AgentDrill implements AutoCloseable {
             Fault.STOP_RUN,
             Fault.RELOAD);
 
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     /** A command that writes nothing for so long has ended, also on a busy machine. */
     private static final long QUIET = millis(1000);
 
@@ -312,7 +312,7 @@ public final class AgentDrill implements AutoCloseable {
 
     /** The request fails while the jobs are moving after the previous fault. */
     private Agent startHungRun() throws IOException, InterruptedException {
-        long deadline = MachineClock.nanos() + PATIENCE.toNanos();
+        long deadline = MachineClock.nanos() + TIMEOUT.toNanos();
         while (running().noneMatch(log -> log.key.equals(HUNG))
                 && !succeeds("start", HUNG)
                 && MachineClock.nanos() < deadline) {
@@ -370,7 +370,7 @@ public final class AgentDrill implements AutoCloseable {
         if (!agent.process.waitFor(1, TimeUnit.SECONDS)) {
             agent.process.toHandle().destroy(); // a second signal ends the wait for the runs
         }
-        if (!agent.process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+        if (!agent.process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
             throw new DrillException(agent.name + " does not end after " + signal + ".");
         }
     }
@@ -475,7 +475,7 @@ public final class AgentDrill implements AutoCloseable {
     }
 
     private void await(String what, Condition condition) throws IOException, InterruptedException {
-        long deadline = MachineClock.nanos() + PATIENCE.toNanos();
+        long deadline = MachineClock.nanos() + TIMEOUT.toNanos();
         for (read(); !condition.holds(); read()) {
             if (MachineClock.nanos() > deadline) {
                 throw new DrillException("The drill waited in vain for this: " + what + ". Now "

@@ -105,7 +105,7 @@ public final class IdleCost implements AutoCloseable {
         Map<String, Integer> statements = counted.statements(from, counted.mark());
         double passed = (MachineClock.nanos() - began) / 1e9;
         List<Cost> costs = new ArrayList<>();
-        connections.forEach((name, most) -> costs.add(new Cost(name, most, statements.getOrDefault(name, 0) / passed)));
+        connections.forEach((name, max) -> costs.add(new Cost(name, max, statements.getOrDefault(name, 0) / passed)));
         return costs;
     }
 

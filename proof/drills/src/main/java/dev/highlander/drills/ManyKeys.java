@@ -37,7 +37,7 @@ public final class ManyKeys implements AutoCloseable {
     /** For whoever stands by to have everything ready: its lifeline, and what it was told. */
     private static final long REST = millis(3000);
 
-    private static final int MOST_PLATFORM_THREADS = 20_000;
+    private static final int MAX_PLATFORM_THREADS = 20_000;
     private static final int[] KEYS = {1, 10, 100, 1000, 10_000};
 
     private final int keys;
@@ -94,9 +94,9 @@ public final class ManyKeys implements AutoCloseable {
         int[] numbers = args.length == 0
                 ? KEYS
                 : Arrays.stream(args).mapToInt(Integer::parseInt).toArray();
-        if (!Virtual.THERE && Arrays.stream(numbers).max().orElse(0) > MOST_PLATFORM_THREADS) {
+        if (!Virtual.THERE && Arrays.stream(numbers).max().orElse(0) > MAX_PLATFORM_THREADS) {
             System.err.println(
-                    "Use Java 21 or newer for more than " + MOST_PLATFORM_THREADS
+                    "Use Java 21 or newer for more than " + MAX_PLATFORM_THREADS
                             + " keys. Before, each key needs a thread of the operating system, and this machine may have no room for so many.");
             System.exit(69);
         }
@@ -121,7 +121,7 @@ public final class ManyKeys implements AutoCloseable {
         double passed = (MachineClock.nanos() - began) / 1e9;
         double processor = cost.processorTime().minus(before).toNanos() / 1e9 / passed;
         Map<String, Integer> statements = cost.statements(mark, cost.mark());
-        int most = nodes.stream()
+        int max = nodes.stream()
                 .mapToInt(node -> statements.getOrDefault(node.name(), 0))
                 .max()
                 .orElse(0);
@@ -138,7 +138,7 @@ public final class ManyKeys implements AutoCloseable {
         start();
         rest();
         long afterKill = takeoverAfter(third, "KILL");
-        return new Row(keys, connections, most / passed, processor, heap, firstStart, afterStop, afterKill, threads());
+        return new Row(keys, connections, max / passed, processor, heap, firstStart, afterStop, afterKill, threads());
     }
 
     private NodeProcess start() throws InterruptedException {
@@ -211,9 +211,9 @@ public final class ManyKeys implements AutoCloseable {
                 .append("\n\n| keys | connections | statements a second | server | heap a key")
                 .append(
                         " | first start, ms | SIGTERM, all run | SIGKILL | threads |\n|---|---|---|---|---|---|---|---|---|\n");
-        Row least = rows.get(0);
+        Row min = rows.get(0);
         for (Row row : rows) {
-            String heap = row.keys == least.keys ? "–" : (row.heap - least.heap) / (row.keys - least.keys) + " B";
+            String heap = row.keys == min.keys ? "–" : (row.heap - min.heap) / (row.keys - min.keys) + " B";
             text.append(String.format(
                     Locale.ROOT,
                     "| %d | %d | %.2f | %.1f %% | %s | %s | %s | %s | %s |%n",

@@ -40,11 +40,11 @@ public final class RequestDrill implements AutoCloseable {
     public static final Duration CONVERGENCE = Duration.ofSeconds(30);
 
     /** An asker may wait a minute for a frozen holder. The drill kills it sooner. */
-    private static final long LONGEST_REQUEST = millis(25_000);
+    private static final long MAX_REQUEST = millis(25_000);
     /** This is longer than the interval at which nodes read or compare their requests. */
     private static final long AFTERMATH = millis(15_000);
 
-    private static final long PATIENCE = millis(120_000);
+    private static final long TIMEOUT = millis(120_000);
 
     private final Setup setup;
     private final Random random;
@@ -53,7 +53,7 @@ public final class RequestDrill implements AutoCloseable {
     private final Map<String, Integer> counts = new TreeMap<>();
     private final List<Long> convergences = new ArrayList<>();
     private final Thread hook = new Thread(this::killAll, "end-of-request-drill");
-    private long shortestRequest = LONGEST_REQUEST;
+    private long shortestRequest = MAX_REQUEST;
     private int sequence;
 
     /**
@@ -91,7 +91,7 @@ public final class RequestDrill implements AutoCloseable {
         for (int number = 0; number < NODES; number++) {
             nodes.add(start(number));
         }
-        awaitAgreement(PATIENCE);
+        awaitAgreement(TIMEOUT);
         for (Fault fault : faults) {
             // A third of the rounds has a second fault, on another node.
             round(random.nextInt(3) > 0 ? List.of(fault) : List.of(fault, any(faults)));
@@ -163,7 +163,7 @@ public final class RequestDrill implements AutoCloseable {
             case FREEZE_NODE -> nodes.get(number).signal("CONT");
             case SILENCE -> setup.place.connect(number);
             default -> {
-                if (!nodes.get(number).awaitEnd(Duration.ofNanos(PATIENCE))) {
+                if (!nodes.get(number).awaitEnd(Duration.ofNanos(TIMEOUT))) {
                     throw failure(name(number) + " does not end after " + fault);
                 }
                 expected.restarted(name(number));
@@ -196,7 +196,7 @@ public final class RequestDrill implements AutoCloseable {
     /** Returns whether the request succeeded. Kills a quarter of the askers, near the time at which they write or send. */
     private boolean ask(int machine, List<String> request) throws IOException, InterruptedException {
         double share = 0.4 + 0.8 * random.nextDouble();
-        long life = random.nextInt(4) == 0 ? (long) (share * shortestRequest) : LONGEST_REQUEST;
+        long life = random.nextInt(4) == 0 ? (long) (share * shortestRequest) : MAX_REQUEST;
         List<String> words = new ArrayList<>(setup.place.prefix(machine));
         words.addAll(setup.launcher);
         words.addAll(request);
@@ -273,7 +273,7 @@ public final class RequestDrill implements AutoCloseable {
     private String answer(NodeProcess node, String kind) throws InterruptedException {
         String question = kind + "-" + ++sequence;
         node.order(question);
-        for (long end = MachineClock.nanos() + PATIENCE; MachineClock.nanos() < end && node.isAlive(); ) {
+        for (long end = MachineClock.nanos() + TIMEOUT; MachineClock.nanos() < end && node.isAlive(); ) {
             String said = node.said();
             int from = said.indexOf(question + " ");
             int to = from < 0 ? -1 : said.indexOf('\n', from);

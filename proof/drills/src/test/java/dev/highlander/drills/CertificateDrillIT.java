@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 @Tag("drills")
 class CertificateDrillIT {
     /** A settle counts from the last announced heartbeat before the fault, which may have been late. */
-    private static final long SHORTEST_SETTLE = Drills.LEASE.settle() - 2 * Drills.LEASE.heartbeat();
+    private static final long MIN_SETTLE = Drills.LEASE.settle() - 2 * Drills.LEASE.heartbeat();
 
     private final long seed = Drills.seed();
 
@@ -74,13 +74,13 @@ class CertificateDrillIT {
             assertThat(verdict.takeovers())
                     .filteredOn(takeover -> takeover.fault() == kill)
                     .as("without a settle: most after %s", kill)
-                    .filteredOn(takeover -> takeover.took().orElseThrow() < SHORTEST_SETTLE)
+                    .filteredOn(takeover -> takeover.took().orElseThrow() < MIN_SETTLE)
                     .hasSizeGreaterThan(
                             (int) faults.stream().filter(kill::equals).count() / 2);
         }
         assertThat(verdict.takeovers())
                 .filteredOn(takeover -> takeover.fault() == FORGED_DEATH)
                 .as("with a settle: each whose death is forged")
-                .allMatch(takeover -> takeover.took().orElseThrow() >= SHORTEST_SETTLE);
+                .allMatch(takeover -> takeover.took().orElseThrow() >= MIN_SETTLE);
     }
 }

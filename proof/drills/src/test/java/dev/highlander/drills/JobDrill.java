@@ -38,7 +38,7 @@ final class JobDrill implements AutoCloseable {
             Fault.SILENCE,
             Fault.SILENCE_FROM_SERVER);
 
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     /** A record has twenty entries, which last for at least half a minute. */
     private static final long COLLECT_EVERY = millis(5000);
 
@@ -203,7 +203,7 @@ final class JobDrill implements AutoCloseable {
 
     private void end(Instance instance, Fault fault) throws IOException, InterruptedException {
         instance.process.signal(fault == Fault.SIGKILL ? "KILL" : "TERM");
-        if (!instance.process.awaitEnd(PATIENCE)) {
+        if (!instance.process.awaitEnd(TIMEOUT)) {
             throw new DrillException(instance.name() + " does not end after " + fault + ".");
         }
         mark(What.DEAD, instance, fault);
@@ -244,7 +244,7 @@ final class JobDrill implements AutoCloseable {
     }
 
     private void await(String what, BooleanSupplier isSo) throws InterruptedException {
-        long deadline = MachineClock.nanos() + PATIENCE.toNanos();
+        long deadline = MachineClock.nanos() + TIMEOUT.toNanos();
         while (true) {
             for (Instance each : instances) {
                 read(each);

@@ -14,7 +14,7 @@ import java.util.Map;
 /** All that happened in a {@link JobDrill}. Ticks are milliseconds of the wall clock, and all other times are its nanoseconds. */
 final class JobStory {
     /** A full history keeps up to five older entries, such as the latest failure, and drops others that came after them. */
-    private static final int WITHOUT_GAPS = JobRecord.MOST_ENTRIES - 5;
+    private static final int WITHOUT_GAPS = JobRecord.MAX_ENTRIES - 5;
 
     final List<Marker> markers = new ArrayList<>();
     final List<State> states = new ArrayList<>();

@@ -90,7 +90,7 @@ class JobVerdictTest {
         for (long tick = 5000; tick <= 150_000; tick += 5000) {
             run("a", 1, tick, tick, tick + 300);
             history.add(0, entry(tick, 1, Outcome.SUCCEEDED));
-            if (history.size() > JobRecord.MOST_ENTRIES) {
+            if (history.size() > JobRecord.MAX_ENTRIES) {
                 history.remove(history.size() - 2);
             }
             story.add("job", history);

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 /** With {@code listen=auto}, the death of a real process frees its task, and leaves its tree and its run alone. */
 class KilledOnAStoreIT {
     private static final Lease LEASE = Lease.of(Duration.ofSeconds(12));
-    private static final long PATIENCE_SECONDS = 90;
+    private static final long TIMEOUT_SECONDS = 90;
 
     /** Runs a task and a tree, and prints their names when they start. */
     static final class HolderNode {
@@ -100,7 +100,7 @@ class KilledOnAStoreIT {
         log.addHandler(handler);
         try {
             claim.run();
-            assertThat(answers.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS))
+            assertThat(answers.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS))
                     .as("the holder answers")
                     .isTrue();
         } finally {
@@ -115,13 +115,13 @@ class KilledOnAStoreIT {
         try (Highlander standby = connect("standby", url)) {
             var firstLines = CompletableFuture.supplyAsync(
                     () -> holder.inputReader().lines().limit(2).toList());
-            assertThat(firstLines.get(PATIENCE_SECONDS, TimeUnit.SECONDS)).containsExactlyInAnyOrder("task", "tree");
+            assertThat(firstLines.get(TIMEOUT_SECONDS, TimeUnit.SECONDS)).containsExactlyInAnyOrder("task", "tree");
             BlockingQueue<String> started = new LinkedBlockingQueue<>();
             awaitAnswer(() -> claimBoth(standby, started::add));
 
             holder.destroyForcibly();
 
-            assertThat(started.poll(PATIENCE_SECONDS, TimeUnit.SECONDS)).isEqualTo("task");
+            assertThat(started.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isEqualTo("task");
             assertThat(standby.locks()
                             .holder(Key.of("tree"))
                             .toCompletableFuture()

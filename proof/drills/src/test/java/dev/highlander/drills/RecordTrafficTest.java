@@ -83,7 +83,7 @@ final class RecordTrafficTest {
             assertThat(shelf.unmarkedNodes()).isEmpty();
             assertThat(shelf.reserve(ID, "", "text 0")).isTrue();
 
-            assertThat(least(wire::roundTrips, n -> shelf.reserve(ID, "text " + n, "text " + (n + 1))))
+            assertThat(min(wire::roundTrips, n -> shelf.reserve(ID, "text " + n, "text " + (n + 1))))
                     .isEqualTo(1);
         }
     }
@@ -120,11 +120,11 @@ final class RecordTrafficTest {
 
     private static void assertSaves(JobRecords records, SilentProxy wire, int bytesOfWrite) {
         assertThat(records.replace(ID, "", record(0))).isTrue();
-        assertThat(least(wire::bytesToServer, n -> records.replace(ID, record(n), record(n + 1))))
+        assertThat(min(wire::bytesToServer, n -> records.replace(ID, record(n), record(n + 1))))
                 .isLessThan(bytesOfWrite);
 
         Map<String, String> known = records.read(List.of(ID));
-        assertThat(least(
+        assertThat(min(
                         wire::bytesFromServer,
                         n -> RereadRecords.read(records, known).equals(known)))
                 .isLessThan(LENGTH / 4);
@@ -150,19 +150,19 @@ final class RecordTrafficTest {
     }
 
     /** The cheapest of several calls, because the node's other requests use the same wire. */
-    private static long least(LongSupplier counter, IntPredicate call) {
-        long least = Long.MAX_VALUE;
+    private static long min(LongSupplier counter, IntPredicate call) {
+        long min = Long.MAX_VALUE;
         for (int n = 0; n < 50; n++) {
             long before = counter.getAsLong();
             assertThat(call.test(n)).isTrue();
-            least = Math.min(least, counter.getAsLong() - before);
+            min = Math.min(min, counter.getAsLong() - before);
         }
-        return least;
+        return min;
     }
 
     /** A full record after so many further runs. Its next tick is long past, so nodes keep reading it. */
     private static String record(int runs) {
-        return IntStream.range(0, JobRecord.MOST_ENTRIES)
+        return IntStream.range(0, JobRecord.MAX_ENTRIES)
                 .mapToObj(age -> "job-run %1$d %1$d 1 succeeded 1 tick node 1 %1$d %1$d %2$s"
                         .formatted(1_700_000_000_000L + runs - age, "x".repeat(80)))
                 .collect(joining(";", "job report report daily 1 open 0 - - 0;", ""));

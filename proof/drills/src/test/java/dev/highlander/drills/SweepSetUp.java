@@ -105,7 +105,7 @@ final class SweepSetUp implements AutoCloseable {
     }
 
     /** On advisory locks, a move reads the keys over a connection of its own. Both ends give that up after a default lease. */
-    long readerPatience() {
+    long readerTimeout() {
         return service == Service.POSTGRES || service == Service.LEDGER ? Lease.DEFAULT.nanos() : 0;
     }
 

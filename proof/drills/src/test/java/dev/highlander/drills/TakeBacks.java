@@ -116,11 +116,11 @@ final class TakeBacks implements AutoCloseable {
         try (Holder holder = new Holder(setUp, isPooled, setUp == SetUp.TABLES ? Lease.DEFAULT : LONG_LEASE)) {
             holder.start();
             int login = isPooled ? 4 : 3; // the question for TLS, the start, and SCRAM or a plain password
-            int least = Integer.MAX_VALUE;
+            int min = Integer.MAX_VALUE;
             for (int i = 0; i < 3; i++) {
-                least = Math.min(least, holder.countRoundTrips() - login);
+                min = Math.min(min, holder.countRoundTrips() - login);
             }
-            return least;
+            return min;
         }
     }
 

@@ -32,7 +32,7 @@ final class Trial {
     private static final String KEY = Copies.KEYS.get(0);
 
     private static final long LOOK = MachineClock.millis(100);
-    private static final long PATIENCE = Duration.ofMinutes(1).toNanos();
+    private static final long TIMEOUT = Duration.ofMinutes(1).toNanos();
     /** The bounds leave out round trips and the start of the children. */
     private static final long ALLOWANCE = Duration.ofSeconds(1).toNanos();
     /** By docs/reference/requests.md, the others claim a key again so long after the target of its move is gone. */
@@ -145,7 +145,7 @@ final class Trial {
             Relay relay = node(victim).relay;
             relay.watch(cut);
             Future<?> played = threads.submit(this::play);
-            await(() -> relay.cutAt().isPresent() || played.isDone(), 2 * PATIENCE);
+            await(() -> relay.cutAt().isPresent() || played.isDone(), 2 * TIMEOUT);
             await(() -> relay.cutAt().isPresent(), SweepSetUp.LEASE.nanos());
             List<Point> unused = relay.stopWatching();
             result = relay.cutAt().isPresent()
@@ -250,7 +250,7 @@ final class Trial {
         third.claim();
         long bound = bound(victim, third.locks.guarantee().bounds());
         // A request may still stop a copy, and so may the end of a lease that was renewed before the cut.
-        await(played::isDone, scene == Scene.PAUSE ? PATIENCE : cutAt + bound - MachineClock.nanos());
+        await(played::isDone, scene == Scene.PAUSE ? TIMEOUT : cutAt + bound - MachineClock.nanos());
         MachineClock.until(cutAt + SweepSetUp.LEASE.settle());
         long due = Math.max(cutAt, resumedAt) + bound + ALLOWANCE;
         await(() -> healthy().size() >= Copies.KEYS.size(), due + OVERTIME - MachineClock.nanos());
@@ -275,7 +275,7 @@ final class Trial {
         Duration bound = scene == Scene.MOVE && victim == Part.NEXT
                 ? FAILED_MOVE.plus(bounds.takeoverAfter(Mishap.CRASH).orElseThrow())
                 : bounds.takeoverAfter(Mishap.PARTITION).orElseThrow();
-        return bound.toNanos() + (scene == Scene.MOVE && victim == Part.ASKER ? setUp.readerPatience() : 0);
+        return bound.toNanos() + (scene == Scene.MOVE && victim == Part.ASKER ? setUp.readerTimeout() : 0);
     }
 
     private List<String> waiting() throws SQLException {
@@ -316,7 +316,7 @@ final class Trial {
     }
 
     private void require(String what, Callable<Boolean> condition) throws Exception {
-        if (!await(condition, PATIENCE)) {
+        if (!await(condition, TIMEOUT)) {
             throw new DrillException(scene + " has waited in vain for " + what + ".");
         }
     }

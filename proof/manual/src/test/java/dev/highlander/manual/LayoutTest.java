@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Packages stay small enough to take in, and the poms follow when a class moves. */
 class LayoutTest {
-    private static final int MOST_FILES = 40;
+    private static final int MAX_FILES = 40;
 
     private static final Pattern LISTED_CLASS =
             Pattern.compile("<(?:param|include)>(dev[./]highlander[./][\\w./]*[A-Z]\\w*)(\\*?)(?:\\.class)?</");
@@ -27,7 +27,7 @@ class LayoutTest {
                 .collect(groupingBy(Path::getParent, counting()));
         assertThat(sizes).isNotEmpty();
 
-        assertThat(sizes.entrySet().stream().filter(size -> size.getValue() > MOST_FILES))
+        assertThat(sizes.entrySet().stream().filter(size -> size.getValue() > MAX_FILES))
                 .as("packages to split by subject")
                 .isEmpty();
     }

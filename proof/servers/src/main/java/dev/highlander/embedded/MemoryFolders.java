@@ -8,13 +8,13 @@ import java.nio.file.Path;
 final class MemoryFolders {
     private static final Path MEMORY = Path.of("/dev/shm");
     /** Containers often have only 64 MB there, and one etcd reserves twice as much. */
-    private static final long LEAST_FREE_BYTES = 1L << 30;
+    private static final long MIN_FREE_BYTES = 1L << 30;
 
     private MemoryFolders() {}
 
     /** Creates a folder in memory if there is room, and otherwise in {@code java.io.tmpdir}. */
     static Path create(String prefix) throws IOException {
-        boolean hasRoom = Files.isWritable(MEMORY) && MEMORY.toFile().getUsableSpace() >= LEAST_FREE_BYTES;
+        boolean hasRoom = Files.isWritable(MEMORY) && MEMORY.toFile().getUsableSpace() >= MIN_FREE_BYTES;
         return hasRoom ? Files.createTempDirectory(MEMORY, prefix) : Files.createTempDirectory(prefix);
     }
 }

@@ -14,8 +14,8 @@ final class ServerControl implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofMinutes(2);
     private static final Duration STOP_LIMIT = Duration.ofSeconds(60);
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(10);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Duration PATIENCE_WITH_STRAYS = Duration.ofMillis(500);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT_WITH_STRAYS = Duration.ofMillis(500);
 
     private static final String PORT_TAKEN = "Address already in use";
     private static final String STRAYS = "pre-existing shared memory block";
@@ -99,14 +99,14 @@ final class ServerControl implements AutoCloseable {
                 return;
             }
             long waited = System.nanoTime() - begin;
-            if (!Advice.mentions(log, PASSING) || waited > PATIENCE.toNanos()) {
+            if (!Advice.mentions(log, PASSING) || waited > TIMEOUT.toNanos()) {
                 throw new PostgresServerException(
                         Advice.message("Postgres " + major + " did not start in " + data.path(), log));
             }
             if (mayMove && log.contains(PORT_TAKEN)) {
                 choosePort();
             } else {
-                if (log.contains(STRAYS) && waited > PATIENCE_WITH_STRAYS.toNanos()) {
+                if (log.contains(STRAYS) && waited > TIMEOUT_WITH_STRAYS.toNanos()) {
                     data.killStrays();
                 }
                 pause();

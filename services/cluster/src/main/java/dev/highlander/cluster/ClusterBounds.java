@@ -29,7 +29,7 @@ record ClusterBounds(ClusterSettings settings, Timings timings) {
      * The port of a dead process refuses connections at once. If that check fails, JGroups verifies the member like a silent one.
      */
     private Duration crash() {
-        return DeathCheck.PATIENCE.plus(verify());
+        return DeathCheck.TIMEOUT.plus(verify());
     }
 
     /**

@@ -31,11 +31,11 @@ public final class ClusterBuilder {
     /** The default address of the first node of a machine. */
     private static final HostPort FIRST = new HostPort("localhost", HostPort.DEFAULT_PORT);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
-    private static final int SHORTEST_SECRET = 16;
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    private static final int MIN_SECRET = 16;
 
     /** Each peer that does not answer occupies a thread, of which JGroups has 200. */
-    private static final int MOST_PEERS = 100;
+    private static final int MAX_PEERS = 100;
 
     private List<HostPort> peers = List.of();
     private List<HostPort> names = List.of();
@@ -69,8 +69,8 @@ public final class ClusterBuilder {
 
     /** The same as {@link #peers(String...)}. */
     public ClusterBuilder peers(List<String> addresses) {
-        if (addresses.size() > MOST_PEERS) {
-            throw new IllegalArgumentException("There are " + addresses.size() + " peers, but at most " + MOST_PEERS
+        if (addresses.size() > MAX_PEERS) {
+            throw new IllegalArgumentException("There are " + addresses.size() + " peers, but at most " + MAX_PEERS
                     + " are allowed. List only some, because one running peer is enough to find all others.");
         }
         peers = addresses.stream()
@@ -124,9 +124,9 @@ public final class ClusterBuilder {
      * @throws IllegalArgumentException if it has fewer than 16 characters
      */
     public ClusterBuilder secret(String shared) {
-        if (shared.length() < SHORTEST_SECRET) {
-            throw new IllegalArgumentException("The secret has " + shared.length() + " characters. Use "
-                    + SHORTEST_SECRET + " or more random characters.");
+        if (shared.length() < MIN_SECRET) {
+            throw new IllegalArgumentException("The secret has " + shared.length() + " characters. Use " + MIN_SECRET
+                    + " or more random characters.");
         }
         return secret(new ClusterSecret(shared));
     }
@@ -328,21 +328,21 @@ public final class ClusterBuilder {
     @Deprecated(since = "0.4.0")
     public KeyDirectory keyDirectory(String cluster) {
         StatusFormat format = formatOutside(cluster);
-        return new RemoteDirectory(namespace, () -> format, this::askedOutside, PATIENCE);
+        return new RemoteDirectory(namespace, () -> format, this::askedOutside, TIMEOUT);
     }
 
     /**
      * Asks the members of a cluster who holds each key of {@link #namespace} and who waits for it. Blocks.
      *
-     * @param patience how long each member may take to answer
+     * @param timeout how long each member may take to answer
      * @throws UnavailableException if no member answers
      * @throws IllegalArgumentException if the settings give no addresses of members to ask
      * @deprecated {@link dev.highlander.Status#of(dev.highlander.lock.LockSettings)} does this for every lock service
      */
     @Deprecated(since = "0.3.0")
-    public List<KeyStatus> directory(String cluster, Duration patience) {
+    public List<KeyStatus> directory(String cluster, Duration timeout) {
         StatusFormat format = formatOutside(cluster);
-        return new RemoteDirectory(namespace, () -> format, this::askedOutside, patience)
+        return new RemoteDirectory(namespace, () -> format, this::askedOutside, timeout)
                 .read().stream()
                         .map(entry -> new KeyStatus(
                                 entry.key(),
@@ -363,7 +363,7 @@ public final class ClusterBuilder {
                 namespace,
                 () -> format(cluster, shared),
                 () -> own.stream().map(HostPort::numeric).toList(),
-                PATIENCE);
+                TIMEOUT);
     }
 
     /**
@@ -373,8 +373,8 @@ public final class ClusterBuilder {
      * @throws UnavailableException if no member answers
      * @throws IllegalArgumentException if the settings give no addresses of members to ask
      */
-    public <T> T visit(String cluster, Duration patience, ClusterMessages.Visit<T> visit) {
-        return new ClusterMessages(formatOutside(cluster), namespace, askedOutside(), patience).carryFor(visit);
+    public <T> T visit(String cluster, Duration timeout, ClusterMessages.Visit<T> visit) {
+        return new ClusterMessages(formatOutside(cluster), namespace, askedOutside(), timeout).carryFor(visit);
     }
 
     private StatusFormat formatOutside(String cluster) {

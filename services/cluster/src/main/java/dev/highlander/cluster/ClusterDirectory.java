@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
  */
 final class ClusterDirectory {
     /** Limits the number of threads, because each member is asked on a thread of its own. */
-    private static final int MOST_MEMBERS = 1000;
+    private static final int MAX_MEMBERS = 1000;
 
     private final String cluster;
     private final Namespace namespace;
@@ -64,7 +64,7 @@ final class ClusterDirectory {
             next = answers.values().stream()
                     .flatMap(answer -> answer.members().stream())
                     .map(member -> HostPort.parse("member", member))
-                    .filter(member -> known.size() < MOST_MEMBERS && known.add(member))
+                    .filter(member -> known.size() < MAX_MEMBERS && known.add(member))
                     .toList();
         }
         if (answers.isEmpty()) {

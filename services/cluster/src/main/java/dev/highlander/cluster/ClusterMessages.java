@@ -22,12 +22,12 @@ public final class ClusterMessages {
     /** How long to wait for a text to send. The member is asked for new texts after this time, even if there is none to send. */
     private static final int LOOK_MILLIS = 50;
     /** The most texts to send with one question. */
-    private static final int MOST_TEXTS = 10;
+    private static final int MAX_TEXTS = 10;
 
     private final StatusFormat format;
     private final String namespace;
     private final List<HostPort> members;
-    private final Duration patience;
+    private final Duration timeout;
     private final UUID visitor = UUID.randomUUID();
     private final BlockingQueue<String> waiting = new LinkedBlockingQueue<>();
     private final MessageBoard board = new MessageBoard(waiting::add, () -> {}, Mailbox.ANSWER_TIME);
@@ -45,12 +45,12 @@ public final class ClusterMessages {
         T with(Messages messages) throws InterruptedException;
     }
 
-    /** {@code patience} is how long each member may take to answer. */
-    ClusterMessages(StatusFormat format, Namespace namespace, List<HostPort> members, Duration patience) {
+    /** {@code timeout} is how long each member may take to answer. */
+    ClusterMessages(StatusFormat format, Namespace namespace, List<HostPort> members, Duration timeout) {
         this.format = format;
         this.namespace = namespace.name();
         this.members = members;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     <T> T carryFor(Visit<T> visit) {
@@ -79,7 +79,7 @@ public final class ClusterMessages {
         StatusFormat.Visit visit = new StatusFormat.Visit(visitor, namespace, texts);
         for (int attempts = 0; attempts < members.size(); attempts++) {
             try {
-                return Optional.of(StatusClient.visit(members.get(asked), format, visit, patience));
+                return Optional.of(StatusClient.visit(members.get(asked), format, visit, timeout));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return Optional.empty();
@@ -98,7 +98,7 @@ public final class ClusterMessages {
                 String first = waiting.poll(LOOK_MILLIS, TimeUnit.MILLISECONDS);
                 if (first != null) {
                     texts.add(first);
-                    waiting.drainTo(texts, MOST_TEXTS - 1);
+                    waiting.drainTo(texts, MAX_TEXTS - 1);
                 }
                 ask(texts).ifPresent(heard -> heard.forEach(board::arrived));
             }

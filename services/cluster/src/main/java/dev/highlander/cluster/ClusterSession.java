@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 final class ClusterSession {
     private static final System.Logger LOG = System.getLogger("dev.highlander.cluster");
     private static final long REJOIN_NANOS = 1_000_000_000L;
-    private static final int MOST_QUESTIONS = 1000;
+    private static final int MAX_QUESTIONS = 1000;
 
     // Used by ClusterLocks.
     final Conditions conditions = new Conditions(Condition.connecting());
@@ -138,8 +138,8 @@ final class ClusterSession {
         work.execute(() -> {
             if (outside) {
                 refuse(answer, "This node has not joined a cluster.");
-            } else if (questions.size() >= MOST_QUESTIONS) {
-                refuse(answer, "The coordinator has not answered " + MOST_QUESTIONS + " earlier questions.");
+            } else if (questions.size() >= MAX_QUESTIONS) {
+                refuse(answer, "The coordinator has not answered " + MAX_QUESTIONS + " earlier questions.");
             } else {
                 questions.put(++lastQuestion, answer);
                 add(new Event.Asked(lastQuestion, ClusterKey.of(key, namespace)));

@@ -12,7 +12,7 @@ import java.util.Set;
 /** Derives the condition of this node from its problems, and logs each problem when it begins or returns. */
 final class ConditionTracker {
     private static final System.Logger LOG = System.getLogger("dev.highlander.cluster");
-    private static final int MOST_OF_A_KIND = 100;
+    private static final int MAX_OF_A_KIND = 100;
     /** An alarm is logged again if it was not raised for this long. */
     private static final long QUIET_NANOS = 60_000_000_000L;
 
@@ -32,7 +32,7 @@ final class ConditionTracker {
         Map<String, Long> sameCode = alarms.computeIfAbsent(problem.code(), code -> new HashMap<>());
         sameCode.values().removeIf(last -> now - last > QUIET_NANOS);
         boolean goesOn = sameCode.containsKey(problem.what());
-        if (goesOn || sameCode.size() < MOST_OF_A_KIND) {
+        if (goesOn || sameCode.size() < MAX_OF_A_KIND) {
             sameCode.put(problem.what(), now);
             // Two holders are always logged: each occurrence breaks the guarantee anew.
             if (!goesOn || problem.code().equals(Problems.TWO_HOLDERS)) {

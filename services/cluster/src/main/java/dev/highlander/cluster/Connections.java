@@ -43,7 +43,7 @@ final class Connections extends TCP {
     private static final short ID = 3303;
 
     /** The most messages that wait for one connection. The layers above retransmit dropped messages. */
-    private static final int MOST_WAITING = 1024;
+    private static final int MAX_WAITING = 1024;
 
     /** How long the last messages to or from a member that leaves may take. */
     private static final long LAST_MESSAGES_MILLIS = 500;
@@ -226,7 +226,7 @@ final class Connections extends TCP {
                 queue = new ArrayDeque<>();
                 waiting.put(to, queue);
             }
-            if (queue.size() < MOST_WAITING) {
+            if (queue.size() < MAX_WAITING) {
                 queue.add(copy);
             }
         }

@@ -30,10 +30,10 @@ final class DeathCheck extends Protocol {
     /** Shorter than the other side's read timeout, because the other side accepts no connection while it reads. */
     private static final int SILENCE_MILLIS = 100;
 
-    static final Duration PATIENCE = Duration.ofMillis(500);
+    static final Duration TIMEOUT = Duration.ofMillis(500);
 
     /** During a merge, JGroups excludes no member and drops the suspicion. So the suspicion is reported up to this many times. */
-    private static final int MOST_REPORTS = 50;
+    private static final int MAX_REPORTS = 50;
 
     private static final long REPORT_AGAIN_MILLIS = 100;
 
@@ -87,7 +87,7 @@ final class DeathCheck extends Protocol {
     }
 
     void exclude(Address dead, Protocol membership) {
-        for (int i = 0; i < MOST_REPORTS; i++) {
+        for (int i = 0; i < MAX_REPORTS; i++) {
             membership.up(new Event(Event.SUSPECT, List.of(dead)));
             if (isExcluded(dead)) {
                 return;
@@ -116,7 +116,7 @@ final class DeathCheck extends Protocol {
             return Answer.NONE;
         }
         try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(address.getIpAddress(), address.getPort()), (int) PATIENCE.toMillis());
+            socket.connect(new InetSocketAddress(address.getIpAddress(), address.getPort()), (int) TIMEOUT.toMillis());
             return isHungUp(socket) ? Answer.HUNG_UP : Answer.NONE;
         } catch (ConnectException e) {
             return Answer.REFUSED;

@@ -23,7 +23,7 @@ import org.jgroups.stack.IpAddress;
  */
 final class DnsDiscovery implements DNSResolver {
     /** Each address that does not answer occupies a thread, of which JGroups has 200. */
-    private static final int MOST_ADDRESSES = 100;
+    private static final int MAX_ADDRESSES = 100;
 
     private final List<HostPort> names;
     private final Lookup lookup;
@@ -75,9 +75,9 @@ final class DnsDiscovery implements DNSResolver {
     /** Limits the number of addresses. The choice is random each time, because the first addresses may all be down. */
     static <T> List<T> some(List<? extends T> all) {
         List<T> some = new ArrayList<>(all);
-        if (some.size() > MOST_ADDRESSES) {
+        if (some.size() > MAX_ADDRESSES) {
             Collections.shuffle(some);
-            some.subList(MOST_ADDRESSES, some.size()).clear();
+            some.subList(MAX_ADDRESSES, some.size()).clear();
         }
         return some;
     }

@@ -15,7 +15,7 @@ import org.jgroups.blocks.cs.Connection;
  */
 final class Guests {
     /** Enough for the connections of 100 nodes that join at once. */
-    private static final long MOST_BYTES = 16 << 20;
+    private static final long MAX_BYTES = 16 << 20;
 
     /** The two stream buffers of a connection. */
     private static final int CONNECTION_BYTES = 2 * 65_536;
@@ -61,7 +61,7 @@ final class Guests {
         }
         List<Connection> oldest = new ArrayList<>();
         for (Iterator<Map.Entry<Address, Guest>> all = guests.entrySet().iterator();
-                bytes > MOST_BYTES && all.hasNext(); ) {
+                bytes > MAX_BYTES && all.hasNext(); ) {
             Map.Entry<Address, Guest> each = all.next();
             long its = bytesOf(each);
             if (its > 0) {

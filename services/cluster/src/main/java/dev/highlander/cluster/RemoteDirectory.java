@@ -10,10 +10,10 @@ import java.util.function.Supplier;
  * A directory that asks the members at their ports, with a new {@link ClusterDirectory} for each call.
  *
  * @param first finds the members to ask first
- * @param patience how long each member may take to answer
+ * @param timeout how long each member may take to answer
  */
 record RemoteDirectory(
-        Namespace namespace, Supplier<StatusFormat> format, Supplier<List<HostPort>> first, Duration patience)
+        Namespace namespace, Supplier<StatusFormat> format, Supplier<List<HostPort>> first, Duration timeout)
         implements KeyDirectory {
     @Override
     public List<Entry> read() {
@@ -24,10 +24,10 @@ record RemoteDirectory(
     public Roster roster() {
         StatusFormat used = format.get();
         return directory(used)
-                .roster(first.get(), member -> StatusClient.visit(member, used, MemberNames.QUESTION, patience));
+                .roster(first.get(), member -> StatusClient.visit(member, used, MemberNames.QUESTION, timeout));
     }
 
     private ClusterDirectory directory(StatusFormat used) {
-        return new ClusterDirectory(used.cluster(), namespace, member -> StatusClient.status(member, used, patience));
+        return new ClusterDirectory(used.cluster(), namespace, member -> StatusClient.status(member, used, timeout));
     }
 }

@@ -15,7 +15,7 @@ final class ReplayWindow {
     static final int SPAN = 8192;
 
     /** The most senders that are remembered. The one that was silent for longest is forgotten first. */
-    static final int MOST_SENDERS = 1024;
+    static final int MAX_SENDERS = 1024;
 
     private static final class Heard {
         private long latest = -1;
@@ -28,7 +28,7 @@ final class ReplayWindow {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<Long, Heard> eldest) {
-            return size() > MOST_SENDERS;
+            return size() > MAX_SENDERS;
         }
     };
 

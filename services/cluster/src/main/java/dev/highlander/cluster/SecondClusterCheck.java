@@ -26,9 +26,9 @@ final class SecondClusterCheck extends Protocol {
     private record Heard(long firstAt, long lastAt) {}
 
     /** The most senders that are tracked. Without a secret, anybody can send messages from any number of addresses. */
-    private static final int MOST = 1000;
+    private static final int MAX_SENDERS = 1000;
 
-    private final long patienceNanos;
+    private final long timeoutNanos;
     private final LongSupplier nanos;
     private final Consumer<Problem> alarm;
 
@@ -38,7 +38,7 @@ final class SecondClusterCheck extends Protocol {
     private volatile Set<Address> members = Set.of();
 
     SecondClusterCheck(Timings timings, LongSupplier nanos, Consumer<Problem> alarm) {
-        this.patienceNanos = timings.heal().toNanos() * 3;
+        this.timeoutNanos = timings.heal().toNanos() * 3;
         this.nanos = nanos;
         this.alarm = alarm;
     }
@@ -74,13 +74,13 @@ final class SecondClusterCheck extends Protocol {
         long now = nanos.getAsLong();
         boolean tooLong;
         synchronized (heard) {
-            heard.values().removeIf(each -> now - each.lastAt > patienceNanos);
+            heard.values().removeIf(each -> now - each.lastAt > timeoutNanos);
             Heard before = heard.get(from);
             long first = before == null ? now : before.firstAt;
-            if (before != null || heard.size() < MOST) {
+            if (before != null || heard.size() < MAX_SENDERS) {
                 heard.put(from, new Heard(first, now));
             }
-            tooLong = now - first > patienceNanos;
+            tooLong = now - first > timeoutNanos;
         }
         if (tooLong) {
             alarm.accept(Problems.secondCluster(from.toString()));

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Stack {
     /** The largest frame. It must exceed a fragment, and a stranger can make this node allocate this much. */
-    private static final int MOST_FRAME_BYTES = 1 << 20;
+    private static final int MAX_FRAME_BYTES = 1 << 20;
 
     private static final int FRAGMENT_BYTES = 60_000;
 
@@ -38,7 +38,7 @@ final class Stack {
     private static final int RESEND_MILLIS = 100;
 
     /** The longest time that a merge waits for a member that does not answer. No node can join or leave meanwhile. */
-    private static final long LONGEST_MERGE_MILLIS = 5000;
+    private static final long MAX_MERGE_MILLIS = 5000;
 
     private Stack() {}
 
@@ -68,7 +68,7 @@ final class Stack {
                 .setJoinTimeout(timings.join().toMillis())
                 .setLeaveTimeout(timings.join().toMillis())
                 .setViewAckCollectionTimeout(timings.installed().toMillis())
-                .setMergeTimeout(Math.min(timings.silence().toMillis(), LONGEST_MERGE_MILLIS)));
+                .setMergeTimeout(Math.min(timings.silence().toMillis(), MAX_MERGE_MILLIS)));
         all.add(new FRAG2().setFragSize(FRAGMENT_BYTES));
         for (Protocol each : all) {
             each.enableStats(false); // Statistics would delay the start and each change of the view.
@@ -101,7 +101,7 @@ final class Stack {
         tcp.setBindAddress(address);
         tcp.setBindPort(port);
         tcp.setPortRange(range);
-        tcp.setMaxLength(MOST_FRAME_BYTES);
+        tcp.setMaxLength(MAX_FRAME_BYTES);
         tcp.tcpNodelay(true); // Messages are few, and other nodes wait for them.
         tcp.setSockConnTimeout(500);
         tcp.setPeerAddrReadTimeout(300); // A silent connection keeps other connections waiting this long.

@@ -29,9 +29,9 @@ import org.jgroups.blocks.cs.TcpClient;
  */
 final class StatusClient<A> implements Receiver, ConnectionListener {
     /** This is enough for the status of more than a hundred thousand keys. */
-    private static final int MOST_ANSWER_BYTES = 1 << 26;
+    private static final int MAX_ANSWER_BYTES = 1 << 26;
 
-    private static final int MOST_CONNECTIONS = 3;
+    private static final int MAX_CONNECTIONS = 3;
 
     private final StatusFormat format;
     private final Question question;
@@ -45,14 +45,13 @@ final class StatusClient<A> implements Receiver, ConnectionListener {
     }
 
     /**
-     * Asks for the status. Blocks for at most {@code patience} to connect, and for as long again until the answer comes.
+     * Asks for the status. Blocks for at most {@code timeout} to connect, and for as long again until the answer comes.
      * Both times begin again if the member closes the connection.
      *
      * @throws Exception if the member does not answer
      */
-    static StatusFormat.Answer status(HostPort member, StatusFormat format, Duration patience) throws Exception {
-        return new StatusClient<>(format, Optional.empty(), StatusFormat::status)
-                .ask(member, patience, MOST_CONNECTIONS);
+    static StatusFormat.Answer status(HostPort member, StatusFormat format, Duration timeout) throws Exception {
+        return new StatusClient<>(format, Optional.empty(), StatusFormat::status).ask(member, timeout, MAX_CONNECTIONS);
     }
 
     /**
@@ -60,39 +59,39 @@ final class StatusClient<A> implements Receiver, ConnectionListener {
      *
      * @throws Exception if the member does not answer
      */
-    static List<String> visit(HostPort member, StatusFormat format, Visit visit, Duration patience) throws Exception {
-        int connections = visit.texts().isEmpty() ? MOST_CONNECTIONS : 1; // The texts may have arrived already.
-        return new StatusClient<>(format, Optional.of(visit), StatusFormat::texts).ask(member, patience, connections);
+    static List<String> visit(HostPort member, StatusFormat format, Visit visit, Duration timeout) throws Exception {
+        int connections = visit.texts().isEmpty() ? MAX_CONNECTIONS : 1; // The texts may have arrived already.
+        return new StatusClient<>(format, Optional.of(visit), StatusFormat::texts).ask(member, timeout, connections);
     }
 
     /**
      * Asks again if the connection breaks. A healthy member closes the connections of all non-members shortly after each new
      * view, and any connection whose first bytes come late.
      */
-    private A ask(HostPort member, Duration patience, int connections) throws Exception {
+    private A ask(HostPort member, Duration timeout, int connections) throws Exception {
         try {
-            return askOnce(member, patience);
+            return askOnce(member, timeout);
         } catch (ExecutionException | SocketException e) {
             if (connections == 1 || e instanceof ConnectException || e instanceof NoRouteToHostException) {
                 throw e;
             }
-            return new StatusClient<>(format, question.visit(), content).ask(member, patience, connections - 1);
+            return new StatusClient<>(format, question.visit(), content).ask(member, timeout, connections - 1);
         }
     }
 
-    private A askOnce(HostPort member, Duration patience) throws Exception {
+    private A askOnce(HostPort member, Duration timeout) throws Exception {
         InetSocketAddress address = member.resolve("peer");
         byte[] frame = format.writeQuestion(question);
         try (TcpClient connection = new TcpClient(null, 0, address.getAddress(), address.getPort())) {
             connection
-                    .socketConnectionTimeout((int) patience.toMillis())
+                    .socketConnectionTimeout((int) timeout.toMillis())
                     .usePeerConnections(true) // Members expect the address of the sender first.
-                    .setMaxLength(MOST_ANSWER_BYTES)
+                    .setMaxLength(MAX_ANSWER_BYTES)
                     .receiver(this);
             connection.addConnectionListener(this);
             connection.start();
             connection.send(frame, 0, frame.length);
-            return answer.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+            return answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 

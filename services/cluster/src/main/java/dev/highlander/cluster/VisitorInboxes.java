@@ -13,10 +13,10 @@ import java.util.UUID;
  */
 final class VisitorInboxes {
     /** A visitor that has not asked for this long is forgotten, as soon as any visitor asks. */
-    static final long PATIENCE_NANOS = 10_000_000_000L;
+    static final long TIMEOUT_NANOS = 10_000_000_000L;
 
-    private static final int MOST_VISITORS = 100;
-    private static final int MOST_TEXTS = 1000;
+    private static final int MAX_VISITORS = 100;
+    private static final int MAX_TEXTS = 1000;
 
     /** A visitor, with the texts that have arrived since its last question at {@code askedAt}. */
     private record Visitor(String namespace, long askedAt, List<String> texts) {}
@@ -28,8 +28,8 @@ final class VisitorInboxes {
      * not remembered, so it never gets any.
      */
     List<String> visited(Visit visit, long now) {
-        visitors.values().removeIf(each -> now - each.askedAt >= PATIENCE_NANOS);
-        if (visitors.size() >= MOST_VISITORS && !visitors.containsKey(visit.visitor())) {
+        visitors.values().removeIf(each -> now - each.askedAt >= TIMEOUT_NANOS);
+        if (visitors.size() >= MAX_VISITORS && !visitors.containsKey(visit.visitor())) {
             return List.of();
         }
         Visitor before = visitors.put(visit.visitor(), new Visitor(visit.namespace(), now, new ArrayList<>()));
@@ -39,7 +39,7 @@ final class VisitorInboxes {
     /** Keeps a text that a member of {@code namespace} has sent. VisitorInboxes with too many texts miss it. */
     void heard(String namespace, String text) {
         visitors.values().stream()
-                .filter(each -> each.namespace.equals(namespace) && each.texts.size() < MOST_TEXTS)
+                .filter(each -> each.namespace.equals(namespace) && each.texts.size() < MAX_TEXTS)
                 .forEach(each -> each.texts.add(text));
     }
 }

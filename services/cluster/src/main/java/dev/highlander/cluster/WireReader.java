@@ -16,7 +16,7 @@ import java.util.UUID;
 
 /** Reads fields from bytes. It checks each length against the bytes that are left. */
 final class WireReader extends DataInputStream {
-    private static final int MOST_TEXT_BYTES = 1024;
+    private static final int MAX_TEXT_BYTES = 1024;
     private static final List<Boolean> FLAGS = List.of(false, true);
 
     interface Element<T> {
@@ -44,12 +44,12 @@ final class WireReader extends DataInputStream {
     }
 
     String readText() throws IOException {
-        return readText(MOST_TEXT_BYTES);
+        return readText(MAX_TEXT_BYTES);
     }
 
-    String readText(int mostBytes) throws IOException {
+    String readText(int maxBytes) throws IOException {
         int length = readInt();
-        if (length < 0 || length > mostBytes) {
+        if (length < 0 || length > maxBytes) {
             throw new ProtocolException("a text of " + length + " bytes");
         }
         byte[] utf8 = new byte[length];

@@ -261,9 +261,9 @@ class ClusterOverTcpTest {
         first.listenToMembers(views::add);
         String known = "127.0.0.1:" + ports.get(1);
         ClusterBuilder outside = ClusterLocks.builder().peers(known);
-        Duration patience = Duration.ofSeconds(10);
+        Duration timeout = Duration.ofSeconds(10);
 
-        awaitAnswer(() -> assertThat(outside.secret(SECRET).directory(cluster, patience))
+        awaitAnswer(() -> assertThat(outside.secret(SECRET).directory(cluster, timeout))
                 .singleElement()
                 .satisfies(status -> {
                     assertThat(status.waiting()).contains("node-1");
@@ -281,7 +281,7 @@ class ClusterOverTcpTest {
                 ofFirst.send("answer");
             }
         });
-        awaitAnswer(() -> outside.secret(SECRET).visit(cluster, patience, nodes -> {
+        awaitAnswer(() -> outside.secret(SECRET).visit(cluster, timeout, nodes -> {
             BlockingQueue<String> texts = new LinkedBlockingQueue<>();
             nodes.listen(texts::add);
             nodes.send("question");

@@ -26,7 +26,7 @@ class ClusterProcessesTest {
     /** The takeovers before the measurement, so that the JVMs have compiled the code. */
     private static final int WARM_UP = Integer.getInteger("cluster.warmup", 200);
 
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final String cluster = "processes-" + UUID.randomUUID();
     private final List<Integer> ports = FreePorts.of(3);
@@ -105,7 +105,7 @@ class ClusterProcessesTest {
     private NodeProcess awaitHolder() {
         Set<NodeProcess> seeAll = new HashSet<>();
         Set<NodeProcess> running = new HashSet<>();
-        Awaitility.await("one holder among all nodes").atMost(PATIENCE).until(() -> {
+        Awaitility.await("one holder among all nodes").atMost(TIMEOUT).until(() -> {
             for (NodeProcess node : nodes) {
                 for (String line = node.poll(); line != null; line = node.poll()) {
                     if (line.startsWith("MEMBERS " + nodes.size())) {
@@ -127,7 +127,7 @@ class ClusterProcessesTest {
     private void awaitStartBeside(NodeProcess holder) {
         List<NodeProcess> others = new ArrayList<>(nodes);
         others.remove(holder);
-        Awaitility.await("a start on another node").atMost(PATIENCE).until(() -> {
+        Awaitility.await("a start on another node").atMost(TIMEOUT).until(() -> {
             for (NodeProcess node : others) {
                 for (String line = node.poll(); line != null; line = node.poll()) {
                     if (line.startsWith("START")) {

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Tag("thorough")
 @Execution(ExecutionMode.CONCURRENT)
 class ClusterSplitsTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     /** Tests count terms and conflicts, so a pause of the machine must not end a lease. Each split takes this long. */
     private static final Duration SILENCE = Duration.ofSeconds(12);
@@ -136,7 +136,7 @@ class ClusterSplitsTest {
     }
 
     private static void await(Callable<Boolean> what) {
-        Awaitility.await().atMost(PATIENCE).pollInterval(Duration.ofMillis(100)).until(what);
+        Awaitility.await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(100)).until(what);
     }
 
     private long running(String key) {
@@ -146,7 +146,7 @@ class ClusterSplitsTest {
     /** Waits until one node runs the child, and returns it. */
     private Running awaitRunner(String key) {
         return Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(100))
                 .until(() -> nodes.stream().filter(node -> node.runs(key)).toList(), running -> running.size() == 1)
                 .get(0);

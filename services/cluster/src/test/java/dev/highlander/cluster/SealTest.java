@@ -205,7 +205,7 @@ class SealTest {
         assertThat(window.recordIfNew(1, 4_294_967_295L)).isTrue();
         assertThat(window.recordIfNew(1, 4_294_967_295L)).isFalse();
         assertThat(window.recordIfNew(1, 4_294_967_294L)).isTrue();
-        for (long process = 10; process < 10 + ReplayWindow.MOST_SENDERS; process++) {
+        for (long process = 10; process < 10 + ReplayWindow.MAX_SENDERS; process++) {
             assertThat(window.recordIfNew(process, 1)).isTrue();
         }
     }

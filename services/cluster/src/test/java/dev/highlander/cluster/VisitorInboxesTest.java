@@ -33,7 +33,7 @@ class VisitorInboxesTest {
         assertThat(visit(1, "orders", 0)).isEmpty();
         visitors.heard("orders", "one");
 
-        assertThat(visit(2, "orders", VisitorInboxes.PATIENCE_NANOS)).isEmpty();
-        assertThat(visit(1, "orders", VisitorInboxes.PATIENCE_NANOS)).isEmpty();
+        assertThat(visit(2, "orders", VisitorInboxes.TIMEOUT_NANOS)).isEmpty();
+        assertThat(visit(1, "orders", VisitorInboxes.TIMEOUT_NANOS)).isEmpty();
     }
 }

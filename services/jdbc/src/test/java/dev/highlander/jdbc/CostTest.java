@@ -44,7 +44,7 @@ final class CostTest {
     private static final int COUNTED = 20;
 
     /** The guide says 2. A busy machine lowers the rate, or moves a few statements into the time that is counted. */
-    private static final double MOST_PER_SECOND = 3;
+    private static final double MAX_PER_SECOND = 3;
 
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
@@ -89,7 +89,7 @@ final class CostTest {
                 first.releaseAll();
                 second.releaseAll();
 
-                assertThat(rate).as("statements a second for %d keys", keys).isLessThan(MOST_PER_SECOND);
+                assertThat(rate).as("statements a second for %d keys", keys).isLessThan(MAX_PER_SECOND);
                 assertThat(takenTooEarly)
                         .as("keys of the standby beside a live holder")
                         .isZero();

@@ -234,13 +234,13 @@ final class Drill implements AutoCloseable {
         List<Span> all = terms.values().stream()
                 .sorted(Comparator.comparing(Span::first))
                 .toList();
-        long most = 0;
+        long max = 0;
         for (int i = 1; i < all.size(); i++) {
             if (all.get(i).first > at) {
-                most = Math.max(most, all.get(i).first - all.get(i - 1).last);
+                max = Math.max(max, all.get(i).first - all.get(i - 1).last);
             }
         }
-        return most / MILLI;
+        return max / MILLI;
     }
 
     /** Kills a node and starts another one. */
@@ -297,13 +297,13 @@ final class Drill implements AutoCloseable {
     private long overlap() {
         readLogs();
         List<Long> tokens = terms.keySet().stream().sorted().toList();
-        long most = 0;
+        long max = 0;
         for (int i = 1; i < tokens.size(); i++) {
             Span before = terms.get(tokens.get(i - 1));
             Span after = terms.get(tokens.get(i));
-            most = Math.max(most, before.last - after.first);
+            max = Math.max(max, before.last - after.first);
         }
-        return (most + MILLI - 1) / MILLI;
+        return (max + MILLI - 1) / MILLI;
     }
 
     int terms() {

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Tag("thorough")
 final class ListeningNodesTest {
     private static final Lease LEASE = Lease.of(Duration.ofMinutes(10));
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private static String withTables(String url, String database) throws Exception {
         Administrator.execute(url, JdbcSchema.sql(database, LEASE).strip().split(";\\s*", 0));
@@ -77,13 +77,13 @@ final class ListeningNodesTest {
                 .redirectOutput(Redirect.DISCARD)
                 .start();
         try (JdbcLocks standby = connect(url, "standby")) {
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> heldBy(url, "killed") == 2
                             && holder.children().findAny().isPresent()
                             && Administrator.number(url, "select count(*) from highlander_announcement") > 0);
             Claimed tree = new Claimed(standby, DrillNode.KEY);
             Claimed task = new Claimed(standby, DrillNode.BESIDE);
-            await().atMost(PATIENCE).until(() -> standby.lifelines() == 1);
+            await().atMost(TIMEOUT).until(() -> standby.lifelines() == 1);
             assertThat(task.isStartable()).isFalse();
 
             holder.destroyForcibly();
@@ -107,7 +107,7 @@ final class ListeningNodesTest {
             Claimed first = new Claimed(holder, "relay", true);
             Hold held = first.await();
             Claimed next = new Claimed(standby, "relay", true);
-            await().atMost(PATIENCE).until(() -> standby.lifelines() == 1);
+            await().atMost(TIMEOUT).until(() -> standby.lifelines() == 1);
 
             try (Connection blocker = Administrator.leaveUnfinished(
                     url, "update highlander_node set name = name where name = 'holder'")) {

@@ -72,7 +72,7 @@ final class RosterTest {
         LockService tables = service(Nodes.settled(url));
 
         KeyDirectory.Roster roster =
-                tables.visit((nodes, notes, patience) -> tables.keyDirectory().roster());
+                tables.visit((nodes, notes, timeout) -> tables.keyDirectory().roster());
 
         assertThat(roster.connected()).contains(List.of());
     }
@@ -81,7 +81,7 @@ final class RosterTest {
     void a_visitor_that_cannot_connect_names_the_cause_and_does_not_blame_the_nodes() throws Exception {
         LockService tables = service(Nodes.settled(url) + ";USER=nobody");
 
-        assertThatThrownBy(() -> tables.visit((nodes, notes, patience) -> "no node has answered"))
+        assertThatThrownBy(() -> tables.visit((nodes, notes, timeout) -> "no node has answered"))
                 .isInstanceOf(LocksUnavailableException.class)
                 .hasMessageContaining("AUTHENTICATION");
     }

@@ -54,7 +54,7 @@ import org.postgresql.PGConnection;
  */
 final class KeyReader {
     /** A node that takes longer to answer is shown as silent. On a busy machine, a process may pause for two seconds. */
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final Namespace namespace;
     private final long nonce = new SecureRandom().nextLong() & Long.MAX_VALUE;
@@ -95,7 +95,7 @@ final class KeyReader {
 
         @Override
         public List<Entry> read() {
-            return read(PATIENCE);
+            return read(TIMEOUT);
         }
 
         @Override
@@ -168,15 +168,15 @@ final class KeyReader {
     }
 
     /**
-     * Reads the keys of {@code namespace}, sorted, and waits for the nodes' answers for at most {@code patience}.
+     * Reads the keys of {@code namespace}, sorted, and waits for the nodes' answers for at most {@code timeout}.
      *
      * @throws UnavailableException if the server can't be asked
      */
-    static List<Entry> read(Visits server, Namespace namespace, Duration patience, Consumer<List<String>> gaps) {
+    static List<Entry> read(Visits server, Namespace namespace, Duration timeout, Consumer<List<String>> gaps) {
         return server.askAndListen(link -> {
             link.waker().mayBeWoken(true); // Otherwise a missing answer would end the connection.
             KeyReader reader = new KeyReader(namespace);
-            reader.ask(link.connection(), patience);
+            reader.ask(link.connection(), timeout);
             reader.terms = server.pool(namespace)
                     .reachLedger(
                             link.connection(),
@@ -186,12 +186,12 @@ final class KeyReader {
         });
     }
 
-    private void ask(Connection connection, Duration patience) throws SQLException {
+    private void ask(Connection connection, Duration timeout) throws SQLException {
         String channel = Channels.channel(namespace);
-        Admission.limitSilence(connection, patience);
+        Admission.limitSilence(connection, timeout);
         Admission.listen(connection, channel);
         look(connection);
-        long end = System.nanoTime() + patience.toNanos();
+        long end = System.nanoTime() + timeout.toNanos();
         do {
             Query.one(connection, "select pg_notify(?, 'who ' || ?)" + Sql.AT_ONCE, channel, Long.toString(nonce));
             hear(connection, Math.min(end - System.nanoTime(), Intervals.ANSWER_TIME.toNanos()));

@@ -136,7 +136,7 @@ public record PostgresBounds(Lease lease, Lease longest) {
     }
 
     private static Duration longestPause() {
-        return Duration.ofNanos(Intervals.jittered(Intervals.LONGEST_RETRY_NANOS, 1));
+        return Duration.ofNanos(Intervals.jittered(Intervals.MAX_RETRY_NANOS, 1));
     }
 
     /**
@@ -201,7 +201,7 @@ public record PostgresBounds(Lease lease, Lease longest) {
         // The worst takeover is 2.55 leases and a poll. A poll takes 1.5 s for a lease of 2 s or more, and 0.75 of a
         // shorter lease.
         long nanos = takeover.toNanos();
-        long longer = (long) ((nanos - Intervals.MOST_JITTER * SECOND) / 2.55);
+        long longer = (long) ((nanos - Intervals.MAX_JITTER * SECOND) / 2.55);
         long length = longer >= 2 * SECOND ? longer : Math.min(2 * SECOND - 1, (long) (nanos / 3.3));
         return Duration.ofMillis(Math.max(0, length / 1_000_000));
     }

@@ -14,12 +14,12 @@ public final class PostgresDirectory {
     private PostgresDirectory() {}
 
     /**
-     * Reads the keys of {@code namespace}, sorted, and waits for the nodes' answers for at most {@code patience}.
+     * Reads the keys of {@code namespace}, sorted, and waits for the nodes' answers for at most {@code timeout}.
      *
      * @throws UnavailableException if the server can't be asked
      */
-    public static List<KeyStatus> read(DatabaseUrl url, Namespace namespace, Duration patience) {
-        return KeyReader.read(Visits.to(url, "highlander-status"), namespace, patience, gaps -> {}).stream()
+    public static List<KeyStatus> read(DatabaseUrl url, Namespace namespace, Duration timeout) {
+        return KeyReader.read(Visits.to(url, "highlander-status"), namespace, timeout, gaps -> {}).stream()
                 .map(entry -> new KeyStatus(
                         entry.key(),
                         entry.holder(),

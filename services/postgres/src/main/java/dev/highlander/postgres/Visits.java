@@ -23,7 +23,7 @@ final class Visits implements PostgresNotes.Server {
     private static final int LOG_IN_MILLIS = 10_000;
 
     /** The server ends a kept session after this silence, because its client may be cut off. */
-    private static final Duration LONGEST_REST = Duration.ofMinutes(5);
+    private static final Duration MAX_REST = Duration.ofMinutes(5);
 
     private final Connector connector;
     private final String name;
@@ -149,7 +149,7 @@ final class Visits implements PostgresNotes.Server {
             link.connection()
                     .unwrap(PGConnection.class)
                     .getNotifications(); // or the next question would hear old texts
-            Admission.limitSilence(link.connection(), LONGEST_REST);
+            Admission.limitSilence(link.connection(), MAX_REST);
         } catch (SQLException e) {
             link.abort();
         }

@@ -61,7 +61,7 @@ final class AnnouncedHeartbeatsTest {
             Nodes.awaitReady(standby);
             CountDownLatch checks = new CountDownLatch(3);
             holder.listenToChecks(check -> checks.countDown());
-            assertThat(checks.await(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            assertThat(checks.await(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
 
             proxy.fallSilent();
@@ -88,7 +88,7 @@ final class AnnouncedHeartbeatsTest {
             Hold hold = start(nodes.open("a"));
             heard.skipTo("beat");
 
-            for (int i = 0; i < PostgresProtocol.MOST_ANNOUNCING_NODES; i++) {
+            for (int i = 0; i < PostgresProtocol.MAX_ANNOUNCING_NODES; i++) {
                 nodes.open("standby-" + i);
             }
             heard.skipTo("quiet");

@@ -50,7 +50,7 @@ final class Claims implements Claimant {
     }
 
     private static Hold await(BlockingQueue<Hold> queue, String what) throws InterruptedException {
-        Hold hold = queue.poll(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        Hold hold = queue.poll(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         assertThat(hold).as("the claim was %s", what).isNotNull();
         return hold;
     }

@@ -107,7 +107,7 @@ final class CutOffClientsTest {
             try (SilentProxy proxy = new SilentProxy(database.nodes.server.port())) {
                 assertThatThrownBy(() -> PostgresMessages.visit(through(proxy), namespace, cut -> {
                             proxy.fallSilent();
-                            await().atMost(Nodes.PATIENCE)
+                            await().atMost(Nodes.TIMEOUT)
                                     .until(() -> sessions("true").size() < 2);
                             return true;
                         }))
@@ -116,7 +116,7 @@ final class CutOffClientsTest {
                 throw new UncheckedIOException(e);
             }
             waiting.send("still here");
-            await().atMost(Nodes.PATIENCE).until(() -> heard.getCount() == 0);
+            await().atMost(Nodes.TIMEOUT).until(() -> heard.getCount() == 0);
             return true;
         });
     }
@@ -128,7 +128,7 @@ final class CutOffClientsTest {
                 "select pg_terminate_backend(pid, 60000) from pg_stat_activity where usename = '" + database.role + "'";
 
         assertThatThrownBy(() -> visit(messages -> {
-                    await().atMost(Nodes.PATIENCE)
+                    await().atMost(Nodes.TIMEOUT)
                             .until(() -> database.ask(terminate).isEmpty());
                     messages.send("anybody there?");
                     return "nobody has answered";
@@ -160,8 +160,8 @@ final class CutOffClientsTest {
             CountDownLatch echo = new CountDownLatch(1);
             messages.listen(text -> echo.countDown());
             messages.send("hello");
-            assertThat(echo.await(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
-            assertThat(sender).succeedsWithin(Nodes.PATIENCE).isEqualTo(Optional.of("the role " + database.role));
+            assertThat(echo.await(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(sender).succeedsWithin(Nodes.TIMEOUT).isEqualTo(Optional.of("the role " + database.role));
             assertThat(messages.answerTime()).isEqualTo(node.answerTime()).contains(Duration.ofSeconds(1));
             return true;
         });

@@ -59,7 +59,7 @@ final class DirectoryAnswersTest {
     }
 
     private List<String> awaitHeard(String prefix, int count) {
-        return await().atMost(Nodes.PATIENCE)
+        return await().atMost(Nodes.TIMEOUT)
                 .until(
                         () -> {
                             SessionConnection.convert(
@@ -83,7 +83,7 @@ final class DirectoryAnswersTest {
                 () -> KeyReader.read(
                         Visits.to(DatabaseUrl.parse(nodes.server.url()), "status"),
                         nodes.namespace,
-                        Nodes.PATIENCE.multipliedBy(2),
+                        Nodes.TIMEOUT.multipliedBy(2),
                         gaps::addAll),
                 work -> new Thread(work).start());
     }
@@ -155,7 +155,7 @@ final class DirectoryAnswersTest {
                 var unused = node.start(ChildSpec.service("tenant-" + i, () -> () -> {}));
             }
 
-            await().atMost(Nodes.PATIENCE)
+            await().atMost(Nodes.TIMEOUT)
                     .until(() -> node.locks().keyDirectory().orElseThrow().read().stream()
                                     .filter(entry -> entry.key() instanceof Key.Named)
                                     .count()
@@ -170,7 +170,7 @@ final class DirectoryAnswersTest {
         awaitQuestions(1);
         session.close();
 
-        assertThat(status).succeedsWithin(Nodes.PATIENCE).isEqualTo(List.of());
+        assertThat(status).succeedsWithin(Nodes.TIMEOUT).isEqualTo(List.of());
     }
 
     @Test

@@ -53,7 +53,7 @@ final class FullLockTableTest {
     private void awaitChecks(PostgresLocks locks) throws InterruptedException {
         CountDownLatch checks = new CountDownLatch(10);
         locks.listenToChecks(check -> checks.countDown());
-        assertThat(checks.await(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(checks.await(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 
     /** The holder frees its spare places to say that it stops announcing. Then these are filled too. */
@@ -100,7 +100,7 @@ final class FullLockTableTest {
         assertThat(locks.condition().phase()).isEqualTo(Condition.Phase.READY);
         assertThat(locks.condition().problem()).map(Condition.Problem::code).contains("LOCK_TABLE_FULL");
         await("what it got of a batch that failed is given back")
-                .atMost(Nodes.PATIENCE)
+                .atMost(Nodes.TIMEOUT)
                 .until(() -> lockedByNodes() == 1);
 
         statement.execute("select pg_advisory_unlock_all()");
@@ -120,7 +120,7 @@ final class FullLockTableTest {
 
         another.close();
 
-        await("the other key is free").atMost(Nodes.PATIENCE).until(() -> lockedByNodes() == 1);
+        await("the other key is free").atMost(Nodes.TIMEOUT).until(() -> lockedByNodes() == 1);
         awaitChecks(locks);
         assertThat(relay.isRunning()).isTrue();
         assertThat(locks.condition()).isEqualTo(Condition.ready());
@@ -153,7 +153,7 @@ final class FullLockTableTest {
         fill();
 
         assertThat(locks.holder(Key.of("relay")))
-                .failsWithin(Nodes.PATIENCE)
+                .failsWithin(Nodes.TIMEOUT)
                 .withThrowableThat()
                 .withMessageContaining("out of shared memory");
 

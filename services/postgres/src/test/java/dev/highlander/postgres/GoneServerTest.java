@@ -78,11 +78,11 @@ final class GoneServerTest {
                 assertThat(aborted).isNotDone();
                 way.admitNew();
 
-                assertThat(aborted).succeedsWithin(Nodes.PATIENCE).isEqualTo("08003");
-                assertThat(next).succeedsWithin(Nodes.PATIENCE).isEqualTo("ok");
-                assertThat(idleIsClosed).succeedsWithin(Nodes.PATIENCE).isEqualTo(false);
+                assertThat(aborted).succeedsWithin(Nodes.TIMEOUT).isEqualTo("08003");
+                assertThat(next).succeedsWithin(Nodes.TIMEOUT).isEqualTo("ok");
+                assertThat(idleIsClosed).succeedsWithin(Nodes.TIMEOUT).isEqualTo(false);
                 blocker.rollback();
-                assertThat(elsewhere).succeedsWithin(Nodes.PATIENCE).isEqualTo("ok");
+                assertThat(elsewhere).succeedsWithin(Nodes.TIMEOUT).isEqualTo("ok");
             }
         }
     }
@@ -103,7 +103,7 @@ final class GoneServerTest {
                 }
             });
             try (Singleton jobs = node.start(node.jobs("limited", job.timeLimit(Duration.ofSeconds(5))))) {
-                assertThat(state).succeedsWithin(Nodes.PATIENCE).isEqualTo("08003");
+                assertThat(state).succeedsWithin(Nodes.TIMEOUT).isEqualTo("08003");
                 assertThat(jobs.term().orElseThrow().isHeld()).isTrue();
             }
         }
@@ -125,6 +125,6 @@ final class GoneServerTest {
     }
 
     private static void eventually(Callable<Boolean> condition) {
-        await().atMost(Nodes.PATIENCE).until(condition);
+        await().atMost(Nodes.TIMEOUT).until(condition);
     }
 }

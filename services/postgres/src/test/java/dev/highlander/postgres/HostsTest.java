@@ -170,7 +170,7 @@ final class HostsTest {
                 Statement statement = admin.createStatement()) {
             String cancel = "select count(*) filter (where pg_cancel_backend(pid)) from pg_stat_activity"
                     + " where application_name = 'cancelled' and wait_event = 'SyncRep'";
-            await().atMost(Nodes.PATIENCE).until(() -> {
+            await().atMost(Nodes.TIMEOUT).until(() -> {
                 statement.execute(cancel);
                 return named.getCount() == 0;
             });

@@ -68,21 +68,21 @@ final class IdleJobsCostTest {
         all.addAll(standbys);
         try {
             await("standbys have read the records")
-                    .atMost(Nodes.PATIENCE)
+                    .atMost(Nodes.TIMEOUT)
                     .until(() -> nextTicks(standbys).equals(nextTicks(holders)));
             all.forEach(node -> node.forJobs.set(0));
             all.forEach(node -> node.forKeys.set(0));
             AtomicInteger checks = new AtomicInteger();
             holders.get(0).locks.listenToChecks(check -> checks.incrementAndGet());
-            await().atMost(Nodes.PATIENCE).until(() -> checks.get() >= CHECKS);
+            await().atMost(Nodes.TIMEOUT).until(() -> checks.get() >= CHECKS);
 
             assertThat(all).allSatisfy(node -> assertThat(node.forJobs).hasValue(0));
             for (List<Counted> alike : List.of(holders, standbys)) {
                 List<Integer> counts =
                         alike.stream().map(node -> node.forKeys.get()).toList();
                 // The pause between two tries is random, and the longest is three times the shortest.
-                int most = 3 * (counts.get(0) + 1);
-                assertThat(counts).allSatisfy(count -> assertThat(count).isBetween(1, most));
+                int max = 3 * (counts.get(0) + 1);
+                assertThat(counts).allSatisfy(count -> assertThat(count).isBetween(1, max));
             }
         } finally {
             standbys.forEach(Counted::close);
@@ -131,7 +131,7 @@ final class IdleJobsCostTest {
                 JobSpec[] more = jobs.subList(1, JOBS).toArray(JobSpec[]::new);
                 singletons.add(highlander.start(highlander.jobs("all", jobs.get(0), more)));
             }
-            await().atMost(Nodes.PATIENCE)
+            await().atMost(Nodes.TIMEOUT)
                     .until(() -> database.ask("select id from highlander_jobs").size() == JOBS);
         }
 

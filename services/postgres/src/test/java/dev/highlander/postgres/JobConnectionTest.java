@@ -54,7 +54,7 @@ final class JobConnectionTest {
         assertThat(backends()).hasSize(1).isEqualTo(first);
 
         locks.close();
-        await().atMost(Nodes.PATIENCE).until(() -> backends().isEmpty());
+        await().atMost(Nodes.TIMEOUT).until(() -> backends().isEmpty());
         assertThatThrownBy(records::readAll).hasMessageContaining("closed");
     }
 

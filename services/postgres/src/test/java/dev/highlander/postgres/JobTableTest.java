@@ -161,7 +161,7 @@ final class JobTableTest {
 
                 first.close();
                 int before = ticks.size();
-                assertThat(second.awaitRunning(Nodes.PATIENCE)).isTrue();
+                assertThat(second.awaitRunning(Nodes.TIMEOUT)).isTrue();
                 soon().until(() -> next.jobs().get(0).problem().orElse("").contains("[TOO_MANY_CONNECTIONS]"));
                 assertThat(ticks).hasSize(before);
 

@@ -34,7 +34,7 @@ import java.util.function.Predicate;
 
 /** Some nodes in this JVM, on a real server and in a namespace of their own, and children that tell when they run. */
 public final class Nodes implements AutoCloseable {
-    public static final Duration PATIENCE = Duration.ofMinutes(2);
+    public static final Duration TIMEOUT = Duration.ofMinutes(2);
     /** Long enough for a busy machine: a reply may take 2.4 s. A settle takes 10 s. */
     public static final Lease LEASE = Lease.of(Duration.ofSeconds(8));
     /** For tests that wait for several settles, and that also pass if a session ends by itself. */
@@ -57,7 +57,7 @@ public final class Nodes implements AutoCloseable {
     /** A child that runs. */
     public record Running(Term term, CountDownLatch ended) {
         public void awaitEnd() throws InterruptedException {
-            assertThat(ended.await(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            assertThat(ended.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .as("child of %s ended", term.node())
                     .isTrue();
         }
@@ -135,7 +135,7 @@ public final class Nodes implements AutoCloseable {
     }
 
     public Running awaitStart() throws InterruptedException {
-        Running next = started.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        Running next = started.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         assertThat(next).as("a child was started").isNotNull();
         return next;
     }
@@ -162,7 +162,7 @@ public final class Nodes implements AutoCloseable {
         });
         try {
             Condition now = on.condition();
-            return wanted.test(now) ? now : seen.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            return wanted.test(now) ? now : seen.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             throw new AssertionError("Node " + on.node().name() + " is still in the condition " + on.condition(), e);
         } finally {

@@ -88,7 +88,7 @@ final class NotificationQueueTest {
         fill(0.55);
         int before = logged("NOTIFY queue is");
 
-        await("a warning to the node").atMost(Nodes.PATIENCE).until(() -> {
+        await("a warning to the node").atMost(Nodes.TIMEOUT).until(() -> {
             Singleton another = nodes.start(locks, ANOTHER);
             assertThat(nodes.awaitStart().term().key()).isEqualTo(ANOTHER);
             another.close();
@@ -111,7 +111,7 @@ final class NotificationQueueTest {
         }
         int before = logged("too many notifications");
         nodes.start(locks, ANOTHER);
-        await("a try").atMost(Nodes.PATIENCE).until(() -> logged("too many notifications") > before);
+        await("a try").atMost(Nodes.TIMEOUT).until(() -> logged("too many notifications") > before);
         assertThat(nodes.nobodyElseStarted()).isTrue();
 
         somebody.rollback();

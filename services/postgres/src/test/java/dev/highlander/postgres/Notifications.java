@@ -25,7 +25,7 @@ final class Notifications implements AutoCloseable {
 
     /** Skips messages until one matches {@code regex}. */
     void skipTo(String regex) {
-        await("the message " + regex).atMost(Nodes.PATIENCE).pollInSameThread().until(() -> {
+        await("the message " + regex).atMost(Nodes.TIMEOUT).pollInSameThread().until(() -> {
             for (PGNotification each : connection.unwrap(PGConnection.class).getNotifications()) {
                 unread.add(each.getParameter());
             }

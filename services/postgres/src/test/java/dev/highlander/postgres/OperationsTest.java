@@ -80,7 +80,7 @@ final class OperationsTest {
         Singleton first = nodes.start(nodes.open(nodes.builder("a '\"\\ ?").namespace(namespace)), key);
         nodes.awaitStart();
         nodes.start(nodes.open(nodes.builder("b '\"\\ ?").namespace(namespace)), key);
-        await().atMost(Nodes.PATIENCE).untilAsserted(() -> {
+        await().atMost(Nodes.TIMEOUT).untilAsserted(() -> {
             List<KeyStatus> seen = read(nodes.server.url(), namespace);
             assertThat(seen).extracting(KeyStatus::key).containsExactly(key);
             assertThat(seen.get(0).waiting()).containsExactly("b '\"\\ ?");

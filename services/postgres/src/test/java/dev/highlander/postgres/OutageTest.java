@@ -110,13 +110,13 @@ final class OutageTest {
         hold(logsInAfter(() -> assertThat(isShutOut).isFalse()), KEY);
         isShutOut = true;
         nodes.terminate(name);
-        await().atMost(Nodes.PATIENCE).until(hold::isInterrupted);
+        await().atMost(Nodes.TIMEOUT).until(hold::isInterrupted);
     }
 
     private void assertConfirmedAfter(Executable outage) throws Throwable {
         long before = hold.deadBy();
         outage.execute();
-        await().atMost(Nodes.PATIENCE).until(() -> hold.deadBy() > before && !hold.isInterrupted());
+        await().atMost(Nodes.TIMEOUT).until(() -> hold.deadBy() > before && !hold.isInterrupted());
         assertThat(holder.wasLost()).isFalse();
     }
 
@@ -161,7 +161,7 @@ final class OutageTest {
             String guard = RunId.random().hex() + " " + address;
             hold(builder.listen(Listen.parse(address).guardedBy(() -> guard)), KEY);
             PGConnection driver = listener.unwrap(PGConnection.class);
-            return await().atMost(Nodes.PATIENCE)
+            return await().atMost(Nodes.TIMEOUT)
                     .until(
                             () -> Arrays.stream(driver.getNotifications())
                                     .map(PGNotification::getParameter)
@@ -204,7 +204,7 @@ final class OutageTest {
 
             assertConfirmedAfter(() -> {
                 proxy.dropClients();
-                await().atMost(Nodes.PATIENCE)
+                await().atMost(Nodes.TIMEOUT)
                         .until(() -> Files.readString(nodes.server.logFile(), StandardCharsets.ISO_8859_1)
                                 .contains("denied for function pg_terminate_backend"));
                 database.execute("grant execute on function pg_terminate_backend to public");
@@ -327,7 +327,7 @@ final class OutageTest {
         nodes.start(standby, KEY);
         isShutOut = true;
         nodes.terminate(name);
-        await().atMost(Nodes.PATIENCE).until(hold::isInterrupted);
+        await().atMost(Nodes.TIMEOUT).until(hold::isInterrupted);
 
         Receipt receipt = Highlander.with(standby).request(drains ? Request.drain(name) : Request.pause(KEY));
 

@@ -178,7 +178,7 @@ final class PoolRightsTest {
         assertThat(node.problems()).isEmpty();
 
         singleton.close();
-        await().atMost(Nodes.PATIENCE)
+        await().atMost(Nodes.TIMEOUT)
                 .until(() -> database.ask("select how from " + database.ledger).contains("clean"));
     }
 
@@ -220,10 +220,10 @@ final class PoolRightsTest {
         try (Highlander node = Highlander.with(locks).withoutShutdownHook().whenStuck(WhenStuck.REPORT)) {
             CountDownLatch ran = new CountDownLatch(1);
             node.schedule("report", Schedule.fixedRate(Duration.ofSeconds(1)), run -> ran.countDown());
-            await().atMost(Nodes.PATIENCE).until(() -> ran.getCount() == 0);
+            await().atMost(Nodes.TIMEOUT).until(() -> ran.getCount() == 0);
             execute("revoke all on highlander_jobs from APP");
 
-            await().atMost(Nodes.PATIENCE)
+            await().atMost(Nodes.TIMEOUT)
                     .pollInterval(Duration.ofSeconds(1))
                     .untilAsserted(() -> assertThat(
                                     JobStatus.allOf(admin).get(0).problem().orElse(""))

@@ -48,7 +48,7 @@ abstract class PostgresContract extends LocksContract {
 
     @Override
     protected Duration patience() {
-        return Nodes.PATIENCE;
+        return Nodes.TIMEOUT;
     }
 
     @Override

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @SuppressWarnings("deprecation") // also covers the released directory, which delegates
 @Execution(ExecutionMode.CONCURRENT)
 final class PostgresDirectoryTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final Nodes nodes = new Nodes();
 
@@ -33,13 +33,13 @@ final class PostgresDirectoryTest {
     }
 
     private List<KeyStatus> read() {
-        return PostgresDirectory.read(DatabaseUrl.parse(nodes.server.url()), nodes.namespace, PATIENCE);
+        return PostgresDirectory.read(DatabaseUrl.parse(nodes.server.url()), nodes.namespace, TIMEOUT);
     }
 
     /** Returns the status that matched, because the next reading may differ. */
     private KeyStatus awaitOnly(Predicate<KeyStatus> wanted) {
         Predicate<List<KeyStatus>> matches = all -> all.size() == 1 && wanted.test(all.get(0));
-        return await().atMost(Nodes.PATIENCE).until(this::read, matches).get(0);
+        return await().atMost(Nodes.TIMEOUT).until(this::read, matches).get(0);
     }
 
     @Test
@@ -106,7 +106,7 @@ final class PostgresDirectoryTest {
     @Test
     @Tag("thorough")
     void a_holder_that_settles_holds_and_does_not_run() throws Exception {
-        nodes.start(nodes.open(nodes.builder("settling").lease(Lease.of(Nodes.PATIENCE))), Key.of("relay"));
+        nodes.start(nodes.open(nodes.builder("settling").lease(Lease.of(Nodes.TIMEOUT))), Key.of("relay"));
 
         KeyStatus status = awaitOnly(only -> only.state() == KeyStatus.State.HELD);
 
@@ -145,7 +145,7 @@ final class PostgresDirectoryTest {
     void a_server_that_refuses_is_named_with_the_remedy() {
         DatabaseUrl url = DatabaseUrl.parse(nodes.server.url("nowhere"));
 
-        assertThatThrownBy(() -> PostgresDirectory.read(url, nodes.namespace, PATIENCE))
+        assertThatThrownBy(() -> PostgresDirectory.read(url, nodes.namespace, TIMEOUT))
                 .isInstanceOf(UnavailableException.class)
                 .hasMessageContaining("no such database")
                 .hasMessageContaining("[NO_DATABASE]");

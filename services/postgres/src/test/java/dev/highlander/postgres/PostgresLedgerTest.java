@@ -177,7 +177,7 @@ final class PostgresLedgerTest {
         PostgresLocks node = open("stays", SHORT);
         Nodes.awaitReady(node);
 
-        await().atMost(Nodes.PATIENCE)
+        await().atMost(Nodes.TIMEOUT)
                 .until(() -> !nodes.ask(
                                 "select started from " + table.sql() + " where objsubid = 0 and started is not null")
                         .isEmpty());
@@ -281,7 +281,7 @@ final class PostgresLedgerTest {
             each.awaitStartable();
         }
         claims.forEach(Claims::end);
-        await().atMost(Nodes.PATIENCE)
+        await().atMost(Nodes.TIMEOUT)
                 .until(() -> nodes.ask("select count(*) from " + table.sql() + " where how = 'clean'")
                         .equals("3000"));
     }
@@ -395,15 +395,15 @@ final class PostgresLedgerTest {
         PostgresLocks.Builder builder = nodes.builder("least")
                 .url("postgres://" + role + ":x@127.0.0.1:" + nodes.server.port() + "/postgres")
                 .ledger();
-        PostgresLocks least = nodes.open(builder);
-        assertThat(Nodes.awaitRefusal(least).toString())
+        PostgresLocks min = nodes.open(builder);
+        assertThat(Nodes.awaitRefusal(min).toString())
                 .contains(table.name(), "highlander schema", "--grant-to " + role, "[LEDGER_MISSING]");
 
         List<String> statements = PostgresLedger.schema(nodes.namespace, "public", SHORT, List.of(role));
         // In one transaction, so that the node is not admitted before the privilege is revoked.
         nodes.execute(String.join(";\n", statements) + ";\nrevoke delete on " + table.sql() + " from " + role);
         Nodes.await(
-                least,
+                min,
                 condition -> condition
                         .problem()
                         .filter(problem -> problem.code().equals("LEDGER_PRIVILEGE")
@@ -413,7 +413,7 @@ final class PostgresLedgerTest {
         for (String statement : statements) {
             nodes.execute(statement);
         }
-        claim(least, KEY).awaitStartable();
+        claim(min, KEY).awaitStartable();
     }
 
     @Test
@@ -485,7 +485,7 @@ final class PostgresLedgerTest {
             CountDownLatch checks = new CountDownLatch(10); // two leases
             locks.listenToChecks(check -> checks.countDown());
 
-            assertThat(checks.await(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            assertThat(checks.await(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
             assertThat(relay.isRunning()).isTrue();
             assertThat(nodes.nobodyElseStarted()).isTrue();
@@ -513,7 +513,7 @@ final class PostgresLedgerTest {
 
         assertThatThrownBy(() -> notes.keep(UUID.randomUUID().toString(), "text")
                         .toCompletableFuture()
-                        .get(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                        .get(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .hasCauseInstanceOf(SQLException.class);
         Nodes.awaitReady(locks);
         assertThat(relay.isRunning()).isTrue();

@@ -117,7 +117,7 @@ final class PostgresLocksTest {
 
             server.startAgain();
 
-            assertThat(singleton.awaitRunning(Nodes.PATIENCE)).isTrue();
+            assertThat(singleton.awaitRunning(Nodes.TIMEOUT)).isTrue();
         }
     }
 
@@ -135,7 +135,7 @@ final class PostgresLocksTest {
         singleton.close();
 
         assertThat(nodes.awaitStart().term().node()).isEqualTo("b");
-        assertThat(other.awaitRunning(Nodes.PATIENCE)).isTrue();
+        assertThat(other.awaitRunning(Nodes.TIMEOUT)).isTrue();
     }
 
     @Test
@@ -199,7 +199,7 @@ final class PostgresLocksTest {
         PostgresLocks a = nodes.open(nodes.builder("d5-a").stopOnOutage());
         nodes.start(a, KEY, () -> {
             // As long as the lease allows, which is less than the other node settles for.
-            await().atMost(Nodes.PATIENCE).pollDelay(Duration.ofMillis(200)).until(() -> true);
+            await().atMost(Nodes.TIMEOUT).pollDelay(Duration.ofMillis(200)).until(() -> true);
             secondWasUp.set(!nodes.nobodyElseStarted());
         });
         Running first = nodes.awaitStart();
@@ -243,7 +243,7 @@ final class PostgresLocksTest {
 
         nodes.execute("create index concurrently on d7 (x)");
 
-        await().atMost(Nodes.PATIENCE)
+        await().atMost(Nodes.TIMEOUT)
                 .until(() -> nodes.ask("select count(*) from pg_stat_activity where application_name like 'd7-%'"
                                 + " and state = 'idle' and backend_xmin is null")
                         .equals("2"));
@@ -324,7 +324,7 @@ final class PostgresLocksTest {
         CountDownLatch checks = new CountDownLatch(3);
         locks.listenToChecks(check -> checks.countDown());
 
-        assertThat(checks.await(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(checks.await(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         enough.set(true);
     }
 
@@ -351,7 +351,7 @@ final class PostgresLocksTest {
             }
         });
 
-        both.get(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        both.get(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Test
@@ -385,8 +385,7 @@ final class PostgresLocksTest {
 
             nodes.terminate("unlogged");
 
-            assertThat(again.await(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS))
-                    .isTrue();
+            assertThat(again.await(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         } finally {
             log.removeHandler(full);
         }
@@ -447,8 +446,7 @@ final class PostgresLocksTest {
                 }
             });
 
-            assertThat(ended.await(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS))
-                    .isTrue();
+            assertThat(ended.await(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             assertThat(warnings).hasSize(1);
         } finally {
             log.removeHandler(keeper);
@@ -469,10 +467,10 @@ final class PostgresLocksTest {
             FutureTask<Void> closing = new FutureTask<>(locks::close, null);
             Thread closer = new Thread(closing, "closer");
             closer.start();
-            await().atMost(Nodes.PATIENCE).until(() -> closer.getState() == Thread.State.TIMED_WAITING);
+            await().atMost(Nodes.TIMEOUT).until(() -> closer.getState() == Thread.State.TIMED_WAITING);
             proxy.sendRest();
 
-            closing.get(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            closing.get(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
     }
 
@@ -491,14 +489,14 @@ final class PostgresLocksTest {
 
         session.interrupt();
         caller.interrupt();
-        await().atMost(Nodes.PATIENCE).until(() -> !caller.isInterrupted());
+        await().atMost(Nodes.TIMEOUT).until(() -> !caller.isInterrupted());
         CompletableFuture<Problem> ended = Nodes.nextProblem(locks);
         nodes.terminate(name);
-        assertThat(ended).succeedsWithin(Nodes.PATIENCE);
+        assertThat(ended).succeedsWithin(Nodes.TIMEOUT);
         session.interrupt();
 
         Nodes.awaitReady(locks);
-        await().atMost(Nodes.PATIENCE).until(() -> !session.isInterrupted());
+        await().atMost(Nodes.TIMEOUT).until(() -> !session.isInterrupted());
     }
 
     private static Thread thread(String name) {

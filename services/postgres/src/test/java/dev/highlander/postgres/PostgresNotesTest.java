@@ -49,7 +49,7 @@ final class PostgresNotesTest {
         database.execute("alter role " + database.role + " connection limit 1");
 
         PostgresMessages.exchange(
-                Visits.to(database.url(), "test"), database.nodes.namespace, (nodes, stored, patience) -> {
+                Visits.to(database.url(), "test"), database.nodes.namespace, (nodes, stored, timeout) -> {
                     Notes notes = stored.orElseThrow();
                     assertThat(get(notes.replace(ID, "one", "two"))).isFalse();
                     assertThat(get(notes.replace(ID, "", ""))).isTrue();

@@ -77,7 +77,7 @@ final class PreviousTokenTest {
                 hold.release();
             }
         });
-        Hold hold = taken.get(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        Hold hold = taken.get(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         claim.withdraw();
         return hold;
     }

@@ -39,7 +39,7 @@ final class ReadinessTest {
         Nodes.awaitReady(locks);
         CountDownLatch checks = new CountDownLatch(2); // a new session warms up on the ledger
         locks.listenToChecks(check -> checks.countDown());
-        assertThat(checks.await(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(checks.await(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 
     @AfterEach
@@ -109,7 +109,7 @@ final class ReadinessTest {
         locks.listen(condition -> phases.add(condition.phase()));
 
         database.execute("select setval('attempts', 1)");
-        await().atMost(Nodes.PATIENCE)
+        await().atMost(Nodes.TIMEOUT)
                 .until(() -> !database.ask("select 1 from attempts where last_value > 3")
                         .isEmpty());
         assertThat(phases).doesNotContain(Phase.READY);

@@ -104,7 +104,7 @@ final class ReservationShelfTest {
 
             FutureTask<?> statement = new FutureTask<>(() -> Query.texts(pooled, "select pg_advisory_lock(1)"));
             new Thread(statement).start();
-            await().atMost(Nodes.PATIENCE).until(() -> shelf.busySessions().containsKey(own));
+            await().atMost(Nodes.TIMEOUT).until(() -> shelf.busySessions().containsKey(own));
 
             database.execute("select pg_advisory_unlock(1)");
             statement.get();
@@ -427,7 +427,7 @@ final class ReservationShelfTest {
     }
 
     private static void eventually(Callable<Boolean> condition) {
-        await().atMost(Nodes.PATIENCE)
+        await().atMost(Nodes.TIMEOUT)
                 .ignoreException(LocksUnavailableException.class)
                 .until(condition);
     }

@@ -84,7 +84,7 @@ final class ReservedRequestsTest {
         FutureTask<Receipt> pause = new FutureTask<>(() -> standby.request(Request.pause(KEY)));
         new Thread(pause).start();
 
-        await().atMost(Nodes.PATIENCE).until(() -> {
+        await().atMost(Nodes.TIMEOUT).until(() -> {
             renew();
             return pause.isDone();
         });

@@ -101,6 +101,6 @@ final class ReservedRunTest {
     }
 
     private static void eventually(Callable<Boolean> condition) {
-        await().atMost(Nodes.PATIENCE).ignoreExceptions().until(condition);
+        await().atMost(Nodes.TIMEOUT).ignoreExceptions().until(condition);
     }
 }

@@ -57,7 +57,7 @@ final class RestartsOnPostgresTest {
     }
 
     private String next() throws InterruptedException {
-        String next = started.poll(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        String next = started.poll(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         assertThat(next).as("a child was started").isNotNull();
         return next;
     }

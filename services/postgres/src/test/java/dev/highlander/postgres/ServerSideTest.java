@@ -98,8 +98,7 @@ final class ServerSideTest {
             server.setting("default_transaction_read_only", "on");
 
             first.awaitEnd();
-            assertThat(named.await(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS))
-                    .isTrue();
+            assertThat(named.await(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         } finally {
             try (Connection admin =
                     DriverManager.getConnection(server.url() + "&options=-c%20default_transaction_read_only%3Doff")) {
@@ -126,7 +125,7 @@ final class ServerSideTest {
         nodes.execute("create role many login password 'x'");
         List<Connection> taken = new ArrayList<>();
         // The backend of a closed connection keeps its slot until it has ended.
-        await().atMost(Nodes.PATIENCE).ignoreExceptions().until(() -> {
+        await().atMost(Nodes.TIMEOUT).ignoreExceptions().until(() -> {
             while (taken.size() < 6) {
                 taken.add(DriverManager.getConnection(url("many", "")));
             }
@@ -162,7 +161,7 @@ final class ServerSideTest {
 
             locks.listenToChecks(check -> checks.countDown());
 
-            assertThat(checks.await(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            assertThat(checks.await(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
             assertThat(troubles.getCount()).isEqualTo(1);
         } finally {

@@ -75,7 +75,7 @@ final class SideTablePrivilegesTest {
     }
 
     private static <T> T get(CompletionStage<T> stage) throws Exception {
-        return stage.toCompletableFuture().get(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return stage.toCompletableFuture().get(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private void hideNotes(Hiding how) throws SQLException {
@@ -101,7 +101,7 @@ final class SideTablePrivilegesTest {
     private static void awaitChecks(PostgresLocks locks, int count) throws InterruptedException {
         CountDownLatch checks = new CountDownLatch(count);
         locks.listenToChecks(check -> checks.countDown());
-        assertThat(checks.await(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(checks.await(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 
     @ParameterizedTest

@@ -67,7 +67,7 @@ final class SpreadOnPostgresTest {
 
     private void awaitAllRunning() throws InterruptedException {
         while (up.stream().mapToLong(SpreadOnPostgresTest::running).sum() < KEYS) {
-            assertThat(changes.poll(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            assertThat(changes.poll(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .as("another start")
                     .isNotNull();
         }
@@ -78,7 +78,7 @@ final class SpreadOnPostgresTest {
         while (!texts.isEmpty()
                 || said.size() < up.size()
                 || said.values().stream().mapToInt(Integer::intValue).sum() != KEYS) {
-            String text = texts.poll(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            String text = texts.poll(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             assertThat(text).as("a text after %s", said).isNotNull();
             for (String message : text.split(";", -1)) {
                 String[] words = message.split(" ", -1);

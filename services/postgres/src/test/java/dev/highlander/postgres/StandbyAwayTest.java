@@ -45,7 +45,7 @@ final class StandbyAwayTest {
             nodes.awaitStart();
             nodes.start(nodes.open("b"), Key.of("relay"));
             await("a token made in advance")
-                    .atMost(Nodes.PATIENCE)
+                    .atMost(Nodes.TIMEOUT)
                     .until(() -> Files.readString(server.logFile()).contains(": select (("));
             server.setting("synchronous_standby_names", "away");
             nodes.execute("checkpoint"); // Commits wait only once the checkpointer has read the setting.
@@ -53,7 +53,7 @@ final class StandbyAwayTest {
             first.close();
 
             await("a start that waits")
-                    .atMost(Nodes.PATIENCE)
+                    .atMost(Nodes.TIMEOUT)
                     .until(() -> nodes.ask(WAITS).equals("1"));
             assertThat(nodes.nobodyElseStarted()).isTrue();
             server.setting("synchronous_standby_names", "");
@@ -82,7 +82,7 @@ final class StandbyAwayTest {
             CompletableFuture<Boolean> cancelled =
                     CompletableFuture.supplyAsync(write, work -> new Thread(work).start());
             await("a write that waits")
-                    .atMost(Nodes.PATIENCE)
+                    .atMost(Nodes.TIMEOUT)
                     .until(() -> nodes.ask(WAITS.replace("*", "pg_cancel_backend(pid)"))
                             .equals("1"));
             assertThatThrownBy(cancelled::join).hasCauseInstanceOf(LocksUnavailableException.class);
@@ -92,7 +92,7 @@ final class StandbyAwayTest {
             assertThat(nodes.ask(WAITS)).isEqualTo("1");
 
             server.setting("synchronous_standby_names", "");
-            await().atMost(Nodes.PATIENCE).until(() -> nodes.ask(WAITS).equals("0"));
+            await().atMost(Nodes.TIMEOUT).until(() -> nodes.ask(WAITS).equals("0"));
             assertThat(write.get()).isTrue();
         }
     }
@@ -110,7 +110,7 @@ final class StandbyAwayTest {
                 runs.incrementAndGet();
                 mayEnd.await();
             }));
-            await().atMost(Nodes.PATIENCE).until(() -> runs.get() == 1);
+            await().atMost(Nodes.TIMEOUT).until(() -> runs.get() == 1);
             server.setting("synchronous_standby_names", "away");
             nodes.execute("checkpoint");
             mayEnd.countDown();
@@ -118,13 +118,13 @@ final class StandbyAwayTest {
             String cancel =
                     WAITS.replace("*", "pg_cancel_backend(pid)") + " and application_name like 'highlander-jobs%'";
             for (int i = 0; i < 4; i++) { // more than the writes that end one run and begin the next
-                await().atMost(Nodes.PATIENCE).until(() -> !nodes.ask(cancel).equals("0"));
+                await().atMost(Nodes.TIMEOUT).until(() -> !nodes.ask(cancel).equals("0"));
             }
             int runsWithoutStandby = runs.get() - 1;
             server.setting("synchronous_standby_names", "");
 
             assertThat(runsWithoutStandby).isZero();
-            await().atMost(Nodes.PATIENCE).until(() -> runs.get() > 1);
+            await().atMost(Nodes.TIMEOUT).until(() -> runs.get() > 1);
         }
     }
 
@@ -137,7 +137,7 @@ final class StandbyAwayTest {
             Nodes.awaitReady(locks);
             nodes.start(locks, Key.of("relay"));
             await("a start that waits")
-                    .atMost(Nodes.PATIENCE)
+                    .atMost(Nodes.TIMEOUT)
                     .until(() -> nodes.ask(WAITS).equals("1"));
 
             try (Connection another = server.connect("postgres");
@@ -167,7 +167,7 @@ final class StandbyAwayTest {
             locks.listen(condition -> condition.problem().ifPresent(problem -> problems.add(problem.code())));
             nodes.start(locks, Key.of("relay"));
 
-            await().atMost(Nodes.PATIENCE).until(() -> {
+            await().atMost(Nodes.TIMEOUT).until(() -> {
                 nodes.execute(WAITS.replace("*", "pg_cancel_backend(pid)"));
                 return problems.contains("WARNED") || !nodes.nobodyElseStarted();
             });

@@ -48,7 +48,7 @@ final class TermDataSourceTest {
     }
 
     private Object next() throws InterruptedException {
-        Object next = seen.poll(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        Object next = seen.poll(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         assertThat(next).as("what comes next").isNotNull();
         return next;
     }
@@ -61,13 +61,13 @@ final class TermDataSourceTest {
     private void awaitWait(String node) throws InterruptedException {
         assertThat(next()).isInstanceOf(Term.class);
         await("a statement that runs")
-                .atMost(Nodes.PATIENCE)
+                .atMost(Nodes.TIMEOUT)
                 .until(() -> running(node).equals("1"));
     }
 
     private void awaitCancel(String node) {
         await("the end of the statement")
-                .atMost(Nodes.PATIENCE)
+                .atMost(Nodes.TIMEOUT)
                 .until(() -> running(node).equals("0"));
     }
 

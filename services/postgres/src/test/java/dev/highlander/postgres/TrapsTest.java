@@ -72,7 +72,7 @@ final class TrapsTest {
                     .isInstanceOf(SQLException.class);
             assertThat(byHand.isClosed()).isTrue();
             await("waits for a client that is gone")
-                    .atMost(Nodes.PATIENCE)
+                    .atMost(Nodes.TIMEOUT)
                     .until(() -> nodes.ask(waiters).equals("1"));
             String url = "jdbc:postgresql://127.0.0.1:" + proxy.port() + "/postgres?"
                     + nodes.server.url().replaceFirst(".*\\?", "");
@@ -85,7 +85,7 @@ final class TrapsTest {
             assertThat(Nodes.awaitProblem(locks).code()).isEqualTo("UNREACHABLE");
             assertThat(nodes.ask(waiters)).as("nobody else waits").isEqualTo("1");
         }
-        await().atMost(Nodes.PATIENCE).until(() -> nodes.ask(waiters).equals("0"));
+        await().atMost(Nodes.TIMEOUT).until(() -> nodes.ask(waiters).equals("0"));
     }
 
     @Test
@@ -115,7 +115,7 @@ final class TrapsTest {
                 assertThat(Nodes.awaitRefusal(locks).code()).isEqualTo("LOCK_TABLE_FULL");
 
                 // It tries again after some seconds, and gets some again: what counts is that it lets go in between.
-                await().atMost(Nodes.PATIENCE).until(() -> flag(statement, "select (" + held + ") = 0"));
+                await().atMost(Nodes.TIMEOUT).until(() -> flag(statement, "select (" + held + ") = 0"));
             }
         }
     }
@@ -136,10 +136,10 @@ final class TrapsTest {
 
             // Three quarters of 10 times 20, but for the few that were others' when the node came.
             String held = "select count(*) from pg_locks where locktype = 'advisory' and mode = 'ExclusiveLock'";
-            await().atMost(Nodes.PATIENCE).until(() -> flag(statement, "select (" + held + ") > 120"));
+            await().atMost(Nodes.TIMEOUT).until(() -> flag(statement, "select (" + held + ") > 120"));
             CountDownLatch checks = new CountDownLatch(10); // two leases: each key was tried again
             locks.listenToChecks(check -> checks.countDown());
-            assertThat(checks.await(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            assertThat(checks.await(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
             assertThat(flag(statement, "select (" + held + ") <= 150")).isTrue();
             assertThat(locks.condition().phase()).isEqualTo(Condition.Phase.READY);
@@ -175,7 +175,7 @@ final class TrapsTest {
                 });
             }
 
-            await().atMost(Nodes.PATIENCE).pollInterval(Duration.ofMillis(5)).until(() -> {
+            await().atMost(Nodes.TIMEOUT).pollInterval(Duration.ofMillis(5)).until(() -> {
                 assertThat(flag(statement, "select bool_and(pg_try_advisory_lock(i)) from generate_series(1, 20) i"))
                         .isTrue();
                 statement.execute("select pg_advisory_unlock_all()");
@@ -201,11 +201,11 @@ final class TrapsTest {
             for (int i = 0; i < 100; i++) {
                 locks.claim(Key.of("key-" + i), keeper);
             }
-            await().atMost(Nodes.PATIENCE).until(() -> keeper.holds.size() >= 10);
+            await().atMost(Nodes.TIMEOUT).until(() -> keeper.holds.size() >= 10);
 
             statement.execute("select pg_advisory_unlock_all()");
 
-            await().atMost(Nodes.PATIENCE).until(() -> keeper.holds.size() == 100);
+            await().atMost(Nodes.TIMEOUT).until(() -> keeper.holds.size() == 100);
             keeper.end();
         }
     }
@@ -252,11 +252,11 @@ final class TrapsTest {
                 asleep.completeExceptionally(e);
             }
         });
-        await().atMost(Nodes.PATIENCE)
+        await().atMost(Nodes.TIMEOUT)
                 .until(() -> nodes.ask("select count(*) from pg_stat_activity where query = 'select pg_sleep(30)'")
                         .equals("1"));
         sleeper.interrupt();
-        assertThatThrownBy(() -> asleep.get(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+        assertThatThrownBy(() -> asleep.get(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(SQLException.class);
         assertThat(byHand.isClosed()).isTrue();
@@ -266,14 +266,14 @@ final class TrapsTest {
             started.complete(nodes.start(nodes.open("trap-virtual"), KEY));
             awaitQuietly(enough);
         });
-        started.get(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        started.get(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         Running running = nodes.awaitStart();
         CountDownLatch checks = new CountDownLatch(3);
         nodes.opened().listenToChecks(check -> checks.countDown());
 
         user.interrupt();
 
-        assertThat(checks.await(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(checks.await(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(running.term().isHeld()).isTrue();
         enough.countDown();
     }
@@ -334,12 +334,12 @@ final class TrapsTest {
             }
             CountDownLatch checks = new CountDownLatch(2); // by then, each new claim has had its first try
             standby.listenToChecks(check -> checks.countDown());
-            assertThat(checks.await(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            assertThat(checks.await(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
 
             statement.execute("select pg_advisory_unlock(" + keys + ")");
 
-            assertThat(granted).succeedsWithin(Nodes.PATIENCE).isEqualTo(Key.number(keys));
+            assertThat(granted).succeedsWithin(Nodes.TIMEOUT).isEqualTo(Key.number(keys));
         }
     }
 

@@ -119,7 +119,7 @@ final class UnusualDatabaseTest {
         nodes.awaitStart();
 
         assertThat(locks.holder(KEY))
-                .succeedsWithin(Nodes.PATIENCE)
+                .succeedsWithin(Nodes.TIMEOUT)
                 .satisfies(holder -> assertThat(holder.orElseThrow().node()).isEqualTo("węzeł"));
         assertThat(PostgresDirectory.read(DatabaseUrl.parse(url), nodes.namespace, Duration.ofSeconds(10)))
                 .singleElement()

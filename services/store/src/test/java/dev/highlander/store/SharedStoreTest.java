@@ -48,7 +48,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class SharedStoreTest {
     private static final Key JOBS = Key.of("jobs");
     private static final Key SHARED = Key.of("shared");
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final MemoryStore store = new MemoryStore();
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
@@ -190,7 +190,7 @@ class SharedStoreTest {
     private static void await(Locks locks, BooleanSupplier wanted) throws InterruptedException {
         Semaphore checks = new Semaphore(0);
         var unused = locks.listenToChecks(check -> checks.release());
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (!wanted.getAsBoolean()) {
             assertThat(checks.tryAcquire(end - System.nanoTime(), TimeUnit.NANOSECONDS))
                     .as("in time, with %s", locks.problems())

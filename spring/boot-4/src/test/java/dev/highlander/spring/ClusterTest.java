@@ -29,7 +29,7 @@ import org.springframework.util.StringUtils;
 
 /** Locks of a peer cluster. One instance joins it by the short forms, and the other by its URL. */
 class ClusterTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @Test
     @Tag("thorough")
@@ -46,7 +46,7 @@ class ClusterTest {
                 instance("second", ports.get(1), "--highlander.url=cluster://orders?detection=quick&peers=" + peers)) {
             assertThat(second.getBean(Locks.class)).isInstanceOf(ClusterLocks.class);
             awaitBoth(first, second);
-            ConfigurableApplicationContext runs = await().atMost(PATIENCE)
+            ConfigurableApplicationContext runs = await().atMost(TIMEOUT)
                     .until(
                             () -> runsBeside(first, second) ? first : runsBeside(second, first) ? second : null,
                             Objects::nonNull);
@@ -55,7 +55,7 @@ class ClusterTest {
 
             runs.close();
 
-            assertThat(relay(standsBy).awaitRunning(PATIENCE)).isTrue();
+            assertThat(relay(standsBy).awaitRunning(TIMEOUT)).isTrue();
             assertThat(standsBy.getBean(LocksHealth.class).report().up()).isTrue();
         } finally {
             first.close();
@@ -82,7 +82,7 @@ class ClusterTest {
 
     private static void awaitBoth(ConfigurableApplicationContext... contexts) {
         for (ConfigurableApplicationContext context : contexts) {
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> context.getBean(Locks.class).condition().phase() == Condition.Phase.READY);
         }
     }

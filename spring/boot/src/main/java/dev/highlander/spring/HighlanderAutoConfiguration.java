@@ -220,7 +220,7 @@ public class HighlanderAutoConfiguration {
             ConfigurableListableBeanFactory beans,
             HighlanderProperties properties,
             Environment environment) {
-        Duration patienceOfSpring = Binder.get(environment)
+        Duration timeoutOfSpring = Binder.get(environment)
                 .bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
                 .orElse(Duration.ofSeconds(30));
         boolean hasPhase =
@@ -233,7 +233,7 @@ public class HighlanderAutoConfiguration {
                 watch,
                 properties.phase(),
                 hasPhase ? Optional.empty() : Optional.of(runs),
-                patienceOfSpring,
+                timeoutOfSpring,
                 Binder.get(environment)
                         .bind("highlander.jobs.anew-each-term", Boolean.class)
                         .orElse(false),

@@ -42,9 +42,9 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 @Endpoint(id = "highlander", defaultAccess = Access.READ_ONLY)
 public final class HighlanderEndpoint {
     /** The maximum number of keys whose holders one request looks up. */
-    private static final int MOST_QUESTIONS = 50;
+    private static final int MAX_QUESTIONS = 50;
 
-    private static final long PATIENCE_MILLIS = 2000;
+    private static final long TIMEOUT_MILLIS = 2000;
 
     private final Locks locks;
     private final Highlander highlander;
@@ -233,11 +233,11 @@ public final class HighlanderEndpoint {
         Map<Key, CompletableFuture<Optional<Holder>>> asked = new HashMap<>();
         singletons.stream()
                 .filter(singleton -> singleton.state() == State.STANDBY && watch.isReady())
-                .limit(MOST_QUESTIONS)
+                .limit(MAX_QUESTIONS)
                 .forEach(singleton ->
                         asked.put(singleton.key(), locks.holder(singleton.key()).toCompletableFuture()));
         Map<Key, Holder> holders = new HashMap<>();
-        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
+        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
         asked.forEach((key, answer) -> {
             try {
                 answer.get(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS)

@@ -33,10 +33,10 @@ public class HighlanderHttpAutoConfiguration {
     @ConditionalOnMissingBean
     @Lazy
     SingletonRequests highlanderSingletonRequests(Highlander highlander, Environment environment) {
-        return new SingletonRequests(highlander, patience(environment));
+        return new SingletonRequests(highlander, timeout(environment));
     }
 
-    private static Duration patience(Environment environment) {
+    private static Duration timeout(Environment environment) {
         return Binder.get(environment)
                 .bind("highlander.call-patience", Bindable.of(Duration.class), new DurationBinding(BindHandler.DEFAULT))
                 .orElse(Duration.ofSeconds(30));
@@ -60,7 +60,7 @@ public class HighlanderHttpAutoConfiguration {
         @ConditionalOnMissingBean
         @Lazy
         ReactiveSingletonRequests highlanderReactiveSingletonRequests(Highlander highlander, Environment environment) {
-            return new ReactiveSingletonRequests(highlander, patience(environment));
+            return new ReactiveSingletonRequests(highlander, timeout(environment));
         }
 
         /** Static, because this post-processor must exist before all clients. */

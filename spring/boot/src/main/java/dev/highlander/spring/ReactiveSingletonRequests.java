@@ -20,12 +20,12 @@ import reactor.core.scheduler.Schedulers;
 /** The counterpart of {@link SingletonRequests} for a {@code WebClient}. It blocks no thread. */
 public final class ReactiveSingletonRequests implements ExchangeFilterFunction, AutoCloseable {
     private final SingletonRoutes routes;
-    private final Duration patience;
+    private final Duration timeout;
 
-    /** A request waits at most {@code patience} for an instance that runs the singleton. */
-    public ReactiveSingletonRequests(Highlander highlander, Duration patience) {
+    /** A request waits at most {@code timeout} for an instance that runs the singleton. */
+    public ReactiveSingletonRequests(Highlander highlander, Duration timeout) {
         this.routes = new SingletonRoutes(highlander);
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     @Override
@@ -34,7 +34,7 @@ public final class ReactiveSingletonRequests implements ExchangeFilterFunction, 
         return key == null
                 ? next.exchange(request)
                 : Mono.defer(() -> new Call(
-                                request, next, routes, routes.locator(key), System.nanoTime() + patience.toNanos())
+                                request, next, routes, routes.locator(key), System.nanoTime() + timeout.toNanos())
                         .answer());
     }
 

@@ -33,12 +33,12 @@ import org.springframework.util.ClassUtils;
  */
 public final class SingletonRequests implements ClientHttpRequestInterceptor, AutoCloseable {
     private final SingletonRoutes routes;
-    private final Duration patience;
+    private final Duration timeout;
 
-    /** A request waits at most {@code patience} for an instance that runs the singleton. */
-    public SingletonRequests(Highlander highlander, Duration patience) {
+    /** A request waits at most {@code timeout} for an instance that runs the singleton. */
+    public SingletonRequests(Highlander highlander, Duration timeout) {
         this.routes = new SingletonRoutes(highlander);
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     @Override
@@ -50,7 +50,7 @@ public final class SingletonRequests implements ClientHttpRequestInterceptor, Au
         }
         Locator locator = routes.locator(key);
         ClientHttpRequestExecution rest = RepeatableChain.of(execution);
-        long end = System.nanoTime() + patience.toNanos();
+        long end = System.nanoTime() + timeout.toNanos();
         while (true) {
             Location where = whereItRuns(locator, end);
             URI target = SingletonRoutes.target(where, request.getURI());

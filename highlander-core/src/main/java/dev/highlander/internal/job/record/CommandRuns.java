@@ -31,7 +31,7 @@ public final class CommandRuns {
     /** The detail of a run that was skipped for {@code --once-per}. It is part of the format. */
     static final String ALREADY_SUCCEEDED = "already succeeded";
 
-    private static final int MOST_TRIES = 10;
+    private static final int MAX_TRIES = 10;
 
     private final JobRecords store;
     private final Key key;
@@ -137,7 +137,7 @@ public final class CommandRuns {
     }
 
     private void change(Term term, UnaryOperator<JobRecord> how) {
-        for (int tries = 0; tries < MOST_TRIES; tries++) {
+        for (int tries = 0; tries < MAX_TRIES; tries++) {
             String text = stored();
             JobRecord found = parse(text);
             String content = how.apply(found).content();
@@ -157,7 +157,7 @@ public final class CommandRuns {
             }
         }
         throw new LocksUnavailableException(
-                "Others changed the record of " + key + " " + MOST_TRIES + " times while this node tried to write it."
+                "Others changed the record of " + key + " " + MAX_TRIES + " times while this node tried to write it."
                         + " Check that all nodes use the same lock service for this key.",
                 null);
     }

@@ -111,7 +111,7 @@ public final class Entries {
     /** Adds a run's time limit to its detail if {@link Stall} needs it, because a visitor sees only the record. */
     public static String withLimit(String detail, Optional<Duration> limit) {
         String rest = withoutLimit(detail);
-        return limit.filter(time -> time.compareTo(Stall.PATIENCE) > 0)
+        return limit.filter(time -> time.compareTo(Stall.TIMEOUT) > 0)
                         .map(time ->
                                 "may take " + time.plusSeconds(59).toMinutes() + " min" + (rest.isEmpty() ? "" : ", "))
                         .orElse("")

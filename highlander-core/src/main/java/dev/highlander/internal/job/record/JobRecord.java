@@ -45,7 +45,7 @@ public record JobRecord(
         List<RunRecord> history,
         long waited) {
     public static final long NEVER = Long.MAX_VALUE;
-    public static final int MOST_ENTRIES = 20;
+    public static final int MAX_ENTRIES = 20;
 
     /** The detail of ticks that were skipped while the job waited for its turn. It is part of the format. */
     public static final String BEHIND_ITS_GROUP = "a run of another job of its group had not ended";
@@ -57,9 +57,9 @@ public record JobRecord(
     private static final long TOLERATED_SKEW_MILLIS = 60_000;
 
     /** Leaves room for the stamp. */
-    private static final int LONGEST_CONTENT = Messages.MAX_LENGTH - 120;
+    private static final int MAX_CONTENT = Messages.MAX_LENGTH - 120;
 
-    private static final int LONGEST_WORDS = 80;
+    private static final int MAX_WORDS = 80;
     private static final String HEAD = "job";
     private static final String SUCCESS = "job-success";
     private static final String ENTRY = "job-run";
@@ -203,7 +203,7 @@ public record JobRecord(
     }
 
     private JobRecord withHistory(List<RunRecord> entries, RunRecord changed) {
-        while (entries.size() > MOST_ENTRIES) {
+        while (entries.size() > MAX_ENTRIES) {
             dropOldest(entries);
         }
         if (changed.outcome() == Outcome.SUCCEEDED) {
@@ -285,9 +285,9 @@ public record JobRecord(
     /** Shortens a schedule's name or a detail, so that a record has room for its history. Different texts stay different. */
     public static String fitted(String words) {
         String line = words.replaceAll("[^\\x20-\\x7e]", "?");
-        return line.equals(words) && line.length() <= LONGEST_WORDS
+        return line.equals(words) && line.length() <= MAX_WORDS
                 ? line
-                : line.substring(0, Math.min(line.length(), LONGEST_WORDS - 12)) + "... "
+                : line.substring(0, Math.min(line.length(), MAX_WORDS - 12)) + "... "
                         + SharedRecord.nameOf(words).substring(0, 8);
     }
 
@@ -309,7 +309,7 @@ public record JobRecord(
         while (true) {
             StringBuilder text = new StringBuilder(head);
             entries.forEach(each -> text.append(';').append(write(ENTRY, each)));
-            if (text.length() <= LONGEST_CONTENT || entries.isEmpty()) {
+            if (text.length() <= MAX_CONTENT || entries.isEmpty()) {
                 return text.toString();
             }
             dropOldest(entries);

@@ -59,7 +59,7 @@ public final class Notices {
         // An entry returns to the history if the run that has pushed it out is taken back, so remember more.
         known.removeAll(ended);
         known.addAll(0, ended);
-        known.subList(Math.min(known.size(), 3 * JobRecord.MOST_ENTRIES), known.size())
+        known.subList(Math.min(known.size(), 3 * JobRecord.MAX_ENTRIES), known.size())
                 .clear();
         term = record.term();
         return notices;

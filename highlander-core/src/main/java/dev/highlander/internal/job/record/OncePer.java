@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  */
 public record OncePer(Duration window, Instant tick) {
     /** A day has 23 hours when daylight saving time begins, and cron is not punctual. */
-    private static final Duration MOST_TOLERANCE = Duration.ofMinutes(65);
+    private static final Duration MAX_TOLERANCE = Duration.ofMinutes(65);
 
     /** A time that is further ahead than this comes from a wrong clock. */
     private static final Duration FURTHEST_AHEAD = Duration.ofMinutes(1);
@@ -71,7 +71,7 @@ public record OncePer(Duration window, Instant tick) {
 
     private boolean covers(Success success, Instant now) {
         Duration tenth = window.dividedBy(10);
-        Duration tolerance = tenth.compareTo(MOST_TOLERANCE) < 0 ? tenth : MOST_TOLERANCE;
+        Duration tolerance = tenth.compareTo(MAX_TOLERANCE) < 0 ? tenth : MAX_TOLERANCE;
         boolean isRecent = success.tick.isAfter(tick.minus(window).plus(tolerance));
         boolean beganMeanwhile = success.began.isAfter(tick) && !isAhead(success.began, now);
         return !isAhead(success.tick, now) && (isRecent || beganMeanwhile);

@@ -15,7 +15,7 @@ public enum Stall {
     /** A tick was due over an hour ago, and no run has succeeded since. */
     NOT_SUCCEEDED("No run has succeeded for over an hour.");
 
-    public static final Duration PATIENCE = Duration.ofHours(1);
+    public static final Duration TIMEOUT = Duration.ofHours(1);
 
     public final String sentence;
 
@@ -36,7 +36,7 @@ public enum Stall {
             return Optional.of(HANGS);
         }
         return job.unsuccessfulSince()
-                .filter(tick -> now.isAfter(tick.plus(PATIENCE)))
+                .filter(tick -> now.isAfter(tick.plus(TIMEOUT)))
                 .filter(tick -> job.running().filter(run -> worksOn(run, tick)).isEmpty())
                 .filter(tick -> !isExcused(job, keyRecords))
                 .map(tick -> NOT_SUCCEEDED);
@@ -51,7 +51,7 @@ public enum Stall {
         long millis = job.history().stream()
                 .filter(each -> each.outcome() == Outcome.SUCCEEDED)
                 .mapToLong(each -> 2 * Entries.millisOf(each))
-                .reduce(Math.max(PATIENCE.toMillis(), Entries.limitMillisOf(run)), Math::max);
+                .reduce(Math.max(TIMEOUT.toMillis(), Entries.limitMillisOf(run)), Math::max);
         return run.began().orElseThrow().plusMillis(millis);
     }
 
@@ -59,6 +59,6 @@ public enum Stall {
     private static boolean worksOn(RunRecord run, Instant tick) {
         boolean isFirstTry = run.tick().equals(tick) && run.attempt() == 1;
         return run.outcome() == Outcome.RUNNING
-                && (isFirstTry || run.began().orElseThrow().isBefore(tick.plus(PATIENCE)));
+                && (isFirstTry || run.began().orElseThrow().isBefore(tick.plus(TIMEOUT)));
     }
 }

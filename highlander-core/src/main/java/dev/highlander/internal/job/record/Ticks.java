@@ -11,7 +11,7 @@ public record Ticks(Schedule schedule) {
     public static final long END_OF_TIME = 253_402_300_799_999L;
 
     /** A calendar is not counted further, because a long gap may have millions of ticks. */
-    private static final int MOST_COUNTED = 10_000;
+    private static final int MAX_COUNTED = 10_000;
 
     /** Consecutive ticks. */
     public record Span(long first, long last, long count) {
@@ -51,7 +51,7 @@ public record Ticks(Schedule schedule) {
         long last = first;
         int count = 1;
         for (long next = second; next <= until; next = after(last)) {
-            last = count < MOST_COUNTED ? next : latest(next, until);
+            last = count < MAX_COUNTED ? next : latest(next, until);
             count++;
         }
         return new Span(first, last, count);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 class Backlog {
     /** A job that can't begin may pass many ticks. They are accounted for in batches, which grow to this length. */
-    private static final long LONGEST_BATCH = 60_000;
+    private static final long MAX_BATCH = 60_000;
 
     private final JobTerm term;
     private final Ticks ticks;
@@ -72,7 +72,7 @@ class Backlog {
         JobRecord next = record;
         if (isReady || blocks != isBlocked || (now >= accountAt && !isQueued)) {
             next = settle(record, run, now, actions);
-            accountAt = next.due() == record.due() ? now : now + Math.min(LONGEST_BATCH, now - readyAt);
+            accountAt = next.due() == record.due() ? now : now + Math.min(MAX_BATCH, now - readyAt);
         }
         blockedSince = isBlocked ? blockedSince : now;
         isBlocked = blocks;

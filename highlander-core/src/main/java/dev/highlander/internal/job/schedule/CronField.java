@@ -13,14 +13,14 @@ enum CronField {
     WEEKDAY("day of week", 0, 7, "sun mon tue wed thu fri sat");
 
     private final String label;
-    private final int least;
-    private final int most;
+    private final int min;
+    private final int max;
     private final String names;
 
-    CronField(String label, int least, int most, String names) {
+    CronField(String label, int min, int max, String names) {
         this.label = label;
-        this.least = least;
-        this.most = most;
+        this.min = min;
+        this.max = max;
         this.names = names;
     }
 
@@ -40,24 +40,23 @@ enum CronField {
         String[] rangeAndStep = item.split("/", 2);
         String[] ends = rangeAndStep[0].split("-", 2);
         boolean isAll = rangeAndStep[0].equals("*");
-        int first = isAll ? least : value(ends[0], item);
-        int last = isAll ? most : value(ends[ends.length - 1], item);
+        int first = isAll ? min : value(ends[0], item);
+        int last = isAll ? max : value(ends[ends.length - 1], item);
         if (this == WEEKDAY && first > 0 && last == 0) {
             last = 7; // fri-sun
         }
         if (first > last) {
             throw wrong(
                     item,
-                    "A range must go from low to high, so write " + first + "-" + most + "," + least + "-" + last
-                            + ".");
+                    "A range must go from low to high, so write " + first + "-" + max + "," + min + "-" + last + ".");
         }
         int step = rangeAndStep.length == 1 ? 1 : number(rangeAndStep[1]);
-        int longestStep = most - least + 1;
+        int longestStep = max - min + 1;
         if (step < 1 || step > longestStep) {
             throw wrong(item, "Use a step from 1 to " + longestStep + ", or a fixed rate for a longer period.");
         }
         if (rangeAndStep.length == 2 && ends.length == 1 && !isAll) {
-            throw wrong(item, "A step needs a range, so write " + first + "-" + most + "/" + step + ".");
+            throw wrong(item, "A step needs a range, so write " + first + "-" + max + "/" + step + ".");
         }
         for (int value = first; value <= last; value += step) {
             values.set(value);
@@ -67,8 +66,8 @@ enum CronField {
     private int value(String word, String item) {
         List<String> known = names.isEmpty() ? List.of() : List.of(names.split(" ", -1));
         String lower = word.toLowerCase(Locale.ROOT);
-        int value = known.contains(lower) ? least + known.indexOf(lower) : number(word);
-        if (value >= least && value <= most) {
+        int value = known.contains(lower) ? min + known.indexOf(lower) : number(word);
+        if (value >= min && value <= max) {
             return value;
         }
         if (word.equals("?")) {
@@ -80,7 +79,7 @@ enum CronField {
                     "Only Spring and Quartz know L, W and #, so name all days that may match, and let the job check the date.");
         }
         String orNames = known.isEmpty() ? "" : ", or " + known.get(0) + " to " + known.get(known.size() - 1);
-        throw wrong(item, "Use " + least + " to " + most + orNames + ".");
+        throw wrong(item, "Use " + min + " to " + max + orNames + ".");
     }
 
     /** Returns -1 for anything but a small number. */

@@ -15,7 +15,7 @@ public final class JobQueue<J> {
     public static final int WIDTH = 16;
 
     /** A longer wait in the queue is an overload, and a longer wait for any answer is an outage. */
-    private static final long PATIENCE_NANOS = 10_000_000_000L;
+    private static final long TIMEOUT_NANOS = 10_000_000_000L;
 
     private final Map<J, Long> arrivals = new LinkedHashMap<>();
     private long answersSince;
@@ -42,7 +42,7 @@ public final class JobQueue<J> {
 
     /** Reports that the store has answered a write of any job. */
     public void answered(long now) {
-        answersSince = hasMovedSince(now - PATIENCE_NANOS) ? answersSince : now;
+        answersSince = hasMovedSince(now - TIMEOUT_NANOS) ? answersSince : now;
         answeredAt = now;
     }
 
@@ -53,6 +53,6 @@ public final class JobQueue<J> {
     /** Whether a job has waited long, although the store has answered all the while. */
     public boolean isBehind(long now) {
         long oldest = arrivals.values().stream().findFirst().orElse(now);
-        return hasMovedSince(now - PATIENCE_NANOS) && now - Math.max(oldest, answersSince) > PATIENCE_NANOS;
+        return hasMovedSince(now - TIMEOUT_NANOS) && now - Math.max(oldest, answersSince) > TIMEOUT_NANOS;
     }
 }

@@ -37,7 +37,7 @@ class LastFailureTest {
                 add(50, Outcome.SUCCEEDED, false);
 
                 assertThat(record.history())
-                        .hasSizeLessThanOrEqualTo(JobRecord.MOST_ENTRIES)
+                        .hasSizeLessThanOrEqualTo(JobRecord.MAX_ENTRIES)
                         .filteredOn(run -> run.outcome() != Outcome.SUCCEEDED)
                         .containsExactly(lost, failure);
             }

@@ -58,21 +58,21 @@ class CronAgainstCronUtilsTest {
         }
     }
 
-    private String field(int least, int most, List<String> names) {
+    private String field(int min, int max, List<String> names) {
         int form = random.nextInt(6);
         if (form < 3) {
-            return form < 2 ? "*" : "*/" + (2 + random.nextInt(most - 1));
+            return form < 2 ? "*" : "*/" + (2 + random.nextInt(max - 1));
         }
         StringJoiner list = new StringJoiner(",");
         for (int items = 1 + random.nextInt(3); items > 0; items--) {
-            int first = least + random.nextInt(most - least + 1);
-            int last = first + random.nextInt(most - first + 1);
+            int first = min + random.nextInt(max - min + 1);
+            int last = first + random.nextInt(max - first + 1);
             // cron-utils refuses sun-fri, so Sunday is a number here
-            boolean byName = first > 0 && last - least < names.size() && random.nextBoolean();
-            String from = byName ? names.get(first - least) : Integer.toString(first);
-            String range = from + "-" + (byName ? names.get(last - least) : Integer.toString(last));
+            boolean byName = first > 0 && last - min < names.size() && random.nextBoolean();
+            String from = byName ? names.get(first - min) : Integer.toString(first);
+            String range = from + "-" + (byName ? names.get(last - min) : Integer.toString(last));
             int kind = first == last ? 0 : random.nextInt(3);
-            list.add(kind == 0 ? from : kind == 1 ? range : range + "/" + (1 + random.nextInt(most / 2)));
+            list.add(kind == 0 ? from : kind == 1 ? range : range + "/" + (1 + random.nextInt(max / 2)));
         }
         return list.toString();
     }

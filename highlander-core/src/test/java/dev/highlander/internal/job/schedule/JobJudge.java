@@ -175,7 +175,7 @@ final class JobJudge {
         JobRecord record = JobRecord.parse(text).orElseThrow();
         List<RunRecord> history = record.history();
         check(text.length() <= Messages.MAX_LENGTH, job, "has a record that is too long", sim.now);
-        check(meant.history().size() <= JobRecord.MOST_ENTRIES, job, "has too many entries", sim.now);
+        check(meant.history().size() <= JobRecord.MAX_ENTRIES, job, "has too many entries", sim.now);
         boolean survives = record.due() == meant.due()
                 && record.retryAt() == meant.retryAt()
                 && record.waited() == meant.waited()

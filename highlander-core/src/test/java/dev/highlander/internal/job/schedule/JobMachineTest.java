@@ -53,7 +53,7 @@ class JobMachineTest {
         for (int minute = 2; minute < 50; minute++) {
             job.until(minute * 60L).end(FAILED);
         }
-        assertThat(job.history()).hasSize(JobRecord.MOST_ENTRIES).endsWith("2940 FAILED");
+        assertThat(job.history()).hasSize(JobRecord.MAX_ENTRIES).endsWith("2940 FAILED");
         assertThat(job.record().lastSuccess().orElseThrow().tick().toEpochMilli())
                 .isEqualTo(millis(60));
         assertThat(job.record().owed()).isEqualTo(millis(120));
@@ -194,7 +194,7 @@ class JobMachineTest {
     @Test
     void a_tick_is_retried_however_many_runs_by_hand_come_between() {
         OneJob job = new OneJob(HOURLY.retries(1)).until(3600).end(FAILED);
-        for (int i = 0; i < JobRecord.MOST_ENTRIES; i++) {
+        for (int i = 0; i < JobRecord.MAX_ENTRIES; i++) {
             job.runNow();
             job.succeed();
         }

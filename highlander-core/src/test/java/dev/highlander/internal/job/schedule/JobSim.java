@@ -273,8 +273,8 @@ final class JobSim {
         return random.nextInt(100) < percent;
     }
 
-    long between(long least, long most) {
-        return random.nextLong(least, most + 1);
+    long between(long min, long max) {
+        return random.nextLong(min, max + 1);
     }
 
     boolean isHolder(SimulatedTerm term) {

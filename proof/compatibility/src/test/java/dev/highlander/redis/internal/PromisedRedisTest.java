@@ -33,7 +33,7 @@ import tools.jackson.databind.ObjectMapper;
 /** The keys, fields and values that nodes write into Redis. */
 class PromisedRedisTest {
     private static final String ID = "00112233-4455-6677-8899-aabbccddeeff";
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final ObjectMapper mapper = new ObjectMapper();
     private final SortedSet<String> lines = new TreeSet<>();
@@ -43,7 +43,7 @@ class PromisedRedisTest {
         assumeTrue(RedisServer.isInstalled(), RedisServer.missing());
         try (RedisServer server = RedisServer.start();
                 Store store = connect(server);
-                Jedis redis = new Jedis("127.0.0.1", server.port(), (int) PATIENCE.toMillis())) {
+                Jedis redis = new Jedis("127.0.0.1", server.port(), (int) TIMEOUT.toMillis())) {
             for (Item sample : SampleRecords.all().values()) {
                 Item stored = store.create(Store.LOCKS, sample.name(), sample.content())
                         .orElseThrow();
@@ -67,7 +67,7 @@ class PromisedRedisTest {
     }
 
     private static Store connect(RedisServer server) {
-        return ((RedisService) LockServices.of(Context.PLAIN).find(LockSettings.of(server.url()))).store(PATIENCE);
+        return ((RedisService) LockServices.of(Context.PLAIN).find(LockSettings.of(server.url()))).store(TIMEOUT);
     }
 
     private void addAll(Jedis redis) throws NoSuchAlgorithmException {

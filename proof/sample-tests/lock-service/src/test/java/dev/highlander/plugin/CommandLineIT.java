@@ -1,6 +1,6 @@
 package dev.highlander.plugin;
 
-import static dev.highlander.plugin.Sample.PATIENCE;
+import static dev.highlander.plugin.Sample.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -38,7 +38,7 @@ class CommandLineIT {
         }
 
         String outputAfterExit(int status) throws IOException, InterruptedException {
-            assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .as("has ended")
                     .isTrue();
             assertThat(process.exitValue()).as(output()).isEqualTo(status);
@@ -46,7 +46,7 @@ class CommandLineIT {
         }
 
         void awaitOutput(String text) {
-            await().atMost(PATIENCE).untilAsserted(() -> assertThat(output()).contains(text));
+            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(output()).contains(text));
         }
     }
 
@@ -63,7 +63,7 @@ class CommandLineIT {
     void stopAll() throws InterruptedException {
         processes.forEach(Process::destroy);
         for (Process process : processes) {
-            if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+            if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 process.destroyForcibly();
             }
         }
@@ -107,7 +107,7 @@ class CommandLineIT {
     }
 
     private void awaitTick(String token) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(Files.readAllLines(ticks)).contains(token));
     }
 

@@ -1,6 +1,6 @@
 package dev.highlander.plugin;
 
-import static dev.highlander.plugin.Sample.PATIENCE;
+import static dev.highlander.plugin.Sample.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -94,6 +94,6 @@ class PlainJavaIT {
     }
 
     private String next() throws InterruptedException {
-        return String.valueOf(events.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+        return String.valueOf(events.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
     }
 }

@@ -9,7 +9,7 @@ import java.time.Duration;
 
 /** The sample lock service, as its users have it. */
 final class Sample {
-    static final Duration PATIENCE = Duration.ofSeconds(90);
+    static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private Sample() {}
 

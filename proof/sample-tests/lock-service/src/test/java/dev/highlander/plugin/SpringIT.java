@@ -1,6 +1,6 @@
 package dev.highlander.plugin;
 
-import static dev.highlander.plugin.Sample.PATIENCE;
+import static dev.highlander.plugin.Sample.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.Status;
@@ -85,6 +85,6 @@ class SpringIT {
     }
 
     private String next() throws InterruptedException {
-        return String.valueOf(events.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+        return String.valueOf(events.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
     }
 }

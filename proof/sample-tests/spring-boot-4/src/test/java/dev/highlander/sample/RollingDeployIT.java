@@ -33,7 +33,7 @@ class RollingDeployIT {
     /** The lines of Boot differ in how they shut down, but not in how they are killed. */
     private static final boolean KILLS = LONG || !SpringBootVersion.getVersion().startsWith("3.");
 
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private final PostgresServer server = PostgresServer.shared(18);
     private final String url = server.url(server.newDatabase());
@@ -84,7 +84,7 @@ class RollingDeployIT {
                 SampleApplication.class,
                 "sample-" + (instances.size() + 1),
                 url,
-                "--highlander.call-patience=" + PATIENCE.toSeconds() + "s");
+                "--highlander.call-patience=" + TIMEOUT.toSeconds() + "s");
         instances.add(instance);
         instance.awaitHealthy();
         return instance;
@@ -133,7 +133,7 @@ class RollingDeployIT {
     /** Waits until all instances name the same holder, and that holder has sent the latest mail. */
     private Instance awaitHolder(List<Future<?>> callers) {
         holders.clear();
-        return await().atMost(PATIENCE)
+        return await().atMost(TIMEOUT)
                 .until(() -> agreedHolder(callers), Optional::isPresent)
                 .orElseThrow();
     }

@@ -32,7 +32,7 @@ import org.springframework.util.StringUtils;
 class ScheduledJobsIT {
     private static final boolean LONG = "long".equals(System.getProperty("highlander.drills"));
     private static final int ROUNDS = LONG ? 20 : 1;
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final List<String> JOBS = List.of("cron", "catch-up", "rate", "delay", "once");
     private static final String[] SETTINGS = {
         "--highlander.postgres.ledger=true",
@@ -82,7 +82,7 @@ class ScheduledJobsIT {
                     .containsPattern("catchUp.* runs late for its tick of ");
             frozen.thaw(); // it halts if it was frozen in a run that does not end at once
             Instance last = start();
-            await().atMost(PATIENCE).until(() -> last.log().contains("Started FiveJobs"));
+            await().atMost(TIMEOUT).until(() -> last.log().contains("Started FiveJobs"));
             latest = latestRun();
             drained.drain();
             holders = new Instance[] {frozen, last};
@@ -144,7 +144,7 @@ class ScheduledJobsIT {
     /** Until each job has run on one of these in a later term than until the run {@code latest}. One runs once in a term. */
     private void awaitAllJobs(String latest, Instance... any) {
         String names = Stream.of(any).map(each -> "'" + each.name() + "'").collect(Collectors.joining(", "));
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(500))
                 .untilAsserted(
                         () -> assertThat(rows("select distinct job from ran a where ended is not null and node in ("

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class TwinsIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final List<String> TWINS = List.of("plain", "single");
 
     private static Instance application;
@@ -153,7 +153,7 @@ class TwinsIT {
             application.drain();
             return null;
         });
-        await().atMost(PATIENCE).until(() -> !application.acceptsConnections());
+        await().atMost(TIMEOUT).until(() -> !application.acceptsConnections());
         execute("rollback to request");
         assertThat(request.get()).isEqualTo("200 exported");
         execute("rollback to plain");
@@ -177,7 +177,7 @@ class TwinsIT {
     private static MatchResult awaitLine(String who, String aspect) {
         Pattern line = Pattern.compile(who + " " + aspect + ": (.*) \\[(\\w*)]");
         return await(who + " " + aspect)
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> line.matcher(application.log()).results().findFirst(), Optional::isPresent)
                 .orElseThrow();
     }

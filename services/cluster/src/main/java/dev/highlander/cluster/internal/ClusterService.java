@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 @SuppressWarnings("deprecation") // the builder's directory is deprecated only for applications
 final class ClusterService implements LockService {
     /** How long a node may take to answer. */
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final String name;
     private final ClusterBuilder builder;
@@ -158,7 +158,7 @@ final class ClusterService implements LockService {
 
         @Override
         public <T> T withMessages(Visit<T> exchange) {
-            return builder.visit(name, PATIENCE, nodes -> exchange.with(nodes, Optional.empty(), PATIENCE));
+            return builder.visit(name, TIMEOUT, nodes -> exchange.with(nodes, Optional.empty(), TIMEOUT));
         }
     }
 

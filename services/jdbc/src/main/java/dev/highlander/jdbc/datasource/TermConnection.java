@@ -58,10 +58,10 @@ final class TermConnection {
     private static final long LOOK_MILLIS = 50;
 
     /** The longest wait for a cancel. Below this limit, the wait is a tenth of the time for which the key is still certain. */
-    private static final long LONGEST_CANCEL_MILLIS = 1_000;
+    private static final long MAX_CANCEL_MILLIS = 1_000;
 
     /** The least time that a cancel gets before the abort, because drivers refuse to cancel on an aborted connection. */
-    private static final long SHORTEST_CANCEL_MILLIS = 10;
+    private static final long MIN_CANCEL_MILLIS = 10;
 
     /** How long a connection may take to return to its pool before it counts as hanging. */
     private static final long GIVING_BACK_MILLIS = 100;
@@ -362,12 +362,12 @@ final class TermConnection {
         }
         boolean closing = state == State.CLOSING;
         state = State.CUT;
-        long patience = Math.min((certainUntilMillis - System.currentTimeMillis()) / 10, LONGEST_CANCEL_MILLIS);
-        if (patience <= 0) {
+        long timeout = Math.min((certainUntilMillis - System.currentTimeMillis()) / 10, MAX_CANCEL_MILLIS);
+        if (timeout <= 0) {
             givenUp.complete(true);
         }
-        var unused = givenUp.completeOnTimeout(true, patience + patience / 2, MILLISECONDS);
-        long beforeAbort = closing ? GIVING_BACK_MILLIS : Math.max(patience, SHORTEST_CANCEL_MILLIS);
+        var unused = givenUp.completeOnTimeout(true, timeout + timeout / 2, MILLISECONDS);
+        long beforeAbort = closing ? GIVING_BACK_MILLIS : Math.max(timeout, MIN_CANCEL_MILLIS);
         DetachedCall.THREADS.execute(() -> cancelAndAbort(closing, beforeAbort));
     }
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 /** HikariCP ignores an interrupt while it tries out dead connections. A child that waits for it must still end, or its JVM is halted. */
 class FrozenPoolTest {
     private static final Key KEY = Key.of("relay");
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final FakeLocks locks = FakeLocks.withLease(Time.system(), Lease.DEFAULT);
     private final BlockingQueue<Object> seen = new LinkedBlockingQueue<>();
@@ -39,7 +39,7 @@ class FrozenPoolTest {
     FrozenPoolTest() {
         pool.setDataSource(answerer(DataSource.class, (self, method, arguments) -> connection()));
         pool.setMaximumPoolSize(1);
-        pool.setConnectionTimeout(PATIENCE.toMillis());
+        pool.setConnectionTimeout(TIMEOUT.toMillis());
     }
 
     @AfterEach
@@ -53,7 +53,7 @@ class FrozenPoolTest {
     void a_child_stops_waiting_for_it_when_its_key_is_lost() throws Exception {
         pool.getConnection().close();
         long idle = System.nanoTime();
-        await().atMost(PATIENCE).until(() -> System.nanoTime() - idle > 600_000_000L); // HikariCP trusts it until then
+        await().atMost(TIMEOUT).until(() -> System.nanoTime() - idle > 600_000_000L); // HikariCP trusts it until then
         frozen = true;
         Singleton singleton = start();
         assertThat(next()).isEqualTo("is tried out");
@@ -62,7 +62,7 @@ class FrozenPoolTest {
 
         assertThat(next()).asString().contains("another node");
         thawed.complete(true);
-        await().atMost(PATIENCE).until(() -> pool.getHikariPoolMXBean().getIdleConnections() == 1); // it was given back
+        await().atMost(TIMEOUT).until(() -> pool.getHikariPoolMXBean().getIdleConnections() == 1); // it was given back
         singleton.close();
     }
 
@@ -71,7 +71,7 @@ class FrozenPoolTest {
         try (Connection only = pool.getConnection()) {
             assertThat(only).isNotNull();
             Singleton singleton = start();
-            await().atMost(PATIENCE).until(() -> pool.getHikariPoolMXBean().getThreadsAwaitingConnection() == 1);
+            await().atMost(TIMEOUT).until(() -> pool.getHikariPoolMXBean().getThreadsAwaitingConnection() == 1);
 
             singleton.close();
 
@@ -98,13 +98,13 @@ class FrozenPoolTest {
                 throw e;
             }
         }));
-        await().atMost(PATIENCE).until(() -> locks.waiting(KEY) == 1);
+        await().atMost(TIMEOUT).until(() -> locks.waiting(KEY) == 1);
         locks.grant(KEY);
         return singleton;
     }
 
     private Object next() throws InterruptedException {
-        Object next = seen.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        Object next = seen.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         assertThat(next).as("what comes next").isNotNull();
         return next;
     }

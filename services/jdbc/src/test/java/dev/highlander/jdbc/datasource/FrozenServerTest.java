@@ -64,7 +64,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("thorough")
 @EnabledOnOs(OS.LINUX)
 class FrozenServerTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     /** More than the buffers of both sockets take. */
     private static final byte[] MUCH = new byte[12_000_000];
@@ -239,12 +239,12 @@ class FrozenServerTest {
                     }
                 }))) {
             grant(key);
-            await().atMost(PATIENCE).until(() -> number(admin, count) == 1);
+            await().atMost(TIMEOUT).until(() -> number(admin, count) == 1);
             locks.lose(key, Loss.DISCONNECTED);
             try (Connection next = pool.getConnection()) { // HikariCP does not test one that has only just come back
                 assertThat(number(next, "select 1")).isOne();
             }
-            await().atMost(PATIENCE).until(() -> singleton.state() == State.STANDBY && number(admin, count) == 0);
+            await().atMost(TIMEOUT).until(() -> singleton.state() == State.STANDBY && number(admin, count) == 0);
         }
     }
 
@@ -257,7 +257,7 @@ class FrozenServerTest {
     }
 
     private void grant(Key key) {
-        await().pollDelay(Duration.ZERO).atMost(PATIENCE).until(() -> locks.waiting(key) == 1);
+        await().pollDelay(Duration.ZERO).atMost(TIMEOUT).until(() -> locks.waiting(key) == 1);
         locks.grant(key);
     }
 
@@ -268,21 +268,21 @@ class FrozenServerTest {
         log.addHandler(handler);
         waiters.forEach(Waiter::start);
         for (Waiter each : waiters) {
-            each.ready.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            each.ready.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
         ProcessHandle server = ProcessHandle.of(pid).orElseThrow();
         signal("STOP", Stream.of(server)); // first, so that it starts no process that the list misses
         try {
             signal("STOP", Stream.concat(Stream.of(server), server.descendants()));
             frozen.complete(true);
-            await().atMost(PATIENCE).untilAsserted(() -> {
+            await().atMost(TIMEOUT).untilAsserted(() -> {
                 Map<Thread, StackTraceElement[]> stacks = Thread.getAllStackTraces();
                 assertThat(waiters).allMatch(each -> each.waits(stacks));
             });
 
             waiters.forEach(each -> locks.lose(each.key, Loss.DISCONNECTED));
 
-            await().atMost(PATIENCE).untilAsserted(() -> assertThat(waiters).allMatch(Waiter::hasOutcome));
+            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(waiters).allMatch(Waiter::hasOutcome));
             assertThat(waiters.stream().filter(each -> !each.ended.isDone()))
                     .as("tasks that do not end")
                     .containsExactlyElementsOf(
@@ -395,7 +395,7 @@ class FrozenServerTest {
 
         /** The pool has its connection back, or a new one. */
         void assertRecovers() throws Exception {
-            ended.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            ended.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             singleton.close();
             try (Connection connection = pool.getConnection()) {
                 assertThat(number(connection, "select 1")).isOne();

@@ -37,7 +37,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 @Execution(ExecutionMode.CONCURRENT)
 class StatementCancellationTest {
     private static final Key KEY = Key.of("accounts");
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final PostgresServer server = PostgresServer.shared(18);
     private final FakeLocks locks = FakeLocks.withLease(Time.system(), Lease.of(Duration.ofSeconds(30)));
@@ -123,15 +123,15 @@ class StatementCancellationTest {
             }
         });
         singleton = highlander.start(KEY, child.shutdown(Shutdown.grace(Duration.ofSeconds(1))));
-        await().atMost(PATIENCE).until(() -> locks.waiting(KEY) == 1);
+        await().atMost(TIMEOUT).until(() -> locks.waiting(KEY) == 1);
         FakeHold hold = locks.grant(KEY);
-        await().atMost(PATIENCE).until(() -> count("*") == 1);
+        await().atMost(TIMEOUT).until(() -> count("*") == 1);
         return hold;
     }
 
     private void assertCancelled() throws Exception {
-        await("the end of the statement").atMost(PATIENCE).until(() -> count("*") == 0);
-        assertThat(failure.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).getSQLState())
+        await("the end of the statement").atMost(TIMEOUT).until(() -> count("*") == 0);
+        assertThat(failure.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).getSQLState())
                 .as("invites no retry")
                 .isEqualTo("08003");
     }

@@ -42,7 +42,7 @@ public final class ApiClient implements AutoCloseable {
     /** The kubelet replaces a token minutes before it expires. */
     private static final long READ_AGAIN_NANOS = 60_000_000_000L;
 
-    private static final int MOST_ABANDONED = 4;
+    private static final int MAX_ABANDONED = 4;
     /** The first request loads the JDK's client and TLS, which takes seconds on a busy machine. No hold depends on it yet. */
     private static final Duration FIRST_LIMIT = Duration.ofSeconds(10);
 
@@ -271,7 +271,7 @@ public final class ApiClient implements AutoCloseable {
         abandoned.removeIf(Future::isDone);
         abandoned.add(request);
         List<Future<?>> surplus = new ArrayList<>();
-        while (abandoned.size() > (isClosed ? 0 : MOST_ABANDONED)) {
+        while (abandoned.size() > (isClosed ? 0 : MAX_ABANDONED)) {
             surplus.add(abandoned.remove());
         }
         return surplus;

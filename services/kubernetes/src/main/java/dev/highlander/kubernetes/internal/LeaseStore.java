@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Keeps each record in a Lease. */
 final class LeaseStore implements Store, ReservingStore {
     /** One silent watch is normal after a restore, and the next list cures it. */
-    private static final int MOST_SILENT_WATCHES = 2;
+    private static final int MAX_SILENT_WATCHES = 2;
 
     private static final int PAGE = 500;
     private static final String LIFE = "highlander-run-";
@@ -160,7 +160,7 @@ final class LeaseStore implements Store, ReservingStore {
     }
 
     private void countIfSilent(long eventsBefore) {
-        if (events.get() == eventsBefore && silentWatches.incrementAndGet() > MOST_SILENT_WATCHES) {
+        if (events.get() == eventsBefore && silentWatches.incrementAndGet() > MAX_SILENT_WATCHES) {
             warning = Optional.of(Problems.silentWatch(config));
         }
     }

@@ -40,7 +40,7 @@ class IdleWritesTest extends Scene {
                 }
             });
         }
-        await().atMost(PATIENCE.multipliedBy(4)).until(() -> children.get() == keys);
+        await().atMost(TIMEOUT.multipliedBy(4)).until(() -> children.get() == keys);
         awaitChecks(node, 2);
 
         long from = System.nanoTime();

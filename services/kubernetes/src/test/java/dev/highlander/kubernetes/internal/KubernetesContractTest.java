@@ -42,14 +42,14 @@ class KubernetesContractTest extends LocksContract {
             /** The contract sends many requests only once, so none may time out while a busy machine stalls the server. */
             @Override
             protected Store store(Duration limit) {
-                return service.store(Scene.PATIENCE);
+                return service.store(Scene.TIMEOUT);
             }
         }.open(Node.named(node), Scene.LEASE);
     }
 
     @Override
     protected Duration patience() {
-        return Scene.PATIENCE;
+        return Scene.TIMEOUT;
     }
 
     @Override

@@ -33,7 +33,7 @@ class LeaseStoreContractTest extends StoreContract {
 
     @Override
     protected Duration patience() {
-        return Scene.PATIENCE;
+        return Scene.TIMEOUT;
     }
 
     @Override

@@ -24,7 +24,7 @@ class LeaseStoreTest extends Scene {
                     tenant.namespace(),
                     Optional.of(tenant.tokenFile()),
                     Optional.of(server.caFile())),
-            PATIENCE));
+            TIMEOUT));
     private final Item first = store.create(SHELF, "record", content(1)).orElseThrow();
 
     private static Content content(long written) {
@@ -75,7 +75,7 @@ class LeaseStoreTest extends Scene {
                 Optional.of(server.request("GET", request.path().replaceFirst("limit=\\d+", "limit=1"), "")));
         String address = proxy.url(tenant).replaceAll("^kubernetes:|\\?.*", "");
         Store paged = closing(new LeaseStore(
-                new ApiServerConfig(address, tenant.namespace(), Optional.empty(), Optional.empty()), PATIENCE));
+                new ApiServerConfig(address, tenant.namespace(), Optional.empty(), Optional.empty()), TIMEOUT));
 
         assertThat(paged.list(SHELF)).containsExactly(first, second);
         assertThat(proxy.requests()).hasSizeGreaterThan(1);

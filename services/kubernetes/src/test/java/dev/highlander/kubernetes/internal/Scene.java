@@ -39,7 +39,7 @@ abstract class Scene {
     /** On a busy machine, the API server may not answer for several seconds. */
     static final Lease LEASE = Lease.of(Duration.ofSeconds(16));
 
-    static final Duration PATIENCE = Duration.ofMinutes(3);
+    static final Duration TIMEOUT = Duration.ofMinutes(3);
     static final String KEY = "relay";
 
     final KubernetesServer server = server();
@@ -73,7 +73,7 @@ abstract class Scene {
 
     static ConditionFactory await() {
         return Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(200))
                 .dontCatchUncaughtExceptions();
     }
@@ -123,7 +123,7 @@ abstract class Scene {
     }
 
     Start nextStart() throws InterruptedException {
-        Start start = starts.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        Start start = starts.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         assertThat(start).as("the next start").isNotNull();
         return start;
     }
@@ -150,7 +150,7 @@ abstract class Scene {
     static void awaitChecks(Highlander node, int count) throws InterruptedException {
         CountDownLatch checks = new CountDownLatch(count);
         var unused = node.locks().listenToChecks(check -> checks.countDown());
-        assertThat(checks.await(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+        assertThat(checks.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .as("checks of the lease")
                 .isTrue();
     }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** A server stalls in the middle of a body. The JDK's client would wait for ever, and keep the connection. */
 class StalledReplyTest {
-    private static final int PATIENCE_MILLIS = 60_000;
+    private static final int TIMEOUT_MILLIS = 60_000;
 
     private final ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
     private final ApiClient api = new ApiClient(
@@ -42,9 +42,9 @@ class StalledReplyTest {
     }
 
     private Socket stall() throws IOException {
-        server.setSoTimeout(PATIENCE_MILLIS);
+        server.setSoTimeout(TIMEOUT_MILLIS);
         Socket socket = server.accept();
-        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
         assertThat(socket.getInputStream().read()).isEqualTo('G');
         socket.getOutputStream()
                 .write("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\n{}\n\r\n".getBytes(US_ASCII));
@@ -62,7 +62,7 @@ class StalledReplyTest {
 
         try (Socket socket = stall()) {
             assertThat(request)
-                    .failsWithin(Duration.ofMillis(PATIENCE_MILLIS))
+                    .failsWithin(Duration.ofMillis(TIMEOUT_MILLIS))
                     .withThrowableThat()
                     .withMessageContaining("10 s");
             api.close();
@@ -79,7 +79,7 @@ class StalledReplyTest {
         }));
 
         try (Socket socket = stall()) {
-            assertThat(event.await(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
+            assertThat(event.await(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
             watch.cancel(true);
             awaitEndOf(socket);
         }

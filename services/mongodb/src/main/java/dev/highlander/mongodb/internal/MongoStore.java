@@ -47,7 +47,7 @@ final class MongoStore implements Store, ReservingStore, ComparingStore {
     private static final Bson NO_RECORD = Filters.eq(Documents.id(LOCKS, ""));
 
     /** Three polls between two heartbeats of the default lease, which leaves a third of a second for a handover within one. */
-    private static final Duration LONGEST_IDLE_INTERVAL = Duration.ofMillis(670);
+    private static final Duration MAX_IDLE_INTERVAL = Duration.ofMillis(670);
 
     private final Deployment deployment;
     private final boolean isVisitor;
@@ -60,7 +60,7 @@ final class MongoStore implements Store, ReservingStore, ComparingStore {
     MongoStore(MongoUrl url, Duration limit, Duration pollInterval, boolean isVisitor) {
         this.deployment = new Deployment(url, limit);
         this.isVisitor = isVisitor;
-        Duration idle = Collections.min(List.of(limit.dividedBy(4), LONGEST_IDLE_INTERVAL));
+        Duration idle = Collections.min(List.of(limit.dividedBy(4), MAX_IDLE_INTERVAL));
         this.view = new PollingView(pollInterval, Collections.max(List.of(pollInterval, idle)));
     }
 

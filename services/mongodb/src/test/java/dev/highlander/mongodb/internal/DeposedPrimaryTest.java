@@ -1,7 +1,7 @@
 package dev.highlander.mongodb.internal;
 
 import static dev.highlander.mongodb.internal.Fixture.CONTENT;
-import static dev.highlander.mongodb.internal.Fixture.PATIENCE;
+import static dev.highlander.mongodb.internal.Fixture.TIMEOUT;
 import static dev.highlander.mongodb.internal.Fixture.failure;
 import static dev.highlander.store.spi.Store.LOCKS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -61,13 +61,13 @@ class DeposedPrimaryTest {
     @Test
     void it_extends_no_trust() throws InterruptedException {
         try (Highlander first = Highlander.connect(only(old))) {
-            Term term = await().atMost(PATIENCE)
+            Term term = await().atMost(TIMEOUT)
                     .until(idle(first)::term, Optional::isPresent)
                     .orElseThrow();
             set.awaitWhole();
 
             try (Highlander second = Highlander.connect(only(depose()))) {
-                assertThat(idle(second).awaitRunning(PATIENCE)).isTrue();
+                assertThat(idle(second).awaitRunning(TIMEOUT)).isTrue();
 
                 assertThat(MongoReplicaSet.isPrimary(old)).isTrue();
                 assertThat(term.isHeld()).as("the first term beside the second").isFalse();
@@ -84,7 +84,7 @@ class DeposedPrimaryTest {
         try (Store stale = Fixture.service(only(old)).store(Duration.ofSeconds(8))) {
             Item before = stale.create("notes", "note", CONTENT).orElseThrow();
 
-            try (Store present = Fixture.service(only(depose())).store(PATIENCE)) {
+            try (Store present = Fixture.service(only(depose())).store(TIMEOUT)) {
                 assertThat(present.delete("notes", before)).isTrue();
             }
 
@@ -103,10 +103,10 @@ class DeposedPrimaryTest {
         MongoCollection<Document> records =
                 old.client().getDatabase(MongoServer.DATABASE).getCollection(MongoStore.COLLECTION);
         records.withWriteConcern(WriteConcern.W1).insertOne(new Document("_id", Documents.id(LOCKS, "undone")));
-        try (Store stale = Fixture.service(only(old)).store(PATIENCE);
-                Store present = Fixture.service(only(successor)).store(PATIENCE)) {
+        try (Store stale = Fixture.service(only(old)).store(TIMEOUT);
+                Store present = Fixture.service(only(successor)).store(TIMEOUT)) {
             var creation = CompletableFuture.supplyAsync(() -> stale.create(LOCKS, "undone", CONTENT));
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> creation.isDone()
                             || !old.command("{currentOp: 1, 'command.insert': {$exists: true}, appName: 'highlander'}")
                                     .getList("inprog", Document.class)
@@ -114,7 +114,7 @@ class DeposedPrimaryTest {
 
             set.heal();
 
-            assertThat(creation).failsWithin(PATIENCE).withThrowableThat().withCauseInstanceOf(StoreException.class);
+            assertThat(creation).failsWithin(TIMEOUT).withThrowableThat().withCauseInstanceOf(StoreException.class);
             assertThat(present.read(LOCKS, "undone")).isEmpty();
         }
     }

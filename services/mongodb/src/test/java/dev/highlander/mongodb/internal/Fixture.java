@@ -20,7 +20,7 @@ import java.util.Map;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 final class Fixture {
-    static final Duration PATIENCE = Duration.ofSeconds(90);
+    static final Duration TIMEOUT = Duration.ofSeconds(90);
     static final Content CONTENT = new Content("node", 1, 2, 3, Map.of("text", "$one"));
 
     private Fixture() {}
@@ -45,7 +45,7 @@ final class Fixture {
         return new StoreService(namespace) {
             @Override
             protected Store store(Duration limit) {
-                return new MongoStore(url(url), PATIENCE, Duration.ofMillis(500), false);
+                return new MongoStore(url(url), TIMEOUT, Duration.ofMillis(500), false);
             }
         }.open(Node.named(node), Lease.of(Duration.ofSeconds(8)));
     }

@@ -107,15 +107,15 @@ class LoopInTheDriverTest {
                             })
                             .threads(threads)))
                     .toList();
-            await().atMost(Fixture.PATIENCE).until(() -> waiting.size() == loops.size());
+            await().atMost(Fixture.TIMEOUT).until(() -> waiting.size() == loops.size());
             primary.freeze();
             try {
                 frozen.countDown();
-                await().atMost(Fixture.PATIENCE).until(() -> afterTheStop.size() == loops.size());
+                await().atMost(Fixture.TIMEOUT).until(() -> afterTheStop.size() == loops.size());
             } finally {
                 primary.resume();
             }
-            await().atMost(Fixture.PATIENCE).until(() -> loops.stream().noneMatch(loop -> loop.state() == State.STUCK));
+            await().atMost(Fixture.TIMEOUT).until(() -> loops.stream().noneMatch(loop -> loop.state() == State.STUCK));
         } finally {
             clients.values().forEach(MongoClient::close);
         }

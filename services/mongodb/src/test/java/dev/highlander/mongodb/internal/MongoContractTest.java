@@ -46,7 +46,7 @@ class MongoContractTest extends LocksContract {
 
     @Override
     protected Duration patience() {
-        return Fixture.PATIENCE;
+        return Fixture.TIMEOUT;
     }
 
     @Override

@@ -36,7 +36,7 @@ class MongoStoreContractTest extends StoreContract {
 
     @Override
     protected Duration patience() {
-        return Fixture.PATIENCE;
+        return Fixture.TIMEOUT;
     }
 
     @Override

@@ -1,7 +1,7 @@
 package dev.highlander.mongodb.internal;
 
 import static dev.highlander.mongodb.internal.Fixture.CONTENT;
-import static dev.highlander.mongodb.internal.Fixture.PATIENCE;
+import static dev.highlander.mongodb.internal.Fixture.TIMEOUT;
 import static dev.highlander.mongodb.internal.Fixture.failure;
 import static dev.highlander.store.spi.Store.LOCKS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -90,7 +90,7 @@ class MongoStoreTest {
     }
 
     private Store storeOf(String user) {
-        return store(url(user), PATIENCE);
+        return store(url(user), TIMEOUT);
     }
 
     private static MongoCollection<Document> collection(String name) {
@@ -173,7 +173,7 @@ class MongoStoreTest {
     @Test
     void reads_and_writes_wait_for_the_journal() {
         Store store = store(url("node"), SHORT);
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .ignoreException(StoreException.class)
                 .until(() -> store.list("volatile").isEmpty());
 
@@ -193,7 +193,7 @@ class MongoStoreTest {
 
     @Test
     void a_compressor_needs_no_library() {
-        assertThat(store(url("node") + "&compressors=zstd,zlib", PATIENCE).list("empty"))
+        assertThat(store(url("node") + "&compressors=zstd,zlib", TIMEOUT).list("empty"))
                 .isEmpty();
     }
 
@@ -214,16 +214,16 @@ class MongoStoreTest {
 
     @Test
     void a_wrong_or_missing_log_in_is_refused() {
-        assertThat(refusal(store(url("node").replace("s3cret", "s3cret2"), PATIENCE)))
+        assertThat(refusal(store(url("node").replace("s3cret", "s3cret2"), TIMEOUT)))
                 .isEqualTo("LOGIN");
-        assertThat(refusal(store(url("node").replace("node:s3cret@", ""), PATIENCE)))
+        assertThat(refusal(store(url("node").replace("node:s3cret@", ""), TIMEOUT)))
                 .isEqualTo("LOGIN");
     }
 
     @Test
     void the_right_to_read_serves_a_visitor_but_no_node() {
         assertThat(refusal(storeOf("reader"))).isEqualTo("NO_RIGHT");
-        try (Store visitor = Fixture.service(url("reader")).storeOfVisit(PATIENCE)) {
+        try (Store visitor = Fixture.service(url("reader")).storeOfVisit(TIMEOUT)) {
             assertThat(visitor.list("empty")).isEmpty();
         }
     }
@@ -232,14 +232,14 @@ class MongoStoreTest {
     void an_unknown_certificate_is_refused() {
         Store store = store(server.url() + "?tls=true", SHORT);
 
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(refusal(store)).isEqualTo("CERTIFICATE"));
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(refusal(store)).isEqualTo("CERTIFICATE"));
     }
 
     @Test
     void a_name_server_supplies_the_hosts_and_the_source_of_the_log_in() {
         String url = "mongodb+srv://node:s3cret@" + server.port() + ".db.test/test?tlsCAFile=" + authority;
 
-        assertThat(store(url, PATIENCE).list("empty")).isEmpty();
+        assertThat(store(url, TIMEOUT).list("empty")).isEmpty();
     }
 
     @Test

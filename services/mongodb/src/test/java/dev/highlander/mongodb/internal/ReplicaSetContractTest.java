@@ -44,7 +44,7 @@ class ReplicaSetContractTest extends LocksContract {
 
     @Override
     protected Duration patience() {
-        return Fixture.PATIENCE;
+        return Fixture.TIMEOUT;
     }
 
     @Override

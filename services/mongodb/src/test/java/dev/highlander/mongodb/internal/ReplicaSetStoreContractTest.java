@@ -32,7 +32,7 @@ class ReplicaSetStoreContractTest extends StoreContract {
 
     @Override
     protected Duration patience() {
-        return Fixture.PATIENCE;
+        return Fixture.TIMEOUT;
     }
 
     @Override

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /** Starts real servers and their clients, and closes them in reverse order. It skips a test if the program is missing. */
 final class Fixture implements AfterEachCallback {
     static final Lease LEASE = Lease.of(Duration.ofSeconds(16));
-    static final Duration PATIENCE = Duration.ofMinutes(3);
+    static final Duration TIMEOUT = Duration.ofMinutes(3);
     /** The setting for a server that is used with {@link #nextDatabase}. */
     static final String MANY_DATABASES = "databases 256";
 
@@ -67,7 +67,7 @@ final class Fixture implements AfterEachCallback {
         return new StoreService(namespace) {
             @Override
             protected Store store(Duration limit) {
-                return service.store(PATIENCE);
+                return service.store(TIMEOUT);
             }
 
             @Override
@@ -86,11 +86,11 @@ final class Fixture implements AfterEachCallback {
     }
 
     static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
-        return Objects.requireNonNull(queue.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS), "Nothing came in time.");
+        return Objects.requireNonNull(queue.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS), "Nothing came in time.");
     }
 
     static void await(Callable<Boolean> condition) {
-        Awaitility.await().atMost(PATIENCE).until(condition);
+        Awaitility.await().atMost(TIMEOUT).until(condition);
     }
 
     /** How many scripts the server has run. */

@@ -167,7 +167,7 @@ class LostWritesTest {
 
     /** The node and the life that the only key names. */
     private static Optional<String> holderIn(String url) {
-        try (Store store = Fixture.service(url).store(Fixture.PATIENCE)) {
+        try (Store store = Fixture.service(url).store(Fixture.TIMEOUT)) {
             return store.list(Store.LOCKS).stream()
                     .map(Item::content)
                     .filter(key -> !key.fact("token").isEmpty())

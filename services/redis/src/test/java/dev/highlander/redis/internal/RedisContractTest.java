@@ -44,7 +44,7 @@ class RedisContractTest extends LocksContract {
 
     @Override
     protected Duration patience() {
-        return Fixture.PATIENCE;
+        return Fixture.TIMEOUT;
     }
 
     @Override

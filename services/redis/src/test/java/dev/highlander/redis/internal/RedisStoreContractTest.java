@@ -30,7 +30,7 @@ class RedisStoreContractTest extends StoreContract {
 
     @Override
     protected Duration patience() {
-        return Fixture.PATIENCE;
+        return Fixture.TIMEOUT;
     }
 
     @Override

@@ -43,7 +43,7 @@ class SentinelContractTest extends LocksContract {
 
     @Override
     protected Duration patience() {
-        return Fixture.PATIENCE;
+        return Fixture.TIMEOUT;
     }
 
     @Override

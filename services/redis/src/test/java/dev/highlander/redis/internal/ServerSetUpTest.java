@@ -199,7 +199,7 @@ class ServerSetUpTest {
         RedisServer server = fixture.server("maxmemory 100mb");
         ManualTime time = ManualTime.create();
         RedisUrl url = new RedisUrl(LockSettings.of("redis://127.0.0.1:" + server.port()), null);
-        Store store = fixture.closing(new RedisStore(url, Fixture.PATIENCE, time));
+        Store store = fixture.closing(new RedisStore(url, Fixture.TIMEOUT, time));
         assertThat(store.create("notes", "pause", content("x"))).isPresent();
 
         server.command("CONFIG", "SET", "maxmemory-policy", "allkeys-lru");
@@ -216,9 +216,9 @@ class ServerSetUpTest {
     void each_node_that_meets_a_vanished_shelf_warns_without_a_wait() {
         RedisServer server = fixture.server("maxmemory 100mb");
         RedisUrl url = new RedisUrl(LockSettings.of(server.url()), null);
-        Store writer = fixture.closing(new RedisStore(url, Fixture.PATIENCE, ManualTime.create()));
-        Store lister = fixture.closing(new RedisStore(url, Fixture.PATIENCE, ManualTime.create()));
-        Store reader = fixture.closing(new RedisStore(url, Fixture.PATIENCE, ManualTime.create()));
+        Store writer = fixture.closing(new RedisStore(url, Fixture.TIMEOUT, ManualTime.create()));
+        Store lister = fixture.closing(new RedisStore(url, Fixture.TIMEOUT, ManualTime.create()));
+        Store reader = fixture.closing(new RedisStore(url, Fixture.TIMEOUT, ManualTime.create()));
         Item pause = writer.create("notes", "pause", content("x")).orElseThrow();
         assertThat(lister.list("notes")).hasSize(1);
         assertThat(reader.read("notes", "pause")).isPresent();
@@ -238,7 +238,7 @@ class ServerSetUpTest {
     @Test
     void a_node_remembers_only_its_latest_lives() {
         RedisUrl url = new RedisUrl(LockSettings.of(fixture.server().url()), null);
-        RedisStore store = fixture.closing(new RedisStore(url, Fixture.PATIENCE, ManualTime.create()));
+        RedisStore store = fixture.closing(new RedisStore(url, Fixture.TIMEOUT, ManualTime.create()));
 
         for (int i = 1; i <= 100; i++) {
             assertThat(store.create(LOCKS, "highlander-run-" + i, content("x"))).isPresent();

@@ -172,7 +172,7 @@ class TakeBackCostTest {
 
     /** The keys that are held, each with its token. */
     private Set<String> terms() {
-        try (Store store = Fixture.service(url).store(Fixture.PATIENCE)) {
+        try (Store store = Fixture.service(url).store(Fixture.TIMEOUT)) {
             return store.list(Store.LOCKS).stream()
                     .filter(key -> !key.content().fact("run").isEmpty())
                     .map(key -> key.name() + " " + key.content().fact("token"))

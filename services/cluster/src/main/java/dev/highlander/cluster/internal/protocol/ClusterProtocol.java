@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterProtocol {
     /** The most messages that wait for their view. Members resend dropped messages. */
-    private static final int MOST_EARLY = 4096;
+    private static final int MAX_EARLY = 4096;
 
     private final ClusterSettings settings;
     private final MemberRules rules;
@@ -229,7 +229,7 @@ public final class ClusterProtocol {
         }
         Timing timing = rules.timing(message, view == null ? null : view.id());
         if (timing == Timing.EARLY) {
-            if (early.size() < MOST_EARLY) {
+            if (early.size() < MAX_EARLY) {
                 early.add(heard);
             }
         } else if (timing == Timing.VOID && continuesSettle(message)) {

@@ -14,7 +14,7 @@ public record ClusterSettings(Lease lease, int quorum, long discoveryNanos) {
     }
 
     /** The largest number of members among which any two quorums overlap. */
-    int mostMembers() {
+    int maxMembers() {
         return hasQuorum() ? 2 * quorum - 1 : Integer.MAX_VALUE;
     }
 

@@ -17,7 +17,7 @@ final class HolderTracker {
      * Beyond this number, {@link #NOBODY} stands for all further members. That peer never reports, so the registry waits a full
      * settle.
      */
-    private static final int MOST = 1000;
+    private static final int MAX_MEMBERS = 1000;
 
     private static final Peer NOBODY = new Peer(0, 0);
 
@@ -55,7 +55,7 @@ final class HolderTracker {
         before = untilNow();
         lastView = next.members();
         if (next.size() >= settings.quorum()) {
-            met.addAll(met.size() < MOST ? next.members() : List.of(NOBODY));
+            met.addAll(met.size() < MAX_MEMBERS ? next.members() : List.of(NOBODY));
             met.removeAll(departed);
         }
         departed.retainAll(next.members());

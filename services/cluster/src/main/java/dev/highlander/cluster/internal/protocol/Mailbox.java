@@ -35,7 +35,7 @@ public final class Mailbox {
     /** An announcement within this time after this node's own counts as the answer to it, and is not answered. */
     private static final long CROSSING_NANOS = 1_000_000_000L;
 
-    private static final int MOST_WAITING = 100;
+    private static final int MAX_WAITING = 100;
 
     private final Map<Peer, Other> others = new HashMap<>();
     private final List<Action> actions = new ArrayList<>();
@@ -65,7 +65,7 @@ public final class Mailbox {
                 other.waiting.clear();
                 other.waitingSince = now;
             }
-            if (other.waiting.size() < MOST_WAITING) {
+            if (other.waiting.size() < MAX_WAITING) {
                 other.waiting.add(said);
             }
         }

@@ -242,7 +242,7 @@ public final class Member {
         report(next, now);
         if (next.size() < settings.quorum()) {
             become(Optional.of(Problems.noQuorum(next.size(), settings.quorum())));
-        } else if (next.size() > settings.mostMembers()) {
+        } else if (next.size() > settings.maxMembers()) {
             become(Optional.of(Problems.tooManyMembers(next.size(), settings.quorum())));
         } else if (!isRefused()) {
             become(Optional.empty());

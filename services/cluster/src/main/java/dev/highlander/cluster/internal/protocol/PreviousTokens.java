@@ -50,7 +50,7 @@ public class PreviousTokens {
     private static final long UNKNOWN = 0;
     private static final Peer NOBODY = new Peer(0, 0);
     /** Beyond this number of keys, the coordinator forgets them all. Keys may come and go without end. */
-    private static final int MOST_KEYS = 50_000;
+    private static final int MAX_KEYS = 50_000;
 
     /** The latest term of a key, and the token before it. */
     private record Latest(Peer holder, long token, long previous) {}
@@ -248,7 +248,7 @@ public class PreviousTokens {
     }
 
     private void granting(Peer to, Grants grants, List<Action> actions) {
-        if (ofThisView.size() + inherited.size() > MOST_KEYS) {
+        if (ofThisView.size() + inherited.size() > MAX_KEYS) {
             ofThisView.clear();
             inherited = Map.of();
             hasForgotten = true;

@@ -269,7 +269,7 @@ final class Registry {
     }
 
     private long opensAt() {
-        if (rules.isTooLarge(view.size(), settings.mostMembers())) {
+        if (rules.isTooLarge(view.size(), settings.maxMembers())) {
             return NEVER;
         }
         if (settings.hasQuorum()) {

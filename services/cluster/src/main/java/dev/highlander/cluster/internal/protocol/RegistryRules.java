@@ -22,8 +22,8 @@ class RegistryRules {
      * Rule 1: two quorums must share a member, so a view with too many members grants nothing. This rule reveals a wrong quorum
      * early. It can't exclude two holders, since each side of a split may have few enough members.
      */
-    boolean isTooLarge(int members, int mostMembers) {
-        return members > mostMembers;
+    boolean isTooLarge(int members, int maxMembers) {
+        return members > maxMembers;
     }
 
     /** Rule 4: the settle begins when a quorum has reported. Members that have not reported do not count. */

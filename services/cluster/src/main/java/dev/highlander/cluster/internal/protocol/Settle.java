@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Settle {
     /** A report is ignored if it arrives more than this many views late. */
-    private static final int MOST_VIEWS = 8;
+    private static final int MAX_VIEWS = 8;
 
     private final RegistryRules rules;
     private final ViewId view;
@@ -37,7 +37,7 @@ final class Settle {
         if (rules.continuesSettle(ended.view, view)) {
             ended.holders.addAll(itsHolders);
             previous = ended;
-            keepViews(MOST_VIEWS);
+            keepViews(MAX_VIEWS);
         }
     }
 

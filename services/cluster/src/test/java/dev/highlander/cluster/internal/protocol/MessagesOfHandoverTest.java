@@ -14,7 +14,7 @@ class MessagesOfHandoverTest {
     private static final ClusterKey KEY = ClusterKey.of(Key.number(1), Namespace.DEFAULT);
     private static final Peer COORDINATOR = new Peer(0, 1);
     private static final Peer OTHER = new Peer(0, 2);
-    private static final int MOST = 10;
+    private static final int MAX = 10;
 
     private final ClusterProtocol coordinator = member(COORDINATOR);
     private final ClusterProtocol other = member(OTHER);
@@ -42,18 +42,18 @@ class MessagesOfHandoverTest {
 
     /** Returns how often messages had to arrive before that. */
     private int awaitGrant(int number) {
-        for (int arrivals = 0; arrivals < MOST; arrivals++) {
+        for (int arrivals = 0; arrivals < MAX; arrivals++) {
             step();
             if (grants.size() >= number) {
                 return arrivals;
             }
         }
-        throw new AssertionError("There is no grant " + number + " after " + MOST + " messages.");
+        throw new AssertionError("There is no grant " + number + " after " + MAX + " messages.");
     }
 
     /** Delivers what is still under way. */
     private void settle() {
-        for (int i = 0; i < MOST; i++) {
+        for (int i = 0; i < MAX; i++) {
             step();
         }
     }

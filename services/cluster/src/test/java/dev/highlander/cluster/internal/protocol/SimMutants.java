@@ -18,7 +18,7 @@ final class SimMutants {
     /** The simulation rarely finds such a mutant. {@link ExplorationTest} or {@link TwoViewsInARowTest} does. */
     static final int ONLY_EXPLORED = -1;
 
-    private static final int MOST_SEEDS = 3000;
+    private static final int MAX_SEEDS = 3000;
 
     private static final Map<String, Mutant> ALL = new LinkedHashMap<>();
 
@@ -223,7 +223,7 @@ final class SimMutants {
     /** Tries the known seed first. A change of the protocol may outdate it, and then this searches for another one and prints it. */
     static @Nullable String violation(SimOptions options, int known) {
         String violation = Simulation.run(known, options).violation();
-        for (int seed = 0; violation == null && seed < MOST_SEEDS; seed++) {
+        for (int seed = 0; violation == null && seed < MAX_SEEDS; seed++) {
             violation = Simulation.run(seed, options).violation();
             if (violation != null) {
                 System.out.println("Replace the seed " + known + " by " + seed + ": " + violation);

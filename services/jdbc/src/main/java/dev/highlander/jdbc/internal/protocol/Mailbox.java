@@ -24,10 +24,10 @@ final class Mailbox {
     static final long KEPT_NANOS = 10_000_000_000L;
 
     private static final long LEFT_BEHIND_NANOS = 3 * KEPT_NANOS;
-    private static final int MOST_WAITING = 1000;
+    private static final int MAX_WAITING = 1000;
     private static final int BATCH = 50;
     /** The most attempts to send a text. A broken table must not keep this node busy for ever. */
-    private static final int MOST_ATTEMPTS = 3;
+    private static final int MAX_ATTEMPTS = 3;
 
     private final Supplier<String> newId;
     private final Deque<String> waiting = new ArrayDeque<>();
@@ -54,7 +54,7 @@ final class Mailbox {
     /** Queues a text. The oldest texts are dropped if the database is unreachable for long. */
     void send(String text) {
         waiting.add(text);
-        if (waiting.size() > MOST_WAITING) {
+        if (waiting.size() > MAX_WAITING) {
             waiting.remove();
         }
     }
@@ -114,7 +114,7 @@ final class Mailbox {
     /** Records a failed attempt. The texts may or may not be in the table. */
     void failed() {
         attempts++;
-        if (attempts == MOST_ATTEMPTS) {
+        if (attempts == MAX_ATTEMPTS) {
             unconfirmed = null;
         }
     }

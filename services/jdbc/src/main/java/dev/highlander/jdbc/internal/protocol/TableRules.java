@@ -213,7 +213,7 @@ public class TableRules {
     }
 
     /** How long a log-in may hang while holds are interrupted, before another one begins beside it. */
-    public final long logInPatience() {
+    public final long logInTimeout() {
         return lease.nanos() / 20;
     }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WantedKeys {
 
-    private static final int MOST_FORMER = 10_000;
+    private static final int MAX_FORMER = 10_000;
 
     private final TableRules rules;
     private final Watchlist watchlist;
@@ -84,7 +84,7 @@ final class WantedKeys {
             contests.remove(contest.key);
             unknown.remove(contest.key);
             former.put(contest.key, contest);
-            if (former.size() > MOST_FORMER) {
+            if (former.size() > MAX_FORMER) {
                 former.remove(former.keySet().iterator().next());
             }
         }

@@ -335,7 +335,7 @@ public final class JdbcSession {
 
     /** A log-in that began during an outage may hang beyond its end. It is not given up, because it may only be slow. */
     private void logInAgainSoon() {
-        logInTimer = work.at(time.nanos() + rules.logInPatience(), () -> {
+        logInTimer = work.at(time.nanos() + rules.logInTimeout(), () -> {
             logIns.beginAnother();
             logInAgainSoon();
         });

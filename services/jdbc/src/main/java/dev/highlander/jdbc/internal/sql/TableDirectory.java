@@ -281,7 +281,7 @@ public final class TableDirectory {
         }
     }
 
-    private List<Entry> entries(Namespace namespace, ToLongFunction<Lease> patience) throws InterruptedException {
+    private List<Entry> entries(Namespace namespace, ToLongFunction<Lease> timeout) throws InterruptedException {
         reading.lockInterruptibly();
         try (KeptConnection<Connection>.Use use = kept.use(this::open)) {
             Statements statements = on(use.connection());
@@ -295,7 +295,7 @@ public final class TableDirectory {
                 long now = System.nanoTime();
                 if (rows.stream()
                         .allMatch(
-                                row -> isAlive(row, now) || silence(row.life, now) > patience.applyAsLong(row.lease))) {
+                                row -> isAlive(row, now) || silence(row.life, now) > timeout.applyAsLong(row.lease))) {
                     return rows.stream()
                             .filter(row -> silence(row.life, now) <= deadAfter(row.lease))
                             .map(row -> new Entry(

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /** Executes requests on one connection. */
 public final class Tables {
     private static final long MILLI = 1_000_000L;
-    private static final int LONGEST_NODE = 200;
-    private static final int LONGEST_KEY = 1000;
+    private static final int MAX_NODE = 200;
+    private static final int MAX_KEY = 1000;
 
     private final Statements statements;
     private final Identity identity;
@@ -127,7 +127,7 @@ public final class Tables {
         if (request instanceof Request.ReadServer) {
             return new Reply.Looked(admitAndLocate());
         } else if (request instanceof Request.Enter enter) {
-            String name = AsciiText.write(identity.name(), LONGEST_NODE);
+            String name = AsciiText.write(identity.name(), MAX_NODE);
             return rows(Sql.of(
                     TableSql.ENTER, enter.life(), identity.lease().length().toMillis(), name));
         } else if (request instanceof Request.Beat beat) {
@@ -334,7 +334,7 @@ public final class Tables {
             }
         }
         if (!missing.isEmpty()) {
-            missing.replaceAll((key, name) -> AsciiText.write(name, LONGEST_KEY));
+            missing.replaceAll((key, name) -> AsciiText.write(name, MAX_KEY));
             statements.insert(TableSql.create(missing));
             missing.keySet().forEach(key -> free.put(key, 0L));
         }

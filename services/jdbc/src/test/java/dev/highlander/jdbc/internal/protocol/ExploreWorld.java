@@ -103,7 +103,7 @@ final class ExploreWorld implements Search.World<int[]> {
      * How long a way goes on while nothing of note happens: two and a half leases. That is longer than each wait of the
      * protocol.
      */
-    private static final int LONGEST_QUIET = 10;
+    private static final int MAX_QUIET = 10;
 
     private static final int COUNT = 2;
 
@@ -283,7 +283,7 @@ final class ExploreWorld implements Search.World<int[]> {
         }
         go(Move.RESTARTS, 0, from, next);
         go(from[STANDBY] == 0 ? Move.STANDBY_FALLS_BEHIND : Move.FAILS_OVER, 0, from, next);
-        if (isQuiet && from[QUIET] < LONGEST_QUIET) {
+        if (isQuiet && from[QUIET] < MAX_QUIET) {
             go(Move.TIME_PASSES, 0, from, next);
         }
     }
@@ -627,7 +627,7 @@ final class ExploreWorld implements Search.World<int[]> {
         if (first && second) {
             violation = "two run"; // whatever the tokens say
         }
-        if (somebodyMustRun && s[QUIET] == LONGEST_QUIET && !first && !second && isWell()) {
+        if (somebodyMustRun && s[QUIET] == MAX_QUIET && !first && !second && isWell()) {
             violated("nobody runs");
         }
     }

@@ -11,14 +11,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Without any one of the rules two copies run, a token is wrong or a key stays blocked, and the simulation sees it. */
 @Tag("thorough")
 final class SimMutantsTest {
-    private static final long MOST_SEEDS = 20_000;
+    private static final long MAX_SEEDS = 20_000;
 
     @ParameterizedTest
     @EnumSource
     void is_caught(Mutant mutant) {
         Optional<String> violation = violation(mutant, mutant.seed);
         long seed = 0;
-        while (violation.isEmpty() && seed < MOST_SEEDS) {
+        while (violation.isEmpty() && seed < MAX_SEEDS) {
             violation = violation(mutant, ++seed);
         }
         System.out.printf("%s: seed %d, %s%n", mutant, seed == 0 ? mutant.seed : seed, violation.orElse("not caught"));

@@ -29,7 +29,7 @@ final class DefaultUse {
 
     static final String NOT_ALLOWED = "42501";
 
-    private static final long PATIENCE_SECONDS = 10;
+    private static final long TIMEOUT_SECONDS = 10;
     private static final long LOCK_MILLIS = 50;
     /** A limit of 100 or more was not sized for one connection per node. Present use does not count, because all nodes must agree. */
     private static final String LIMITED = "select 'The role ' || rolname from pg_roles"
@@ -66,7 +66,7 @@ final class DefaultUse {
             return Optional.empty();
         }
         try {
-            Optional<Problem> why = session.read(on -> look(on, table)).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            Optional<Problem> why = session.read(on -> look(on, table)).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             if (why.isEmpty()) {
                 allowed.add(table);
             }

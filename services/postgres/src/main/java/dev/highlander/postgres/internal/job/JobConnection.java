@@ -40,7 +40,7 @@ import org.postgresql.PGConnection;
  */
 public final class JobConnection implements AutoCloseable {
     /** The longest wait of a caller, who may be in line behind the other jobs of a takeover. */
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static final String READ_ONLY = "25006";
     private static final String LOCK_TIMEOUT = "55P03";
@@ -140,7 +140,7 @@ public final class JobConnection implements AutoCloseable {
             throw closed(e);
         }
         try {
-            return answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            return answer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw worker.isShutdown()
@@ -152,7 +152,7 @@ public final class JobConnection implements AutoCloseable {
         } catch (TimeoutException e) {
             throw new LocksUnavailableException(
                     "Postgres at " + connector.where() + " has not answered about the records of jobs within "
-                            + PATIENCE.toSeconds()
+                            + TIMEOUT.toSeconds()
                             + " s. Check the server, and that this node gets a second connection.",
                     e);
         } catch (InterruptedException e) {

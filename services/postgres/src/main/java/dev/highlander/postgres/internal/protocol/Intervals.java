@@ -7,10 +7,10 @@ import java.time.Duration;
 public final class Intervals {
     private static final long SECOND = 1_000_000_000L;
 
-    /** The first pause between two attempts to connect. It doubles up to {@link #LONGEST_RETRY_NANOS}. */
+    /** The first pause between two attempts to connect. It doubles up to {@link #MAX_RETRY_NANOS}. */
     public static final long FIRST_RETRY_NANOS = SECOND / 20;
 
-    public static final long LONGEST_RETRY_NANOS = SECOND;
+    public static final long MAX_RETRY_NANOS = SECOND;
 
     /** The pause after a refusal whose cause an operator has to fix. */
     public static final long REFUSED_RETRY_NANOS = 5 * SECOND;
@@ -19,9 +19,9 @@ public final class Intervals {
     public static final Duration ANSWER_TIME = Duration.ofSeconds(1);
 
     /** Repeated work comes up to half of its interval earlier or later, so that nodes do not work in step. */
-    private static final double LEAST_JITTER = 0.5;
+    private static final double MIN_JITTER = 0.5;
 
-    public static final double MOST_JITTER = 1.5;
+    public static final double MAX_JITTER = 1.5;
 
     private Intervals() {}
 
@@ -57,7 +57,7 @@ public final class Intervals {
 
     /** An interval with its jitter; {@code random} is in [0, 1). */
     public static long jittered(long interval, double random) {
-        return (long) (interval * (LEAST_JITTER + (MOST_JITTER - LEAST_JITTER) * random));
+        return (long) (interval * (MIN_JITTER + (MAX_JITTER - MIN_JITTER) * random));
     }
 
     /** How long one host may leave an attempt to connect without an answer, in whole seconds. */

@@ -9,7 +9,7 @@ import dev.highlander.lock.Lease;
  * log-in took longer than the usual limit.
  */
 public final class LogInLimit {
-    private static final long LONGEST = 30_000;
+    private static final long MAX_MILLIS = 30_000;
 
     private final long usual;
     private long present;
@@ -25,7 +25,7 @@ public final class LogInLimit {
     }
 
     public void failedAfter(long millis) {
-        present = mayBeSlow && millis >= present ? Math.max(usual, Math.min(LONGEST, 2 * present)) : usual;
+        present = mayBeSlow && millis >= present ? Math.max(usual, Math.min(MAX_MILLIS, 2 * present)) : usual;
     }
 
     public void succeededAfter(long millis) {

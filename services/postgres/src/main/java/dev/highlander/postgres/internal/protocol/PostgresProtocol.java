@@ -55,10 +55,10 @@ public class PostgresProtocol {
     public static final int BATCH = 1000;
 
     /** The most nodes of a namespace in which checks are announced. Each announcement wakes every node. */
-    public static final int MOST_ANNOUNCING_NODES = 10;
+    public static final int MAX_ANNOUNCING_NODES = 10;
 
     /** The most locks of a session that announces its checks. It sends {@code run} for each whenever a node connects. */
-    public static final int MOST_ANNOUNCED_KEYS = BATCH;
+    public static final int MAX_ANNOUNCED_KEYS = BATCH;
 
     /**
      * A statement may cover 1/PART of the session's locks, and then takes about as long as a check. The server
@@ -879,7 +879,7 @@ public class PostgresProtocol {
             longerLease = sent.at() >= beginsAt ? null : longerLease;
             othersFirst = now >= beatAt;
             onlyReleases = false;
-            if (ownBeats.confirmed(beat.says(), checked.hasRoom() && tenures.size() <= MOST_ANNOUNCED_KEYS)) {
+            if (ownBeats.confirmed(beat.says(), checked.hasRoom() && tenures.size() <= MAX_ANNOUNCED_KEYS)) {
                 repeatRuns();
             }
         } else {

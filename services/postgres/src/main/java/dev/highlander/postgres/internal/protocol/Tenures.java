@@ -160,21 +160,21 @@ final class Tenures {
         return byPhase(phase);
     }
 
-    /** Returns the first {@code most} tenures that are in the phase and match {@code fits}. */
-    List<Tenure> in(Phase phase, int most, Predicate<Tenure> fits) {
-        return first(byPhase(phase), most, fits);
+    /** Returns the first {@code max} tenures that are in the phase and match {@code fits}. */
+    List<Tenure> in(Phase phase, int max, Predicate<Tenure> fits) {
+        return first(byPhase(phase), max, fits);
     }
 
-    /** Returns the first {@code most} tenures that were given up and match {@code fits}. */
-    List<Tenure> givenUp(int most, Predicate<Tenure> fits) {
-        return first(givenUp, most, fits);
+    /** Returns the first {@code max} tenures that were given up and match {@code fits}. */
+    List<Tenure> givenUp(int max, Predicate<Tenure> fits) {
+        return first(givenUp, max, fits);
     }
 
     /** Uses no stream, because the first use of streams is slow and may be during a takeover. */
-    private static List<Tenure> first(Collection<Tenure> all, int most, Predicate<Tenure> fits) {
+    private static List<Tenure> first(Collection<Tenure> all, int max, Predicate<Tenure> fits) {
         List<Tenure> some = new ArrayList<>();
         for (Tenure held : all) {
-            if (some.size() == most) {
+            if (some.size() == max) {
                 break;
             }
             if (fits.test(held)) {

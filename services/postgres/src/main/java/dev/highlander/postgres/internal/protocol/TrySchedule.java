@@ -113,7 +113,7 @@ final class TrySchedule {
      * Returns the locks to try now, out of all {@code wanted} ones. {@code isOpen} tells whether this node wants a lock and
      * does not hold it.
      */
-    List<LockId> next(Set<LockId> wanted, Predicate<LockId> isOpen, int most, long now) {
+    List<LockId> next(Set<LockId> wanted, Predicate<LockId> isOpen, int max, long now) {
         if (now >= pollAt) {
             tryNow.addAll(wanted);
             pollAt = now + pollInterval(wanted.size());
@@ -127,7 +127,7 @@ final class TrySchedule {
             look(isOpen, now);
         }
         List<LockId> locks = new ArrayList<>();
-        for (var all = tryNow.iterator(); all.hasNext() && locks.size() < most; ) {
+        for (var all = tryNow.iterator(); all.hasNext() && locks.size() < max; ) {
             LockId lock = all.next();
             all.remove();
             if (isOpen.test(lock) && !leftUntil.containsKey(lock)) {

@@ -27,8 +27,8 @@ final class PostgresExplanation extends Explanation {
 
     private static final String ANNOUNCED =
             "Each heartbeat sends a NOTIFY, so that a standby can take over sooner. The times marked 'usually' above apply only with at most "
-                    + PostgresProtocol.MOST_ANNOUNCING_NODES + " nodes with at most "
-                    + PostgresProtocol.MOST_ANNOUNCED_KEYS
+                    + PostgresProtocol.MAX_ANNOUNCING_NODES + " nodes with at most "
+                    + PostgresProtocol.MAX_ANNOUNCED_KEYS
                     + " keys each. They also need room in the notification queue, a standby node that stayed connected, and no node older than 0.3.0.";
 
     private final PostgresBounds bounds;

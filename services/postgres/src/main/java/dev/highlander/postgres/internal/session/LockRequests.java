@@ -310,18 +310,18 @@ final class LockRequests {
     /** Locks for which the server has no room count as held by another session. */
     private Reply attempt(List<LockId> locks) throws SQLException, RefusedException {
         Set<LockId> got = new LinkedHashSet<>();
-        long most = allowance(got);
+        long max = allowance(got);
         // Usually other nodes hold all these locks. So the lock table is read only after one lock has proved free.
-        List<LockId> left = attempt(locks, locks.size() <= most ? most : Math.min(1, most), got);
+        List<LockId> left = attempt(locks, locks.size() <= max ? max : Math.min(1, max), got);
         while (!left.isEmpty()) {
             readLockTableUse(); // slower with more locks on the server; each check also updates the room
-            most = allowance(got);
-            if (most == 0) {
+            max = allowance(got);
+            if (max == 0) {
                 hinder(Problems.lockTableShare(held.size() + got.size()));
                 break;
             }
-            left = attempt(left, most, got);
-            if (most < PostgresProtocol.BATCH) {
+            left = attempt(left, max, got);
+            if (max < PostgresProtocol.BATCH) {
                 break; // many small statements would delay the next check, so a later poll takes the rest
             }
         }
@@ -329,9 +329,9 @@ final class LockRequests {
         return new Reply.Acquired(got, !inRecovery, marks);
     }
 
-    /** Takes up to {@code most} of the locks and adds them to {@code got}. Returns the locks that it has not tried. */
-    private List<LockId> attempt(List<LockId> locks, long most, Set<LockId> got) throws SQLException, RefusedException {
-        PreparedStatement statement = connection.prepare(Sql.TRY, locks, channel, Long.toString(marks + 1), most);
+    /** Takes up to {@code max} of the locks and adds them to {@code got}. Returns the locks that it has not tried. */
+    private List<LockId> attempt(List<LockId> locks, long max, Set<LockId> got) throws SQLException, RefusedException {
+        PreparedStatement statement = connection.prepare(Sql.TRY, locks, channel, Long.toString(marks + 1), max);
         int taken = 0;
         int last = 0;
         try (ResultSet rows = statement.executeQuery()) {
@@ -349,7 +349,7 @@ final class LockRequests {
         room -= taken;
         marks += taken > 0 ? 1 : 0;
         connection.refuseWarnings(statement);
-        return taken < most ? List.of() : locks.subList(last, locks.size());
+        return taken < max ? List.of() : locks.subList(last, locks.size());
     }
 
     /**

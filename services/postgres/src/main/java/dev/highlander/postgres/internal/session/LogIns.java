@@ -16,7 +16,7 @@ import java.util.function.BooleanSupplier;
 /** Logs in for the sessions of a node. Used by the session's thread. */
 final class LogIns {
     /** The most attempts at a time. A function of the user may ignore its time limit. */
-    private static final int MOST_ATTEMPTS = 8;
+    private static final int MAX_ATTEMPTS = 8;
 
     private final Connector connector;
     private final String node;
@@ -52,7 +52,7 @@ final class LogIns {
         try {
             long patientAt = time.nanos();
             while (isUrgent.getAsBoolean()) {
-                if (underWay.get() < MOST_ATTEMPTS) {
+                if (underWay.get() < MAX_ATTEMPTS) {
                     boolean isPatient = time.nanos() - patientAt >= 0;
                     patientAt = isPatient ? time.nanos() + limit.millis() * 1_000_000 : patientAt;
                     attempt(isPatient ? limit.millis() : 2 * apart / 1_000_000, underWay, first);

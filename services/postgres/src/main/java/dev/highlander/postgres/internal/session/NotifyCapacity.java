@@ -35,7 +35,7 @@ final class NotifyCapacity {
         queueIsCrowded = row.getDouble("queue") >= (queueIsCrowded ? QUEUE_CLEAR : QUEUE_CROWDED);
         return settings.announcesBeats()
                 && !queueIsCrowded
-                && row.getInt("nodes") <= PostgresProtocol.MOST_ANNOUNCING_NODES;
+                && row.getInt("nodes") <= PostgresProtocol.MAX_ANNOUNCING_NODES;
     }
 
     /**
@@ -63,8 +63,8 @@ final class NotifyCapacity {
                     System.Logger.Level.INFO,
                     "node " + settings.node().name()
                             + ": stops announcing its heartbeats, so a takeover from it takes longer. It announces them again when there are at most "
-                            + PostgresProtocol.MOST_ANNOUNCING_NODES + " nodes, "
-                            + PostgresProtocol.MOST_ANNOUNCED_KEYS
+                            + PostgresProtocol.MAX_ANNOUNCING_NODES + " nodes, "
+                            + PostgresProtocol.MAX_ANNOUNCED_KEYS
                             + " keys, and room in the server's notification queue and lock table.");
             hasSpares = false;
             boolean unused = ask(Sql.GIVE_SPARES_BACK);

@@ -68,7 +68,7 @@ import org.jspecify.annotations.Nullable;
 public final class PostgresSession implements Runnable {
     private static final System.Logger LOG = System.getLogger("dev.highlander.postgres");
     /** The most texts in one statement, so that it does not delay the next check. */
-    private static final int MOST_TEXTS = 100;
+    private static final int MAX_TEXTS = 100;
 
     /** The id of no record. */
     private static final List<String> NO_RECORD = List.of("00000000-0000-0000-0000-000000000000");
@@ -424,7 +424,7 @@ public final class PostgresSession implements Runnable {
 
     private boolean sendQueuedTexts(SessionConnection present) throws SQLException {
         List<String> messages = new ArrayList<>();
-        for (String next = texts.poll(); next != null; next = messages.size() < MOST_TEXTS ? texts.poll() : null) {
+        for (String next = texts.poll(); next != null; next = messages.size() < MAX_TEXTS ? texts.poll() : null) {
             messages.add("say " + next);
         }
         if (messages.isEmpty()) {
@@ -494,7 +494,7 @@ public final class PostgresSession implements Runnable {
                     end(Problems.behind(t, connector.where()));
                 } catch (Throwable another) {
                     // Even the log may fail. This thread must go on, or nothing would be claimed or released again.
-                    LockSupport.parkNanos(this, Intervals.LONGEST_RETRY_NANOS);
+                    LockSupport.parkNanos(this, Intervals.MAX_RETRY_NANOS);
                 }
             }
         }
@@ -795,7 +795,7 @@ public final class PostgresSession implements Runnable {
         } else {
             pause(refused && !Problems.mayPassSoon(problem) ? Intervals.REFUSED_RETRY_NANOS : retry);
         }
-        retry = Math.min(Intervals.LONGEST_RETRY_NANOS, retry * 2);
+        retry = Math.min(Intervals.MAX_RETRY_NANOS, retry * 2);
     }
 
     /** Waits before the next attempt, and processes the inbox meanwhile. */

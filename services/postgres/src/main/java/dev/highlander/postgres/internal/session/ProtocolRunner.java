@@ -52,9 +52,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProtocolRunner {
     /** The most questions that wait for an answer. The asker of a further one asks again. */
-    private static final int MOST_QUESTIONS = 8;
+    private static final int MAX_QUESTIONS = 8;
     /** The most locks that are remembered as refused. A sample is enough for a hint in the log. */
-    private static final int MOST_REFUSED = 64;
+    private static final int MAX_REFUSED = 64;
 
     private final Lease lease;
     private final Time time;
@@ -303,7 +303,7 @@ public final class ProtocolRunner {
         for (SessionConnection.Notification one : notifications) {
             pending.addAll(protocol.on(new Event.Heard(one.sender(), one.payload()), now));
             if (one.payload().startsWith("who") && Message.parse(one.payload()) instanceof Message.Who who) {
-                if (questions.size() < MOST_QUESTIONS && !questions.contains(who.nonce())) {
+                if (questions.size() < MAX_QUESTIONS && !questions.contains(who.nonce())) {
                     questions.add(who.nonce());
                 }
             } else if (one.payload().startsWith("say") && Message.parse(one.payload()) instanceof Message.Say say) {
@@ -354,7 +354,7 @@ public final class ProtocolRunner {
         heard(came);
         if (reply instanceof Reply.Acquired got) {
             for (LockId lock : request.locks()) {
-                if (refused.size() < MOST_REFUSED && !got.locks().contains(lock)) {
+                if (refused.size() < MAX_REFUSED && !got.locks().contains(lock)) {
                     refused.add(lock);
                 }
             }

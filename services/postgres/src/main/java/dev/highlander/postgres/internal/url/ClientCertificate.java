@@ -83,7 +83,7 @@ public final class ClientCertificate {
             return posix != null
                     && posix.readAttributes().permissions().stream()
                             .allMatch(permission -> permission.name().startsWith("OWNER_"))
-                    && Files.size(key) <= PasswordFile.MOST_BYTES
+                    && Files.size(key) <= PasswordFile.MAX_BYTES
                     && Files.readString(key, StandardCharsets.ISO_8859_1).startsWith("-----BEGIN PRIVATE KEY-----");
         } catch (IOException e) {
             return false;

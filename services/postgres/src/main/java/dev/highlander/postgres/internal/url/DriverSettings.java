@@ -52,7 +52,7 @@ public final class DriverSettings {
         // Only validates the number. The timeout is for the application's statements; ours have their own limits.
         seconds(given, PGProperty.SOCKET_TIMEOUT);
         Duration login = seconds(given, PGProperty.LOGIN_TIMEOUT);
-        Duration connect = least(seconds(given, PGProperty.CONNECT_TIMEOUT), Intervals.connectLimit(lease));
+        Duration connect = min(seconds(given, PGProperty.CONNECT_TIMEOUT), Intervals.connectLimit(lease));
         if (hosts > 1 && !login.isZero() && login.compareTo(connect.multipliedBy(hosts)) < 0) {
             throw refused("loginTimeout " + Intervals.words(login) + " is too short for " + hosts
                     + " hosts with connectTimeout " + Intervals.words(connect)
@@ -114,7 +114,7 @@ public final class DriverSettings {
                 .strip();
     }
 
-    private static Duration least(Duration given, Duration limit) {
+    private static Duration min(Duration given, Duration limit) {
         return given.isZero() || given.compareTo(limit) > 0 ? limit : given;
     }
 
@@ -143,11 +143,11 @@ public final class DriverSettings {
      * @param limit for one host
      */
     public static void limit(Properties properties, Duration limit, int hosts) {
-        PGProperty.CONNECT_TIMEOUT.set(properties, text(least(seconds(properties, PGProperty.CONNECT_TIMEOUT), limit)));
+        PGProperty.CONNECT_TIMEOUT.set(properties, text(min(seconds(properties, PGProperty.CONNECT_TIMEOUT), limit)));
         PGProperty.SOCKET_TIMEOUT.set(properties, text(limit));
         // This limit covers all hosts. Each may take its limit twice: for its connection and for its answer.
         Duration all = limit.multipliedBy(2L * hosts);
-        PGProperty.LOGIN_TIMEOUT.set(properties, text(least(seconds(properties, PGProperty.LOGIN_TIMEOUT), all)));
+        PGProperty.LOGIN_TIMEOUT.set(properties, text(min(seconds(properties, PGProperty.LOGIN_TIMEOUT), all)));
     }
 
     private static String text(Duration seconds) {

@@ -151,7 +151,7 @@ final class LibpqSettings {
     private boolean addService(String service, Path file) {
         List<String> lines = TextFile.read(
                         file,
-                        PasswordFile.MOST_BYTES,
+                        PasswordFile.MAX_BYTES,
                         why -> new IllegalArgumentException("The service file " + file + " can't be read: " + why
                                 + ". Correct it, or name another in PGSERVICEFILE."))
                 .lines()

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record PasswordFile(Path path, List<List<String>> servers) {
     /** A larger file is not read. */
-    public static final int MOST_BYTES = 1 << 20;
+    public static final int MAX_BYTES = 1 << 20;
 
     private static final Set<PosixFilePermission> OWNERS =
             Set.of(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE, PosixFilePermission.OWNER_EXECUTE);
@@ -51,8 +51,8 @@ public record PasswordFile(Path path, List<List<String>> servers) {
             if (!isPrivate()) {
                 return name + " is ignored, since other users can read it: chmod 600 makes it private.";
             }
-            if (Files.size(path) > MOST_BYTES) {
-                return name + " is ignored, since it has more than " + MOST_BYTES + " bytes.";
+            if (Files.size(path) > MAX_BYTES) {
+                return name + " is ignored, since it has more than " + MAX_BYTES + " bytes.";
             }
             var unused = Files.readAllLines(path, StandardCharsets.UTF_8);
         } catch (CharacterCodingException e) {
@@ -72,7 +72,7 @@ public record PasswordFile(Path path, List<List<String>> servers) {
     /** Returns no lines if other users can read the file, because libpq then ignores it. */
     private List<String> lines() {
         try {
-            return Files.isRegularFile(path) && isPrivate() && Files.size(path) <= MOST_BYTES
+            return Files.isRegularFile(path) && isPrivate() && Files.size(path) <= MAX_BYTES
                     ? Files.readAllLines(path, StandardCharsets.UTF_8)
                     : List.of();
         } catch (IOException e) {

@@ -129,7 +129,7 @@ class AnnouncedChecksRulesTest {
 
     @Test
     void a_holder_of_many_keys_is_quiet() {
-        hold(PostgresProtocol.MOST_ANNOUNCED_KEYS + 1);
+        hold(PostgresProtocol.MAX_ANNOUNCED_KEYS + 1);
 
         assertThat(check(ROOM)).isEqualTo(Says.BEAT);
         assertThat(check(ROOM)).isEqualTo(Says.QUIET);

@@ -451,10 +451,10 @@ final class ExploreWorld extends ExploreState {
     }
 
     /** The first notifications that wait for a session, at most so many. */
-    private List<Integer> take(int slot, int most) {
+    private List<Integer> take(int slot, int max) {
         List<Integer> came = new ArrayList<>();
         int word = slotWord(slot) + 1;
-        while (came.size() < most && s[word] != 0) {
+        while (came.size() < max && s[word] != 0) {
             came.add(turned((int) s[word] & 0xFF, slot / SLOTS));
             s[word] >>>= 8;
         }

@@ -87,9 +87,9 @@ final class SimCalm {
     }
 
     long until(BooleanSupplier isReached) {
-        long patience = world.now() + 10 * lease.nanos();
+        long timeout = world.now() + 10 * lease.nanos();
         while (!isReached.getAsBoolean()) {
-            assertThat(world.stepUntil(patience, () -> {})).as("time is up").isFalse();
+            assertThat(world.stepUntil(timeout, () -> {})).as("time is up").isFalse();
         }
         return world.now();
     }

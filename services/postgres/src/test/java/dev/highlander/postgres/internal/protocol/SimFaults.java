@@ -366,7 +366,7 @@ final class SimFaults {
                 long aside = chance.upTo(chance.chance(0.5) ? 2 * lease : lease / 2);
                 strikes(fault.name, fault.kind, node, name + " steps down");
                 if (node.isUp() && !node.isFrozen()) {
-                    lasts(aside * 10 / 9 + SimSingleton.LONGEST_GRACE.toNanos());
+                    lasts(aside * 10 / 9 + SimSingleton.MAX_GRACE.toNanos());
                     node.singletons().forEach(singleton -> singleton.stepDown(Duration.ofNanos(aside)));
                 }
             }

@@ -22,7 +22,7 @@ final class SimSingleton {
     /** What a crash loop costs. */
     private static final Duration STAND_ASIDE = Duration.ofSeconds(5);
 
-    static final Duration LONGEST_GRACE = Duration.ofSeconds(6);
+    static final Duration MAX_GRACE = Duration.ofSeconds(6);
 
     private final SimWorld world;
     private final SimWeather weather;
@@ -56,7 +56,7 @@ final class SimSingleton {
 
     void open() {
         SimChance chance = process.chance();
-        Duration grace = Duration.ofMillis(1 + chance.upTo(LONGEST_GRACE.toMillis() - 1));
+        Duration grace = Duration.ofMillis(1 + chance.upTo(MAX_GRACE.toMillis() - 1));
         Highlander highlander = SimHighlander.with(locks, chance::uniform, () -> node.halts(process, locks.latest()))
                 .whenStuck(node.options().whenStuck())
                 .standAside(STAND_ASIDE)

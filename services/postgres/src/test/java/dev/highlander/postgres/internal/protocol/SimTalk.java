@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  */
 final class SimTalk {
     private static final long FIRST_RETRY = 50 * SimWorld.MILLI;
-    static final long LONGEST_RETRY = SimWorld.SECOND;
+    static final long MAX_RETRY = SimWorld.SECOND;
     static final long REFUSED_RETRY = 5 * SimWorld.SECOND;
 
     /** What a session is doing, as far as a fault might care. */
@@ -376,7 +376,7 @@ final class SimTalk {
         become(State.PAUSING);
         long pause = conversation.takesBack() ? Intervals.takeBackRetry(lease) : refused ? REFUSED_RETRY : retry;
         laterByTheClock((long) (pause * (0.5 + chance.uniform())), this::connectUnlessFinished);
-        retry = Math.min(LONGEST_RETRY, retry * 2);
+        retry = Math.min(MAX_RETRY, retry * 2);
         doInbox();
     }
 

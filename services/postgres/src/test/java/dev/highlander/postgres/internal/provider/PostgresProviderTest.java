@@ -54,12 +54,12 @@ class PostgresProviderTest {
                 assertThat(highlander.locks()).isInstanceOf(PostgresLocks.class);
                 assertThat(highlander.locks().guarantee().lease()).contains(Nodes.LEASE);
                 highlander.run("relay", term -> new CountDownLatch(1).await());
-                await().atMost(Nodes.PATIENCE)
+                await().atMost(Nodes.TIMEOUT)
                         .until(() -> highlander.locks().condition().isReached());
                 assertThat(highlander.request(Request.pause("report").force()).lasting())
                         .isTrue();
 
-                await().atMost(Nodes.PATIENCE).untilAsserted(() -> {
+                await().atMost(Nodes.TIMEOUT).untilAsserted(() -> {
                     Status status = highlander.status();
                     assertThat(status.keys()).singleElement().satisfies(entry -> {
                         assertThat(entry.key()).hasToString("relay");

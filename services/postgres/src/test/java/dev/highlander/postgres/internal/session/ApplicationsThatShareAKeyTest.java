@@ -31,7 +31,7 @@ class ApplicationsThatShareAKeyTest {
             nodes.start(third, Key.of("other"));
 
             for (PostgresLocks locks : List.of(first, second)) {
-                await().atMost(Nodes.PATIENCE)
+                await().atMost(Nodes.TIMEOUT)
                         .until(() ->
                                 locks.condition().problem().map(Problem::code).equals(Optional.of("SHARED_KEY")));
                 assertThat(locks.condition().phase()).isEqualTo(Phase.READY);
@@ -39,7 +39,7 @@ class ApplicationsThatShareAKeyTest {
             assertThat(third.condition()).isEqualTo(Condition.ready());
 
             nodes.start(second, Key.of("other")); // a key that is claimed later counts too
-            await().atMost(Nodes.PATIENCE)
+            await().atMost(Nodes.TIMEOUT)
                     .until(() -> third.condition().problem().map(Problem::code).equals(Optional.of("SHARED_KEY")));
         }
     }

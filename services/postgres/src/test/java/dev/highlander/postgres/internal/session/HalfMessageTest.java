@@ -82,7 +82,7 @@ final class HalfMessageTest {
                     new FutureTask<>(() -> wire.await(TimeUnit.SECONDS.toNanos(30)));
             Thread reader = new Thread(waiting, "reader");
             reader.start();
-            await().atMost(Nodes.PATIENCE).until(() -> waiting.isDone() || waitsForMore(reader));
+            await().atMost(Nodes.TIMEOUT).until(() -> waiting.isDone() || waitsForMore(reader));
             proxy.sendRest();
 
             List<String> came = new ArrayList<>();
@@ -122,7 +122,7 @@ final class HalfMessageTest {
         nodes.execute("select pg_notify('" + Channels.channel(nodes.namespace) + "', 'free 0000000000000001')");
 
         assertThat(proxy.awaitHalf()).isTrue();
-        assertThat(code).succeedsWithin(Nodes.PATIENCE).isEqualTo("UNREACHABLE");
+        assertThat(code).succeedsWithin(Nodes.TIMEOUT).isEqualTo("UNREACHABLE");
         Nodes.awaitReady(locks);
     }
 

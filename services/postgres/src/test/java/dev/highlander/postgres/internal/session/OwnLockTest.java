@@ -103,7 +103,7 @@ final class OwnLockTest {
                         .execute();
             }
             String key = NUMBER.wire();
-            assertThat(heard.get(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            assertThat(heard.get(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .containsSubsequence("clean " + key + " " + turn, "free " + key, "mark " + turn);
         }
         // The server ends a closed session a little later, and the next test wants the lock at once.
@@ -159,7 +159,7 @@ final class OwnLockTest {
                 },
                 THREADS);
         String queued = "select exists (select from pg_locks where locktype = 'advisory' and not granted)";
-        await().atMost(Nodes.PATIENCE).until(() -> ask(holder, queued));
+        await().atMost(Nodes.TIMEOUT).until(() -> ask(holder, queued));
         AtomicBoolean over = new AtomicBoolean();
         CompletableFuture<Boolean> gotIt = CompletableFuture.supplyAsync(
                 () -> {
@@ -180,10 +180,10 @@ final class OwnLockTest {
         }
 
         over.set(true);
-        assertThat(gotIt.get(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isFalse();
+        assertThat(gotIt.get(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isFalse();
         assertThat(waiter).isNotDone();
         assertThat(ask(holder, UNLOCK)).isTrue();
-        assertThat(waiter.get(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(waiter.get(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(ask(waits, "select pg_advisory_unlock(-5000000000)")).isTrue();
     }
 }

@@ -280,7 +280,7 @@ final class PoolersTest {
             public void lost(Hold hold, Loss why) {}
         });
         next.addAll(clients);
-        over.get(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        over.get(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         return events;
     }
 
@@ -329,7 +329,7 @@ final class PoolersTest {
         nodes.startFirst(nodes.open("a"), KEY);
         nodes.awaitStart();
 
-        assertThat(PostgresDirectory.read(url, nodes.namespace, Nodes.PATIENCE))
+        assertThat(PostgresDirectory.read(url, nodes.namespace, Nodes.TIMEOUT))
                 .map(KeyStatus::state)
                 .containsExactly(KeyStatus.State.RUNNING);
     }

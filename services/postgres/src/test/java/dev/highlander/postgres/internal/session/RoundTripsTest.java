@@ -71,17 +71,17 @@ final class RoundTripsTest {
             Nodes.awaitReady(locks);
             singleton = nodes.start(locks, KEY);
             if (variant != Variant.LEDGER) {
-                await("a token made in advance").atMost(Nodes.PATIENCE).until(() -> executed.contains("token"));
+                await("a token made in advance").atMost(Nodes.TIMEOUT).until(() -> executed.contains("token"));
             } else {
                 await("both readings of the notes that follow a node's first claim")
-                        .atMost(Nodes.PATIENCE)
+                        .atMost(Nodes.TIMEOUT)
                         .until(() -> executed.stream()
                                         .filter(sql -> sql.contains("highlander_notes"))
                                         .count()
                                 >= 2);
             }
             await("the warm-up")
-                    .atMost(Nodes.PATIENCE)
+                    .atMost(Nodes.TIMEOUT)
                     .until(() -> Collections.frequency(executed, "reservation")
                             >= LockRequests.WARM_UPS + 2); // after the mark and its review
             statement.execute("select " + notify + "clean " + lock.wire() + " 1')");

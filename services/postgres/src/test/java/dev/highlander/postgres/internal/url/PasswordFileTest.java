@@ -53,7 +53,7 @@ class PasswordFileTest {
 
     @Test
     void a_huge_one_is_not_read() throws Exception {
-        String text = "*:*:*:*:s3cret\n" + "#".repeat(PasswordFile.MOST_BYTES);
+        String text = "*:*:*:*:s3cret\n" + "#".repeat(PasswordFile.MAX_BYTES);
 
         assertThat(accountOf(text, StandardCharsets.UTF_8, "rw-------")).contains("FILE", "ignored", "1048576 bytes");
         assertThat(new PasswordFile(directory.resolve("pgpass"), List.of(List.of("h", "1"))).find("app", "u"))

@@ -18,11 +18,11 @@ import java.util.function.Supplier;
 final class Follower implements Store.Viewer {
     private final Map<String, Item> view = new HashMap<>();
     private final BlockingQueue<Supplier<Map<String, Item>>> views = new LinkedBlockingQueue<>();
-    private final Duration patience;
+    private final Duration timeout;
     private boolean hasListed;
 
-    Follower(Duration patience) {
-        this.patience = patience;
+    Follower(Duration timeout) {
+        this.timeout = timeout;
     }
 
     void follow(Store store) {
@@ -57,10 +57,10 @@ final class Follower implements Store.Viewer {
 
     /** Passes each view to {@code isWanted}, and returns the first that it accepts. */
     Map<String, Item> await(String wanted, Predicate<Map<String, Item>> isWanted) throws InterruptedException {
-        long end = System.nanoTime() + patience.toNanos();
+        long end = System.nanoTime() + timeout.toNanos();
         while (true) {
             var next = views.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
-            assertThat(next).as("a view with %s within %s", wanted, patience).isNotNull();
+            assertThat(next).as("a view with %s within %s", wanted, timeout).isNotNull();
             if (isWanted.test(next.get())) {
                 return next.get();
             }

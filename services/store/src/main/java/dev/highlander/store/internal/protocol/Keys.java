@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 class Keys {
     /** Another elector's own lease is obeyed up to this length. */
-    private static final long LONGEST_FOREIGN_SECONDS = 86_400;
+    private static final long MAX_FOREIGN_SECONDS = 86_400;
 
     final Holds holds;
 
@@ -172,8 +172,7 @@ class Keys {
     }
 
     private boolean standsStill(Contest contest, ParsedRecord key, long now) {
-        long foreign =
-                contest.isShared ? Math.min(key.content().seconds(), LONGEST_FOREIGN_SECONDS) * 1_000_000_000L : 0;
+        long foreign = contest.isShared ? Math.min(key.content().seconds(), MAX_FOREIGN_SECONDS) * 1_000_000_000L : 0;
         long until = Math.max(key.seenAt() + rules.stillAfter(foreign), view.leases.stillAt(key, usersOf(contest)));
         // An elector that releases the key writes an empty holder and a duration of one second.
         if (foreign > 0

@@ -13,11 +13,11 @@ import java.util.function.Predicate;
  * stays there for a while, because a view may skip versions.
  */
 final class Mailbox {
-    private static final int MOST_CHARACTERS = 64_000;
+    private static final int MAX_CHARACTERS = 64_000;
     /** Each heartbeat writes all texts again, so only this much is kept for slow views. */
-    private static final int MOST_OLD_CHARACTERS = 16_000;
+    private static final int MAX_OLD_CHARACTERS = 16_000;
 
-    private static final int MOST_WAITING = 10_000;
+    private static final int MAX_WAITING = 10_000;
 
     private final Deque<String> waiting = new ArrayDeque<>();
     private final Deque<Posted> posted = new ArrayDeque<>();
@@ -29,7 +29,7 @@ final class Mailbox {
     private record Posted(long number, String text, long at) {}
 
     void say(String text) {
-        if (waiting.size() < MOST_WAITING) {
+        if (waiting.size() < MAX_WAITING) {
             waiting.add(text);
         }
     }
@@ -57,11 +57,11 @@ final class Mailbox {
 
     /** A node whose view is more than 0.6 leases old stops its children, and reads the notes again before it takes a key. */
     private long keepsFor(Lease lease) {
-        return characters > MOST_OLD_CHARACTERS ? lease.heartbeat() / 2 : 3 * lease.heartbeat();
+        return characters > MAX_OLD_CHARACTERS ? lease.heartbeat() / 2 : 3 * lease.heartbeat();
     }
 
     private boolean isFull() {
-        return !waiting.isEmpty() && characters + waiting.peek().length() > MOST_CHARACTERS;
+        return !waiting.isEmpty() && characters + waiting.peek().length() > MAX_CHARACTERS;
     }
 
     /** The latest heartbeat has been written. */

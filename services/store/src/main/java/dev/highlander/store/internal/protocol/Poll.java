@@ -14,7 +14,7 @@ public final class Poll {
     /** A release often follows a text or another release, so after either, this many polls read all keys. */
     private static final int POLLS_UNTIL_IDLE = 10;
     /** A stream of texts must not hold back the view, because only a view extends trust. */
-    private static final int MOST_READS_OF_KEYS = 3;
+    private static final int MAX_READS_OF_KEYS = 3;
 
     /** The first step is {@link #READ_LIVES}. */
     public enum Next {
@@ -66,7 +66,7 @@ public final class Poll {
                 && read.stream().anyMatch(key -> key.content().holder().isEmpty() && !key.equals(keys.get(key.name())));
         keys = byName(read);
         pollsUntilIdle = isAnyFreed ? POLLS_UNTIL_IDLE : pollsUntilIdle;
-        return isAnyFreed && ++readsOfKeys < MOST_READS_OF_KEYS ? Next.READ_LIVES : show();
+        return isAnyFreed && ++readsOfKeys < MAX_READS_OF_KEYS ? Next.READ_LIVES : show();
     }
 
     private Next show() {

@@ -60,7 +60,7 @@ final class StepActions {
 
     /** Whether a write other than a heartbeat may be sent. {@code about} is the record in the view, or null if it has none. */
     boolean mayWrite(String name, @Nullable ParsedRecord about, long now) {
-        return requests.size() < StoreRules.MOST_WRITES && hasCome(pausedUntil, now) && mayRepeat(name, about, now);
+        return requests.size() < StoreRules.MAX_WRITES && hasCome(pausedUntil, now) && mayRepeat(name, about, now);
     }
 
     /** Like {@link #mayWrite}, for {@link #writeInBatch}. */
@@ -111,11 +111,11 @@ final class StepActions {
     /** The view of a batch may queue behind other batches, and early repetitions would delay it further. */
     void replied(String name, long now) {
         Attempt last = attempts.get(name);
-        end(name, now + (last != null && last.isBatched ? rules.lease().heartbeat() : patience()));
+        end(name, now + (last != null && last.isBatched ? rules.lease().heartbeat() : timeout()));
     }
 
     void failed(String name, long now) {
-        end(name, now + patience());
+        end(name, now + timeout());
     }
 
     /** The store may have lost the earlier batches together with the life, so that no view will show them. */
@@ -138,8 +138,8 @@ final class StepActions {
         return isInAHurry;
     }
 
-    long patience() {
-        return isInAHurry ? rules.patienceInAHurry() : rules.patience();
+    long timeout() {
+        return isInAHurry ? rules.timeoutInAHurry() : rules.timeout();
     }
 
     /** Holds back all writes but heartbeats. */

@@ -169,8 +169,8 @@ public class StoreProtocol {
                 holds.interruptAll();
             }
             followAt = isListing
-                    ? now + actions.patience()
-                    : Math.min(followAt, Math.max(now, followedAt + actions.patience()));
+                    ? now + actions.timeout()
+                    : Math.min(followAt, Math.max(now, followedAt + actions.timeout()));
             failedWhileClosing |= isClosing && isListing;
             isListing = false;
         }
@@ -186,10 +186,10 @@ public class StoreProtocol {
         if (present != null && present.name.equals(write.name())) {
             if (result.isPresent()) {
                 present.latest = result.get();
-                present.showsBy = Math.min(present.showsBy, now + actions.patience());
+                present.showsBy = Math.min(present.showsBy, now + actions.timeout());
                 mailbox.written();
             } else {
-                notWritten(present, actions.patience(), now);
+                notWritten(present, actions.timeout(), now);
             }
         } else {
             endedReplied(write, result);
@@ -214,12 +214,12 @@ public class StoreProtocol {
     /** Answers a write whose outcome is unknown. {@code pause} is the time for which the store wants no more requests. */
     public void failed(Action.Write write, long pause, long now) {
         actions.failed(write.name(), now);
-        actions.pause(now + Math.max(actions.patience(), pause));
+        actions.pause(now + Math.max(actions.timeout(), pause));
         failedWhileClosing |= isClosing;
         Life present = life;
         if (present != null && present.name.equals(write.name())) {
             holds.interruptAll();
-            notWritten(present, pause > 0 ? rules.patience() : actions.patience(), now);
+            notWritten(present, pause > 0 ? rules.timeout() : actions.timeout(), now);
         }
     }
 
@@ -384,7 +384,7 @@ public class StoreProtocol {
         }
         boolean leaves = isClosing && holds.isEmpty();
         // A text may name the next holder, so it has to arrive before the key is free. One "over" frees many keys.
-        boolean overFrees = leaves && view.keysOf(present.name).size() > StoreRules.MOST_WRITES;
+        boolean overFrees = leaves && view.keysOf(present.name).size() > StoreRules.MAX_WRITES;
         if (!mailbox.isPending() && !overFrees) {
             keys.release(present, now);
         }

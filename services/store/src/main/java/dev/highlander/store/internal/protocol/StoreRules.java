@@ -19,7 +19,7 @@ import java.util.Optional;
  */
 public class StoreRules {
     /** Takes must not crowd out heartbeats. A batch counts as one write. */
-    static final int MOST_WRITES = 8;
+    static final int MAX_WRITES = 8;
 
     private final Lease lease;
     private final boolean stopsOnOutage;
@@ -50,13 +50,13 @@ public class StoreRules {
     }
 
     /** The wait before a failed request is repeated, and for a write to show in the view. */
-    final long patience() {
+    final long timeout() {
         return Math.min(lease.margin(), 1_000_000_000L);
     }
 
     /** The same while a hold is interrupted. An outage of 0.3 leases may leave only 0.1 leases to take a key back. */
-    final long patienceInAHurry() {
-        return Math.min(lease.nanos() / 50, patience());
+    final long timeoutInAHurry() {
+        return Math.min(lease.nanos() / 50, timeout());
     }
 
     /** When the stop of a child has to begin, if its trust counts from {@code from}. */
@@ -121,7 +121,7 @@ public class StoreRules {
         takeover.put(Mishap.HANG, Duration.ofNanos(lease.heartbeat() + still));
         takeover.put(Mishap.PARTITION, Duration.ofNanos(lease.heartbeat() + still));
         // A request that was sent during the outage has to time out. The store may have lost its records.
-        Duration back = Duration.ofNanos(lease.replyLimit() + patience() + still);
+        Duration back = Duration.ofNanos(lease.replyLimit() + timeout() + still);
         takeover.put(Mishap.RESTART, back);
         takeover.put(Mishap.OUTAGE, back);
         takeover.put(Mishap.PROMOTION, back);

@@ -31,7 +31,7 @@ public sealed class Shelf implements JobRecords, RereadRecords, KeyShelf, Output
     /** A request costs about as much as this many records of a list. */
     private static final int RECORDS_PER_REQUEST = 20;
 
-    private static final int MOST_WRITTEN = 2000;
+    private static final int MAX_WRITTEN = 2000;
 
     private final Supplier<Store> store;
     private final Namespace namespace;
@@ -212,7 +212,7 @@ public sealed class Shelf implements JobRecords, RereadRecords, KeyShelf, Output
         Optional<Item> next = old.isEmpty()
                 ? store.get().create(name, prefix + id, content)
                 : store.get().replace(name, old.get(), content);
-        if (written.size() >= MOST_WRITTEN) {
+        if (written.size() >= MAX_WRITTEN) {
             written.clear(); // jobs may come and go, and a miss costs only a read
         }
         next.ifPresent(item -> written.put(id, item));

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * listeners. The view has a thread too, and so has each request while it lasts.
  */
 final class StoreSession {
-    private static final long LONGEST_PAUSE_NANOS = 60_000_000_000L;
+    private static final long MAX_PAUSE_NANOS = 60_000_000_000L;
     private static final long NOTES_AGAIN_NANOS = 1_000_000_000L;
 
     final Conditions conditions = new Conditions(Condition.connecting());
@@ -329,7 +329,7 @@ final class StoreSession {
     }
 
     private long pauseAfter(Throwable failure) {
-        return Math.min(troubles.explain(failure).pause().toNanos(), LONGEST_PAUSE_NANOS);
+        return Math.min(troubles.explain(failure).pause().toNanos(), MAX_PAUSE_NANOS);
     }
 
     private Optional<Item> execute(List<Action.Write> writes) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Without any one of the rules or conditions two copies run or a token falls, and the simulation sees it. */
 @Tag("thorough")
 final class SimMutantsTest {
-    private static final long MOST_SEEDS = 20_000;
+    private static final long MAX_SEEDS = 20_000;
 
     /** A change of the protocol may outdate a seed. The test then prints a new one. */
     @ParameterizedTest
@@ -20,7 +20,7 @@ final class SimMutantsTest {
     void is_caught(Mutant mutant) {
         Optional<String> violation = violation(mutant, mutant.seed);
         long seed = 0;
-        while (violation.isEmpty() && seed < MOST_SEEDS) {
+        while (violation.isEmpty() && seed < MAX_SEEDS) {
             violation = violation(mutant, ++seed);
         }
         System.out.printf("%s: seed %d, %s%n", mutant, seed == 0 ? mutant.seed : seed, violation.orElse("not caught"));

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 /** One process with its own clocks: the real protocol, and children that use up all the time that they are allowed. */
 final class SimNode {
     /** No node needs so many steps in a tenth of a lease, with a dozen keys. */
-    private static final int MOST_STEPS = 1_000;
+    private static final int MAX_STEPS = 1_000;
 
     final String name;
     final Lease lease;
@@ -237,7 +237,7 @@ final class SimNode {
         if (guard != null && !world.deadProcesses.contains(guard)) {
             world.dies(guard);
             world.at(
-                    world.troubleFor(world.upTo(world.chance(0.5) ? SimWorld.LONGEST_DELAY : L / 5)),
+                    world.troubleFor(world.upTo(world.chance(0.5) ? SimWorld.MAX_DELAY : L / 5)),
                     () -> on(() -> {
                         List.copyOf(children.values()).forEach(this::stop);
                         startGuard();
@@ -338,7 +338,7 @@ final class SimNode {
             countsStepsFrom = world.now();
             steps = 0;
         }
-        if (protocol.wakeAt() <= now.at() || ++steps > MOST_STEPS) {
+        if (protocol.wakeAt() <= now.at() || ++steps > MAX_STEPS) {
             world.judge.violated(name + " spins");
         }
         long mine = ++timer;

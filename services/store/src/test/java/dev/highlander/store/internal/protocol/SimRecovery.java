@@ -10,7 +10,7 @@ import java.util.List;
 /** Checks a world whose faults are over: all keys run, nodes fall idle, and one more mishap costs no more than its bound. */
 final class SimRecovery {
     /** The bounds leave out round trips and the delays of threads. */
-    private static final long TRIPS = 30 * SimWorld.LONGEST_DELAY;
+    private static final long TRIPS = 30 * SimWorld.MAX_DELAY;
 
     private final SimWorld world;
     private final StoreRules rules;
@@ -120,7 +120,7 @@ final class SimRecovery {
             case HANG -> holder.freeze(10 * L, world.chance(0.5));
             case PARTITION -> {
                 holder.cut(10 * L, world.chance(0.5));
-                world.pass(2 * SimWorld.LONGEST_DELAY); // a view that is under way still confirms a heartbeat
+                world.pass(2 * SimWorld.MAX_DELAY); // a view that is under way still confirms a heartbeat
             }
             case OUTAGE, RESTART, PROMOTION -> {
                 long length = 2 * world.longestLease() + world.upTo(L);

@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 /** Nodes and a store in one thread and virtual time, and the faults that strike them. One seed decides everything. */
 final class SimWorld {
     static final long L = Lease.DEFAULT.nanos();
-    static final long LONGEST_DELAY = 20_000_000L;
+    static final long MAX_DELAY = 20_000_000L;
 
     static final String NEIGHBOUR = "neighbour";
 
@@ -63,7 +63,7 @@ final class SimWorld {
         this.mistakes = mistakes;
         this.trouble = random.nextDouble();
         this.hasFlakyConnections = chance(0.3);
-        int count = has(Fault.FOREIGN_ELECTOR) || chance(0.8) ? 1 : chance(0.8) ? 2 : StoreRules.MOST_WRITES + 2;
+        int count = has(Fault.FOREIGN_ELECTOR) || chance(0.8) ? 1 : chance(0.8) ? 2 : StoreRules.MAX_WRITES + 2;
         this.keys = IntStream.range(0, has(Fault.BATCHES) ? Math.max(count, batchSize() + 1) : count)
                 .mapToObj(n -> (has(Fault.NUMERIC_KEYS) ? "#" : "key-") + n)
                 .toList();
@@ -156,7 +156,7 @@ final class SimWorld {
             case DELETE_ALL -> deleteAll();
             case DELETE_AROUND_A_CUT -> {
                 deleteAll();
-                at(troubleFor(LONGEST_DELAY / 2), () -> node.cut(length, true));
+                at(troubleFor(MAX_DELAY / 2), () -> node.cut(length, true));
                 at(troubleFor(length), () -> {
                     oneOf(nodes).cut(L, true);
                     deleteAll();
@@ -306,8 +306,8 @@ final class SimWorld {
         return random.nextDouble() < of;
     }
 
-    long upTo(long most) {
-        return (long) (random.nextDouble() * most);
+    long upTo(long max) {
+        return (long) (random.nextDouble() * max);
     }
 
     <T> T oneOf(List<T> all) {
@@ -316,7 +316,7 @@ final class SimWorld {
 
     /** A trip over the network, or the time until a thread runs. */
     long delay() {
-        return 1 + upTo(LONGEST_DELAY);
+        return 1 + upTo(MAX_DELAY);
     }
 
     long now() {

@@ -26,7 +26,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** The application opens these jobs itself, through the {@link Highlander} bean. */
 class JobsInTheActuatorTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final Schedule TOMORROW =
             Schedule.fixedRate(Duration.ofDays(1)).initialDelay(Duration.ofDays(1));
 
@@ -46,7 +46,7 @@ class JobsInTheActuatorTest {
             HighlanderEndpoint endpoint = context.getBean(HighlanderEndpoint.class);
             Semaphore never = new Semaphore(0);
             context.getBean(Highlander.class).schedule("report", Schedule.oncePerTerm(), run -> never.acquire());
-            await().atMost(PATIENCE).until(never::hasQueuedThreads);
+            await().atMost(TIMEOUT).until(never::hasQueuedThreads);
 
             assertThat(endpoint.request("stop", "report", null, null, "report").outcome())
                     .isEqualTo("DONE");
@@ -62,7 +62,7 @@ class JobsInTheActuatorTest {
         application.run(context -> {
             HighlanderEndpoint endpoint = context.getBean(HighlanderEndpoint.class);
             Singleton report = context.getBean(Highlander.class).schedule("report", TOMORROW, run -> {});
-            assertThat(report.awaitRunning(PATIENCE)).isTrue();
+            assertThat(report.awaitRunning(TIMEOUT)).isTrue();
 
             RequestReport unknown = endpoint.request("start", "report", null, null, "other");
             assertThat(unknown.outcome()).isEqualTo("UNKNOWN_NAME");
@@ -72,7 +72,7 @@ class JobsInTheActuatorTest {
             assertThat(endpoint.request("start", "report", null, null, null).outcome())
                     .isEqualTo("DONE");
 
-            await().atMost(PATIENCE).until(() -> job(endpoint).lastSuccess() != null);
+            await().atMost(TIMEOUT).until(() -> job(endpoint).lastSuccess() != null);
             assertThat(job(endpoint).history()).singleElement().satisfies(run -> {
                 assertThat(run.outcome()).isEqualTo("SUCCEEDED");
                 assertThat(run.byHand()).isTrue();
@@ -97,7 +97,7 @@ class JobsInTheActuatorTest {
                     .schedule(JobSpec.of("report", Schedule.fixedRate(Duration.ofMillis(100)), run -> mayEnd.acquire())
                             .overlap(JobSpec.Overlap.SKIP));
             try {
-                LocksHealth.Report report = await().atMost(PATIENCE)
+                LocksHealth.Report report = await().atMost(TIMEOUT)
                         .until(health::report, each -> each.details().containsKey("overdue"));
 
                 assertThat(report.details()).containsEntry("overdue", List.of("report"));

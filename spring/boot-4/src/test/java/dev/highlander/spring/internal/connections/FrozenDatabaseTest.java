@@ -46,7 +46,7 @@ class FrozenDatabaseTest {
     /** Leaves a singleton 6 s to stop, which is enough on a busy machine. */
     private static final Duration LEASE = Duration.ofSeconds(20);
 
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @Test
     void it_ends_the_singleton_and_nothing_else() throws Exception {
@@ -65,7 +65,7 @@ class FrozenDatabaseTest {
             assertThat(ran.next()).isEqualTo("waits for the database");
             CompletableFuture<Integer> request = CompletableFuture.supplyAsync(
                     () -> database.queryForObject("select 7 from pg_sleep(20)", Integer.class));
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> database.queryForObject(
                                     "select count(*) from pg_stat_activity where state = 'active' and query like '%pg_sleep(%'"
                                             + " and pid <> pg_backend_pid()",
@@ -73,24 +73,24 @@ class FrozenDatabaseTest {
                             == 2);
 
             Poller poller = application.getBean(Poller.class);
-            assertThat(poller.began.await(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            assertThat(poller.began.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
-            assertThat(application.getBean(Clock.class).began.await(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            assertThat(application.getBean(Clock.class).began.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
 
             List<ProcessHandle> frozen = freeze(server);
             try {
-                assertThat(poller.ended.await(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                assertThat(poller.ended.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                         .isTrue();
                 assertThat(ran.next()).isEqualTo("waits no more");
                 Map<Key, State> stops = application.getBean(Application.class).stops;
-                await().atMost(PATIENCE).until(() -> stops.size() == 3);
+                await().atMost(TIMEOUT).until(() -> stops.size() == 3);
                 assertThat(stops.values()).containsOnly(State.STANDBY);
             } finally {
                 signal("CONT", frozen);
             }
 
-            assertThat(request.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo(7);
+            assertThat(request.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo(7);
             assertThat(ran.next()).isEqualTo("runs again began");
         }
     }

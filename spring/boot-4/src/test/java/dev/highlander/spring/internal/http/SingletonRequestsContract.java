@@ -33,7 +33,7 @@ import org.springframework.http.HttpMethod;
 
 /** Requests to {@code http://relay.singleton}, by each of Spring's HTTP clients. */
 abstract class SingletonRequestsContract {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final List<HttpServer> servers = new ArrayList<>();
 
@@ -76,7 +76,7 @@ abstract class SingletonRequestsContract {
 
     private static Singleton relay(ApplicationContext application) throws InterruptedException {
         Singleton relay = application.getBean(Highlander.class).run("relay", term -> new CountDownLatch(1).await());
-        assertThat(relay.awaitRunning(PATIENCE)).isTrue();
+        assertThat(relay.awaitRunning(TIMEOUT)).isTrue();
         return relay;
     }
 
@@ -103,7 +103,7 @@ abstract class SingletonRequestsContract {
                     CompletableFuture<String> answer = begin(context, HttpMethod.POST);
                     relay.term().orElseThrow().publish(URI.create(serveEcho()));
 
-                    assertThat(answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                    assertThat(answer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                             .isEqualTo("POST /queue");
                 }
             });
@@ -132,11 +132,11 @@ abstract class SingletonRequestsContract {
         application(former).run(context -> {
             try (Singleton relay = relay(context)) {
                 CompletableFuture<String> answer = begin(context, method);
-                assertThat(received.await(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                assertThat(received.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                         .isTrue();
                 relay.term().orElseThrow().publish(URI.create(serveEcho()));
 
-                assertThat(answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo(method + " /queue");
+                assertThat(answer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo(method + " /queue");
             }
         });
     }
@@ -151,7 +151,7 @@ abstract class SingletonRequestsContract {
                 .run(context -> {
                     try (Singleton relay = relay(context)) {
                         assertThatThrownBy(() ->
-                                        begin(context, HttpMethod.POST).get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                                        begin(context, HttpMethod.POST).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                                 .isInstanceOf(ExecutionException.class);
                         assertThat(received).hasValue(1);
                         assertThat(relay.isRunning()).isTrue();

@@ -104,7 +104,7 @@ class EndOfRunsTest extends ScheduledFixture {
     void the_next_instance_runs_the_tick_that_had_to_wait() {
         application(SameTick.class).run(context -> {
             assertThat(ran.next()).isEqualTo("first began");
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> Instant.now()
                             .isAfter(context.getBean(SameTick.class).began.plusSeconds(1)));
             Thread closing = beginToClose(context, singleton(context));

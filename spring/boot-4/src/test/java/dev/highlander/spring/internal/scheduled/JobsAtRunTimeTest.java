@@ -97,7 +97,7 @@ class JobsAtRunTimeTest extends ScheduledFixture {
                     database.execute(
                             "insert into report_schedule values ('a', '0 1 * * *'), ('b', '0 2 * * *'), ('c', '0 3 * * *')");
                     reports.follow();
-                    await().atMost(PATIENCE)
+                    await().atMost(TIMEOUT)
                             .until(() -> locks.jobRecords().readAll().size() == 3);
                     database.execute("delete from report_schedule where tenant = 'a'");
                     database.execute("update report_schedule set cron = '0 4 * * *' where tenant = 'b'");
@@ -105,11 +105,11 @@ class JobsAtRunTimeTest extends ScheduledFixture {
 
                     reports.follow();
 
-                    await().atMost(PATIENCE)
+                    await().atMost(TIMEOUT)
                             .untilAsserted(() -> assertThat(jobs(context))
                                     .extracting(job -> job.name() + " " + job.schedule())
                                     .containsExactly("report-b 0 4 * * * UTC", "report-c 0 3 * * * UTC"));
-                    await().atMost(PATIENCE).untilAsserted(() -> {
+                    await().atMost(TIMEOUT).untilAsserted(() -> {
                         reports.follow();
                         assertThat(locks.jobRecords().readAll().values())
                                 .hasSize(2)

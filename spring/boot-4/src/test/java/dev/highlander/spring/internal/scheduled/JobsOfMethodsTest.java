@@ -154,14 +154,14 @@ class JobsOfMethodsTest extends ScheduledFixture {
     @Test
     void a_method_with_shedlock_runs_no_late_tick() throws InterruptedException {
         application(Bridged.class)
-                .run(context -> await().atMost(PATIENCE)
+                .run(context -> await().atMost(TIMEOUT)
                         .pollInterval(Duration.ofMillis(10))
                         .until(() -> !locks.jobRecords().readAll().isEmpty()));
         Instant stopped = Instant.now();
-        await().atMost(PATIENCE).until(() -> Instant.now().isAfter(stopped.plusMillis(400)));
+        await().atMost(TIMEOUT).until(() -> Instant.now().isAfter(stopped.plusMillis(400)));
 
         application(Bridged.class)
-                .run(context -> await().atMost(PATIENCE)
+                .run(context -> await().atMost(TIMEOUT)
                         .until(() -> jobs(context).get(0).next().orElseThrow().isAfter(stopped.plusSeconds(3600))));
 
         while (!ran.isEmpty()) {

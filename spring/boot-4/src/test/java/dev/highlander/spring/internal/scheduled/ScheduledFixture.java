@@ -28,7 +28,7 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 /** Applications with Boot's scheduler, on fake locks that store the records of jobs and grant each key at once. */
 abstract class ScheduledFixture {
     static final Key JOBS = Key.of("jobs");
-    static final Duration PATIENCE = Duration.ofMinutes(2);
+    static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     final Ran ran = new Ran();
     final FakeLocks locks = FakeLocks.withLease(Time.system(), Lease.DEFAULT).automatic();
@@ -59,7 +59,7 @@ abstract class ScheduledFixture {
 
     /** Waits for an entry with this outcome in the history of any job. */
     static RunRecord awaitOutcome(ApplicationContext context, Outcome outcome) {
-        return await().atMost(PATIENCE)
+        return await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(10))
                 .until(
                         () -> jobs(context).stream()
@@ -74,7 +74,7 @@ abstract class ScheduledFixture {
     static Thread beginToClose(ConfigurableApplicationContext context, Singleton singleton) {
         Thread closing = new Thread(context::close);
         closing.start();
-        await().atMost(PATIENCE).pollInterval(Duration.ofMillis(10)).until(() -> singleton.state() == State.STOPPING);
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(10)).until(() -> singleton.state() == State.STOPPING);
         return closing;
     }
 

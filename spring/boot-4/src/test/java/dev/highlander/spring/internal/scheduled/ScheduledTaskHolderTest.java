@@ -20,7 +20,7 @@ import org.springframework.scheduling.config.ScheduledTaskHolder;
 class ScheduledTaskHolderTest extends ScheduledFixture {
     private static ScheduledTask task(ApplicationContext context) {
         ScheduledTaskHolder holder = context.getBean(ScheduledTaskHolder.class);
-        return await().atMost(PATIENCE)
+        return await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(10))
                 .until(
                         () -> List.copyOf(holder.getScheduledTasks()),

@@ -86,7 +86,7 @@ class SchedulerSettingsTest extends ScheduledFixture {
             assertThat(ran.next()).isEqualTo("interrupted");
             assertThat(hold.isReleased()).isFalse();
             context.getBean(Slow.class).end.countDown();
-            await().atMost(PATIENCE).until(hold::isReleased);
+            await().atMost(TIMEOUT).until(hold::isReleased);
         });
     }
 
@@ -99,7 +99,7 @@ class SchedulerSettingsTest extends ScheduledFixture {
         withoutScheduler(Tokens.class)
                 .withBean(SchedulingConfigurer.class, () -> tasks -> tasks.setScheduler(scheduler))
                 .run(context -> {
-                    await().atMost(PATIENCE)
+                    await().atMost(TIMEOUT)
                             .until(() -> scheduler
                                             .getScheduledThreadPoolExecutor()
                                             .getQueue()
@@ -108,7 +108,7 @@ class SchedulerSettingsTest extends ScheduledFixture {
                     long first = locks.holds().get(0).token();
 
                     locks.lose(JOBS, Loss.DISCONNECTED);
-                    await().atMost(PATIENCE)
+                    await().atMost(TIMEOUT)
                             .until(() -> scheduler
                                             .getScheduledThreadPoolExecutor()
                                             .getQueue()

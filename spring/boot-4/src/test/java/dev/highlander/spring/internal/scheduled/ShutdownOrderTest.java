@@ -89,7 +89,7 @@ class ShutdownOrderTest extends ScheduledFixture {
             Thread closing = new Thread(() -> end.accept(context));
             closing.start();
             try {
-                await().atMost(PATIENCE)
+                await().atMost(TIMEOUT)
                         .until(() -> stopped.size() >= List.of(order).indexOf("run")
                                 && closing.getState() == Thread.State.TIMED_WAITING);
             } finally {

@@ -27,7 +27,7 @@ import org.springframework.boot.SpringBootVersion;
 /** Runs with the coroutines that each line of Boot manages: 1.8.1 on Boot 3.5, and 1.10.2 on Boot 4. */
 class CoroutinesTest {
     private static final boolean ARE_OLD = SpringBootVersion.getVersion().startsWith("3.");
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private interface Block extends Function2<CoroutineScope, Continuation<? super Unit>, Object> {}
 
@@ -99,13 +99,13 @@ class CoroutinesTest {
         try {
             CoroutineScope scope = begun.join();
             thread.interrupt();
-            await().atMost(PATIENCE).until(() -> !CoroutineScopeKt.isActive(scope));
+            await().atMost(TIMEOUT).until(() -> !CoroutineScopeKt.isActive(scope));
             thread.interrupt();
-            await().atMost(PATIENCE).until(() -> call.isDone() || waitsAgain(thread));
+            await().atMost(TIMEOUT).until(() -> call.isDone() || waitsAgain(thread));
             return !call.isDone();
         } finally {
             batch.complete(Unit.INSTANCE);
-            await().atMost(PATIENCE).until(call::isDone);
+            await().atMost(TIMEOUT).until(call::isDone);
         }
     }
 

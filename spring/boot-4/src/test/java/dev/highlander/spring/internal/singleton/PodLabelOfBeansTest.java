@@ -35,7 +35,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 
 /** The attribute {@code podLabel} reaches the provider of labels. The tests of highlander-kubernetes cover the real provider. */
 class PodLabelOfBeansTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final List<String> CALLS = new CopyOnWriteArrayList<>();
 
     @TempDir
@@ -53,12 +53,11 @@ class PodLabelOfBeansTest {
                 .withBean(Reports.class)
                 .withPropertyValues("relay.pod-label=relay=yes")
                 .run(context -> {
-                    await().atMost(PATIENCE)
-                            .until(() -> CALLS.containsAll(List.of("set relay=yes", "set reports=yes")));
+                    await().atMost(TIMEOUT).until(() -> CALLS.containsAll(List.of("set relay=yes", "set reports=yes")));
                     CALLS.clear();
                 });
 
-        await().atMost(PATIENCE).until(() -> CALLS.containsAll(List.of("remove relay=yes", "remove reports=yes")));
+        await().atMost(TIMEOUT).until(() -> CALLS.containsAll(List.of("remove relay=yes", "remove reports=yes")));
     }
 
     @Test
@@ -67,7 +66,7 @@ class PodLabelOfBeansTest {
                 .withBean(Relay.class)
                 .withPropertyValues(
                         "relay.pod-label=forbidden=yes", "management.endpoints.web.exposure.include=highlander")
-                .run(context -> await().atMost(PATIENCE)
+                .run(context -> await().atMost(TIMEOUT)
                         .untilAsserted(() -> assertThat(context.getBean(HighlanderEndpoint.class)
                                         .overview()
                                         .singletons()
@@ -92,7 +91,7 @@ class PodLabelOfBeansTest {
         application("")
                 .withBean(Relay.class)
                 .run(context -> assertThat(
-                                Highlander.find("relay").orElseThrow().awaitRunning(PATIENCE))
+                                Highlander.find("relay").orElseThrow().awaitRunning(TIMEOUT))
                         .isTrue());
     }
 

@@ -39,7 +39,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 /** Advice that retries may take the interrupt for a failure. The job must not begin again without its key, or the JVM is halted. */
 class RetryAdviceTest {
     private static final Key KEY = Key.of("import");
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     static final Consumer<FakeLocks> LOSS = locks -> locks.lose(KEY, Loss.DISCONNECTED);
 
     @Test
@@ -54,8 +54,7 @@ class RetryAdviceTest {
 
     @Test
     void a_loop_is_not_retried_in_an_orderly_stop() {
-        assertOneAttempt(
-                locks -> Highlander.find("import").orElseThrow().stepDown(PATIENCE), Retries.class, Loop.class);
+        assertOneAttempt(locks -> Highlander.find("import").orElseThrow().stepDown(TIMEOUT), Retries.class, Loop.class);
     }
 
     @Test
@@ -76,13 +75,13 @@ class RetryAdviceTest {
                 .withUserConfiguration(beans)
                 .run(context -> {
                     List<Boolean> held = context.getBean(Work.class).held;
-                    await().atMost(PATIENCE).until(() -> locks.waiting(KEY) == 1);
+                    await().atMost(TIMEOUT).until(() -> locks.waiting(KEY) == 1);
                     locks.grant(KEY);
-                    await().atMost(PATIENCE).until(() -> held.size() == 1);
+                    await().atMost(TIMEOUT).until(() -> held.size() == 1);
 
                     end.accept(locks);
 
-                    State state = await().atMost(PATIENCE)
+                    State state = await().atMost(TIMEOUT)
                             .until(
                                     () -> Highlander.find("import")
                                             .orElseThrow()

@@ -18,8 +18,8 @@ public final class LocksWatch extends NodeHealth {
     private final Map<Singleton, String> ofBeans = new ConcurrentHashMap<>();
     private volatile List<String> ofRefresh = List.of();
 
-    public LocksWatch(Locks locks, Duration patience) {
-        super(locks, patience);
+    public LocksWatch(Locks locks, Duration timeout) {
+        super(locks, timeout);
     }
 
     /** Sets the problems of the latest refresh of the configuration. */

@@ -73,15 +73,15 @@ public record PoolWaitCheck(Lease lease, boolean halts) {
 
     /** Returns the warning for a pool that may block a thread for {@code wait}, if that is too long. */
     Optional<String> ofPool(String name, Duration wait) {
-        Duration most = Duration.ofNanos(lease.stopBudget());
-        if (wait.compareTo(most) <= 0) {
+        Duration max = Duration.ofNanos(lease.stopBudget());
+        if (wait.compareTo(max) <= 0) {
             return Optional.empty();
         }
         return Optional.of("A singleton can wait " + DurationText.of(wait) + " for a connection of the data source \""
                 + name
-                + "\", but it has only " + DurationText.of(most) + " to stop when its key is lost. " + consequence()
+                + "\", but it has only " + DurationText.of(max) + " to stop when its key is lost. " + consequence()
                 + " Set the pool's connectionTimeout and validationTimeout (in spring.datasource.hikari for Boot's default pool) to at"
-                + " most " + most.toMillis() + " ms together, or raise highlander.lease, which is "
+                + " most " + max.toMillis() + " ms together, or raise highlander.lease, which is "
                 + DurationText.of(lease.length()) + ".");
     }
 

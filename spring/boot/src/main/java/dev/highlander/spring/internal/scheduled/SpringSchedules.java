@@ -15,8 +15,8 @@ import org.springframework.scheduling.support.CronExpression;
 
 /** Translates Spring's schedules. They keep their meaning, except that clock changes follow {@link Schedule#cron}. */
 final class SpringSchedules {
-    private static final Duration SHORTEST = Duration.ofMillis(1);
-    private static final Duration LONGEST = Duration.ofDays(36_500);
+    private static final Duration MIN_DURATION = Duration.ofMillis(1);
+    private static final Duration MAX_DURATION = Duration.ofDays(36_500);
 
     private SpringSchedules() {}
 
@@ -47,16 +47,16 @@ final class SpringSchedules {
 
     private static Schedule repeated(IntervalTask task) {
         Duration length = task.getIntervalDuration();
-        if (length.compareTo(LONGEST) > 0) {
+        if (length.compareTo(MAX_DURATION) > 0) {
             return Schedule.oncePerTerm(); // fixedDelay = Long.MAX_VALUE is the old way to say "once after the start"
         }
-        if (!length.isNegative() && length.compareTo(SHORTEST) < 0) {
-            length = SHORTEST;
+        if (!length.isNegative() && length.compareTo(MIN_DURATION) < 0) {
+            length = MIN_DURATION;
         }
         return task instanceof FixedRateTask ? Schedule.fixedRate(length) : Schedule.fixedDelay(length);
     }
 
     private static Duration capped(Duration delay) {
-        return delay.compareTo(LONGEST) > 0 ? LONGEST : delay;
+        return delay.compareTo(MAX_DURATION) > 0 ? MAX_DURATION : delay;
     }
 }

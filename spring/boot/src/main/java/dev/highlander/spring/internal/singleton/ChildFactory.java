@@ -56,18 +56,18 @@ final class ChildFactory {
 
     private final ConfigurableListableBeanFactory beans;
     private final Highlander highlander;
-    private final Duration patienceOfSpring;
+    private final Duration timeoutOfSpring;
     private final boolean anewEachTerm;
     private final AttributeValues values;
 
     ChildFactory(
             ConfigurableListableBeanFactory beans,
             Highlander highlander,
-            Duration patienceOfSpring,
+            Duration timeoutOfSpring,
             boolean anewEachTerm) {
         this.beans = beans;
         this.highlander = highlander;
-        this.patienceOfSpring = patienceOfSpring;
+        this.timeoutOfSpring = timeoutOfSpring;
         this.anewEachTerm = anewEachTerm;
         this.values = new AttributeValues(beans);
     }
@@ -364,7 +364,7 @@ final class ChildFactory {
             ScheduledJobs jobs = new ScheduledJobs(processor.get(), highlander, key, scheduled, settings(annotation));
             return Optional.of(new SingletonBean(
                     key,
-                    with(annotation, jobs.draft().shutdown(shutdown(patienceOfSpring))),
+                    with(annotation, jobs.draft().shutdown(shutdown(timeoutOfSpring))),
                     origin,
                     name,
                     highlanderFor(annotation),

@@ -47,14 +47,14 @@ final class SingletonBeans {
     private SingletonBeans(
             ConfigurableListableBeanFactory beans,
             Highlander highlander,
-            Duration patienceOfSpring,
+            Duration timeoutOfSpring,
             boolean anewEachTerm) {
         this.beans = beans;
-        this.children = new ChildFactory(beans, highlander, patienceOfSpring, anewEachTerm);
+        this.children = new ChildFactory(beans, highlander, timeoutOfSpring, anewEachTerm);
     }
 
     /**
-     * Finds and checks all singletons. {@code patienceOfSpring} is how long Spring waits for a lifecycle phase to stop.
+     * Finds and checks all singletons. {@code timeoutOfSpring} is how long Spring waits for a lifecycle phase to stop.
      * {@code anewEachTerm} is the default of {@link ClusterSingleton#anewEachTerm}.
      *
      * @throws SetupException if a singleton can't be run, or two have the same key
@@ -62,9 +62,9 @@ final class SingletonBeans {
     static Found find(
             ConfigurableListableBeanFactory beans,
             Highlander highlander,
-            Duration patienceOfSpring,
+            Duration timeoutOfSpring,
             boolean anewEachTerm) {
-        SingletonBeans search = new SingletonBeans(beans, highlander, patienceOfSpring, anewEachTerm);
+        SingletonBeans search = new SingletonBeans(beans, highlander, timeoutOfSpring, anewEachTerm);
         List<SingletonAnnotations> all = new ArrayList<>();
         SingletonAnnotations.all(beans).forEach(bean -> {
             all.add(bean);

@@ -67,13 +67,13 @@ public final class SingletonsLifecycle
     private final int phase;
     private final StopOrder order;
     private final Optional<RunsLifecycle> runs;
-    private final Duration patienceOfSpring;
+    private final Duration timeoutOfSpring;
     private final boolean anewEachTerm;
     private final Duration lingering;
     private @Nullable ApplicationContext context;
 
     /** How long {@link #stop(Runnable)} blocks. A longer grace of a {@code @Scheduled} method extends it. */
-    private volatile Duration patience;
+    private volatile Duration timeout;
 
     /**
      * The thread that was interrupted while it waited in {@link #stop}. This happens to a child that ends its own application.
@@ -106,7 +106,7 @@ public final class SingletonsLifecycle
     private CountDownLatch stopped = new CountDownLatch(1);
 
     /**
-     * {@code advice} is logged if there are singletons. {@code patienceOfSpring} is how long Spring waits for a phase to stop.
+     * {@code advice} is logged if there are singletons. {@code timeoutOfSpring} is how long Spring waits for a phase to stop.
      * {@code lingering} is how long the JVM stays alive for a child that has ignored its stop. {@code runs} is empty if runs
      * must end in {@code phase}.
      */
@@ -118,7 +118,7 @@ public final class SingletonsLifecycle
             LocksWatch health,
             int phase,
             Optional<RunsLifecycle> runs,
-            Duration patienceOfSpring,
+            Duration timeoutOfSpring,
             boolean anewEachTerm,
             Duration lingering) {
         this.highlander = highlander;
@@ -129,8 +129,8 @@ public final class SingletonsLifecycle
         this.phase = phase;
         this.order = new StopOrder(beans, phase);
         this.runs = runs;
-        this.patienceOfSpring = patienceOfSpring;
-        this.patience = patienceOfSpring;
+        this.timeoutOfSpring = timeoutOfSpring;
+        this.timeout = timeoutOfSpring;
         this.anewEachTerm = anewEachTerm;
         this.ownsJobs = beans.getBeanNamesForType(Highlander.class, true, false).length > 0;
         this.lingering = lingering;
@@ -145,7 +145,7 @@ public final class SingletonsLifecycle
     @Override
     public void afterSingletonsInstantiated() {
         ShutdownLogging.carry();
-        SingletonBeans.Found all = SingletonBeans.find(beans, highlander, patienceOfSpring, anewEachTerm);
+        SingletonBeans.Found all = SingletonBeans.find(beans, highlander, timeoutOfSpring, anewEachTerm);
         List<SingletonBean> found = all.singletons();
         for (SingletonBean singleton : found) {
             order.stopBefore(singleton.bean());
@@ -235,14 +235,14 @@ public final class SingletonsLifecycle
 
     private void warnOfLongStop(SingletonBean singleton) {
         long grace = singleton.child().shutdown().nanos();
-        if (grace != Long.MAX_VALUE && Duration.ofNanos(grace).compareTo(patience) > 0) {
+        if (grace != Long.MAX_VALUE && Duration.ofNanos(grace).compareTo(timeout) > 0) {
             LOG.log(
                     Level.WARNING,
                     "{0} may take {1} s to stop, and Spring closes the beans that it uses after {2} s: raise"
                             + " spring.lifecycle.timeout-per-shutdown-phase, or let it stop sooner.",
                     singleton.origin(),
                     grace / 1_000_000_000,
-                    patience.toSeconds());
+                    timeout.toSeconds());
         }
     }
 
@@ -281,9 +281,9 @@ public final class SingletonsLifecycle
         }
         List<SingletonBean> scheduled =
                 missing().stream().map(SingletonBean::configured).toList();
-        patience = scheduled.stream()
+        timeout = scheduled.stream()
                 .map(each -> Duration.ofNanos(each.child().shutdown().nanos()))
-                .reduce(patience, BinaryOperator.maxBy(Duration::compareTo));
+                .reduce(timeout, BinaryOperator.maxBy(Duration::compareTo));
         scheduled.forEach(singleton -> open.add(singleton.start(health)));
     }
 
@@ -324,7 +324,7 @@ public final class SingletonsLifecycle
                 () -> {
                     await(loops);
                     if (isClosing() && early.stream().anyMatch(Closing::hasRun)) {
-                        order.stopWebServer(patienceOfSpring);
+                        order.stopWebServer(timeoutOfSpring);
                     }
                     await(early);
                 },
@@ -355,7 +355,7 @@ public final class SingletonsLifecycle
     }
 
     /**
-     * Blocks until {@code wait} has returned, for at most {@link #patience}. Otherwise Spring would at once stop the next beans of the
+     * Blocks until {@code wait} has returned, for at most {@link #timeout}. Otherwise Spring would at once stop the next beans of the
      * phase, and a lifecycle bean that is a singleton would be stopped twice.
      */
     private void block(Runnable wait, Runnable callback) {
@@ -371,7 +371,7 @@ public final class SingletonsLifecycle
                 "highlander-stop");
         closer.start();
         try {
-            closer.join(Math.max(1, patience.toMillis()));
+            closer.join(Math.max(1, timeout.toMillis()));
         } catch (InterruptedException e) {
             interrupted = Thread.currentThread();
             once.run();

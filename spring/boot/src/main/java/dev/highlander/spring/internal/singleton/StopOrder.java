@@ -77,12 +77,12 @@ final class StopOrder {
      * Does Spring's work ahead of its phase, because that phase comes only after a bean has stopped which a run still needs. Call this
      * only while the context closes: a paused context keeps its server, and would never reopen it.
      */
-    void stopWebServer(Duration patience) {
+    void stopWebServer(Duration timeout) {
         if (beans.getSingleton(WEB_SERVER) instanceof SmartLifecycle server && server.isRunning()) {
             FutureTask<?> idle = new FutureTask<>(() -> null);
             try {
                 server.stop(idle);
-                idle.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+                idle.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             } catch (ExecutionException | TimeoutException | RuntimeException e) {
