@@ -41,7 +41,7 @@ class SupervisorMachine {
         record Broken(int slot, Throwable why) implements Event {}
 
         /** The child could not be asked to end, or could not be killed. */
-        record NotAsked(int slot, Throwable why) implements Event {}
+        record StopRequestFailed(int slot, Throwable why) implements Event {}
 
         /** The supervisor is asked to end. {@code killBy} is when {@link Kill} will come. */
         record Stop(StopReason why, long killBy) implements Event {}
@@ -80,7 +80,7 @@ class SupervisorMachine {
         record Broken(String id, Throwable why) implements Action {}
 
         /** Logs that the child could not be asked to end. {@code killed} tells whether it had been killed by then. */
-        record NotAsked(String id, boolean killed, Throwable why) implements Action {}
+        record StopRequestFailed(String id, boolean killed, Throwable why) implements Action {}
 
         record Answer(long call, @Nullable RuntimeException refusal) implements Action {}
 
@@ -155,7 +155,7 @@ class SupervisorMachine {
             foundStuck(found.slot);
         } else if (event instanceof Event.Broken broken) {
             broken(broken);
-        } else if (event instanceof Event.NotAsked notAsked) {
+        } else if (event instanceof Event.StopRequestFailed notAsked) {
             notAsked(notAsked, now);
         } else if (event instanceof Event.Stop stop) {
             stopAll(stop, now);
@@ -544,10 +544,10 @@ class SupervisorMachine {
     }
 
     /** Kills a child that could not be asked to end, because it might never stop otherwise. */
-    private void notAsked(Event.NotAsked event, long now) {
+    private void notAsked(Event.StopRequestFailed event, long now) {
         ChildState child = children.at(event.slot);
         if (child != null && child.phase == Phase.STOPPING) {
-            out.add(new Action.NotAsked(child.traits.id(), child.killed, event.why));
+            out.add(new Action.StopRequestFailed(child.traits.id(), child.killed, event.why));
             killInItsTurn(child, now);
         }
     }

@@ -275,7 +275,7 @@ final class SupervisorRunner implements Child {
             log.stuck(stuckOne.id());
         } else if (action instanceof Action.Broken broken) {
             log.broken(broken.id(), broken.why());
-        } else if (action instanceof Action.NotAsked notAsked) {
+        } else if (action instanceof Action.StopRequestFailed notAsked) {
             log.notAsked(notAsked.id(), notAsked.killed(), notAsked.why());
         } else if (action instanceof Action.Answer answer) {
             answer(answer);
@@ -332,7 +332,7 @@ final class SupervisorRunner implements Child {
 
         @Override
         public void notAsked(Throwable why) {
-            post(new Event.NotAsked(slot, why));
+            post(new Event.StopRequestFailed(slot, why));
         }
     }
 

@@ -130,7 +130,7 @@ final class SupervisorBench {
     }
 
     String notAsked(String id) {
-        return on(new Event.NotAsked(slot(id), new IllegalStateException("nobody hears")));
+        return on(new Event.StopRequestFailed(slot(id), new IllegalStateException("nobody hears")));
     }
 
     String stop() {
@@ -208,7 +208,7 @@ final class SupervisorBench {
             return "stuck " + stuck.id();
         } else if (action instanceof Action.Broken broken) {
             return "broken " + broken.id();
-        } else if (action instanceof Action.NotAsked notAsked) {
+        } else if (action instanceof Action.StopRequestFailed notAsked) {
             return "not asked " + notAsked.id();
         } else if (action instanceof Action.Answer answer) {
             return answer.refusal() == null

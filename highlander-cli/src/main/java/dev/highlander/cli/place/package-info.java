@@ -3,7 +3,7 @@
  *
  * <p>{@code LockServiceOptions} reads the options, and falls back on {@code DATABASE_URL} if they name no lock service.
  * {@code Providers} finds the provider, in this jar or in the folder of {@code --drivers}. The result is a
- * {@code Place}, through which a command joins as a node, reads the status or sends a request. These calls block the
+ * {@code LockServiceClient}, through which a command joins as a node, reads the status or sends a request. These calls block the
  * command's thread.
  */
 @NullMarked

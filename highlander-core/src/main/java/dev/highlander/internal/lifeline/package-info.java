@@ -9,7 +9,7 @@
  * <p>A certificate comes about like this:
  *
  * <ol>
- *   <li>The holder listens, and publishes its address and its random {@code RunId} through the lock service, as an
+ *   <li>The holder listens, and publishes its address and its random {@code ProcessInstanceId} through the lock service, as an
  *       {@code Announcement}.
  *   <li>A standby connects twice and sends challenges, which only a process with that id can answer.
  *   <li>The holder dies. Its kernel closes the connections, and refuses the next one.

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Tells an asker which runs hold up its request: at once in its log, and in the receipt if they outlast its patience. */
+/** Tells an asker which runs hold up its request: at once in its log, and in the receipt if they outlast its timeout. */
 final class AwaitedRuns {
     /** Follows the id of the subject if the runs hold up an earlier move or step-down, instead of the asker's request. */
     private static final String OF_HANDOVER = "-handover";

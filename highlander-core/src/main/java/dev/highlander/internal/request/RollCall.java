@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The question is repeated, since texts may get lost.
  *   <li>The asker hears its own question, and counts time by that echo. So a fault of its own connection is never blamed on a
  *       node.
- *   <li>The call ends soon after all connected nodes have answered, or else after the patience. Nodes that may run a child get
+ *   <li>The call ends soon after all connected nodes have answered, or else after the timeout. Nodes that may run a child get
  *       {@link #LONGER_NANOS} more.
  *   <li>After a request, the call also waits for nodes that are stopping a child, for as long as they go on saying so.
  * </ul>

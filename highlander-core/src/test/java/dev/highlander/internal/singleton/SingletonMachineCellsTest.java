@@ -18,131 +18,131 @@ import org.junit.jupiter.api.TestFactory;
 class SingletonMachineCellsTest {
     /** Reached at time zero, but STUCK, which is reached at 6 s; the lease ends 10 s later, at 15 s when stuck. */
     private static final String CELLS = """
-            STANDBY  Tick      -> STANDBY:
-            STANDBY  Granted   -> SETTLING: SETTLING GRANTED
-            STANDBY  Startable -> STANDBY:
-            STANDBY  Lost      -> STANDBY:
-            STANDBY  Outlived  -> STANDBY:
-            STANDBY  Started   -> STANDBY:
-            STANDBY  Ended     -> STANDBY:
-            STANDBY  FoundStuck -> STANDBY:
-            STANDBY  Broken    -> STANDBY:
-            STANDBY  NotAsked  -> STANDBY:
-            STANDBY  Dying     -> STANDBY:
-            STANDBY  Close     -> CLOSED: withdraw, CLOSED CLOSED, over STOPPED
-            STANDBY  Hurry     -> STANDBY:
-            STANDBY  Progressed -> STANDBY:
-            STANDBY  StepDown  -> STANDBY: withdraw
-            STANDBY  Standstill -> STANDBY: withdraw
-            STANDBY  Deferral  -> STANDBY: withdraw
+            STANDBY  Wake                -> STANDBY:
+            STANDBY  Granted             -> SETTLING: SETTLING GRANTED
+            STANDBY  Startable           -> STANDBY:
+            STANDBY  Lost                -> STANDBY:
+            STANDBY  ReservationUnneeded -> STANDBY:
+            STANDBY  Started             -> STANDBY:
+            STANDBY  Ended               -> STANDBY:
+            STANDBY  FoundStuck          -> STANDBY:
+            STANDBY  ChildStateUnknown   -> STANDBY:
+            STANDBY  StopRequestFailed   -> STANDBY:
+            STANDBY  Dying               -> STANDBY:
+            STANDBY  Close               -> CLOSED: withdraw, CLOSED CLOSED, over STOPPED
+            STANDBY  Hurry               -> STANDBY:
+            STANDBY  Progressed          -> STANDBY:
+            STANDBY  StepDown            -> STANDBY: withdraw
+            STANDBY  Standstill          -> STANDBY: withdraw
+            STANDBY  Deferral            -> STANDBY: withdraw
 
-            SETTLING Tick      -> SETTLING:
-            SETTLING Granted   -> SETTLING:
-            SETTLING Startable -> STARTING: STARTING SETTLED, start
-            SETTLING Lost      -> STANDBY: release, STANDBY DISCONNECTED
-            SETTLING Outlived  -> SETTLING:
-            SETTLING Started   -> SETTLING:
-            SETTLING Ended     -> SETTLING:
-            SETTLING FoundStuck -> SETTLING:
-            SETTLING Broken    -> SETTLING:
-            SETTLING NotAsked  -> SETTLING:
-            SETTLING Dying     -> SETTLING:
-            SETTLING Close     -> CLOSED: withdraw, release, CLOSED CLOSED, over STOPPED
-            SETTLING Hurry     -> SETTLING:
-            SETTLING Progressed -> SETTLING:
-            SETTLING StepDown  -> STANDBY: withdraw, release, STANDBY STEPPED_DOWN
-            SETTLING Standstill -> STANDBY: withdraw, release, STANDBY STEPPED_DOWN
-            SETTLING Deferral  -> STANDBY: withdraw, release, STANDBY STEPPED_DOWN
+            SETTLING Wake                -> SETTLING:
+            SETTLING Granted             -> SETTLING:
+            SETTLING Startable           -> STARTING: STARTING SETTLED, start
+            SETTLING Lost                -> STANDBY: release, STANDBY DISCONNECTED
+            SETTLING ReservationUnneeded -> SETTLING:
+            SETTLING Started             -> SETTLING:
+            SETTLING Ended               -> SETTLING:
+            SETTLING FoundStuck          -> SETTLING:
+            SETTLING ChildStateUnknown   -> SETTLING:
+            SETTLING StopRequestFailed   -> SETTLING:
+            SETTLING Dying               -> SETTLING:
+            SETTLING Close               -> CLOSED: withdraw, release, CLOSED CLOSED, over STOPPED
+            SETTLING Hurry               -> SETTLING:
+            SETTLING Progressed          -> SETTLING:
+            SETTLING StepDown            -> STANDBY: withdraw, release, STANDBY STEPPED_DOWN
+            SETTLING Standstill          -> STANDBY: withdraw, release, STANDBY STEPPED_DOWN
+            SETTLING Deferral            -> STANDBY: withdraw, release, STANDBY STEPPED_DOWN
 
-            STARTING Tick      -> STARTING:
-            STARTING Granted   -> STARTING:
-            STARTING Startable -> STARTING:
-            STARTING Lost      -> STOPPING: STOPPING DISCONNECTED, stop LOST 2.4s
-            STARTING Outlived  -> STOPPING: STOPPING STOPPED, stop YIELDED 5.0s
-            STARTING Started   -> RUNNING: RUNNING STARTED
-            STARTING Ended     -> CLOSED: withdraw, release, CLOSED COMPLETED, over COMPLETED
-            STARTING FoundStuck -> STARTING:
-            STARTING Broken    -> STOPPING: STOPPING FAILED, kill SHUTDOWN
-            STARTING NotAsked  -> STARTING:
-            STARTING Dying     -> STOPPING: STOPPING FAILED, stop SHUTDOWN 5.0s
-            STARTING Close     -> STOPPING: STOPPING CLOSED, stop SHUTDOWN 5.0s
-            STARTING Hurry     -> STARTING:
-            STARTING Progressed -> STARTING:
-            STARTING StepDown  -> STOPPING: STOPPING STEPPED_DOWN, stop YIELDED 5.0s
-            STARTING Standstill -> STOPPING: STOPPING STEPPED_DOWN, stop YIELDED 5.0s
-            STARTING Deferral  -> STARTING:
+            STARTING Wake                -> STARTING:
+            STARTING Granted             -> STARTING:
+            STARTING Startable           -> STARTING:
+            STARTING Lost                -> STOPPING: STOPPING DISCONNECTED, stop LOST 2.4s
+            STARTING ReservationUnneeded -> STOPPING: STOPPING STOPPED, stop YIELDED 5.0s
+            STARTING Started             -> RUNNING: RUNNING STARTED
+            STARTING Ended               -> CLOSED: withdraw, release, CLOSED COMPLETED, over COMPLETED
+            STARTING FoundStuck          -> STARTING:
+            STARTING ChildStateUnknown   -> STOPPING: STOPPING FAILED, kill SHUTDOWN
+            STARTING StopRequestFailed   -> STARTING:
+            STARTING Dying               -> STOPPING: STOPPING FAILED, stop SHUTDOWN 5.0s
+            STARTING Close               -> STOPPING: STOPPING CLOSED, stop SHUTDOWN 5.0s
+            STARTING Hurry               -> STARTING:
+            STARTING Progressed          -> STARTING:
+            STARTING StepDown            -> STOPPING: STOPPING STEPPED_DOWN, stop YIELDED 5.0s
+            STARTING Standstill          -> STOPPING: STOPPING STEPPED_DOWN, stop YIELDED 5.0s
+            STARTING Deferral            -> STARTING:
 
-            RUNNING  Tick      -> RUNNING:
-            RUNNING  Granted   -> RUNNING:
-            RUNNING  Startable -> RUNNING:
-            RUNNING  Lost      -> STOPPING: STOPPING DISCONNECTED, stop LOST 2.4s
-            RUNNING  Outlived  -> STOPPING: STOPPING STOPPED, stop YIELDED 5.0s
-            RUNNING  Started   -> RUNNING:
-            RUNNING  Ended     -> CLOSED: withdraw, release, CLOSED COMPLETED, over COMPLETED
-            RUNNING  FoundStuck -> RUNNING:
-            RUNNING  Broken    -> STOPPING: STOPPING FAILED, kill SHUTDOWN
-            RUNNING  NotAsked  -> RUNNING:
-            RUNNING  Dying     -> STOPPING: STOPPING FAILED, stop SHUTDOWN 5.0s
-            RUNNING  Close     -> STOPPING: STOPPING CLOSED, stop SHUTDOWN 5.0s
-            RUNNING  Hurry     -> RUNNING:
-            RUNNING  Progressed -> RUNNING:
-            RUNNING  StepDown  -> STOPPING: STOPPING STEPPED_DOWN, stop YIELDED 5.0s
-            RUNNING  Standstill -> STOPPING: STOPPING STEPPED_DOWN, stop YIELDED 5.0s
-            RUNNING  Deferral  -> RUNNING:
+            RUNNING  Wake                -> RUNNING:
+            RUNNING  Granted             -> RUNNING:
+            RUNNING  Startable           -> RUNNING:
+            RUNNING  Lost                -> STOPPING: STOPPING DISCONNECTED, stop LOST 2.4s
+            RUNNING  ReservationUnneeded -> STOPPING: STOPPING STOPPED, stop YIELDED 5.0s
+            RUNNING  Started             -> RUNNING:
+            RUNNING  Ended               -> CLOSED: withdraw, release, CLOSED COMPLETED, over COMPLETED
+            RUNNING  FoundStuck          -> RUNNING:
+            RUNNING  ChildStateUnknown   -> STOPPING: STOPPING FAILED, kill SHUTDOWN
+            RUNNING  StopRequestFailed   -> RUNNING:
+            RUNNING  Dying               -> STOPPING: STOPPING FAILED, stop SHUTDOWN 5.0s
+            RUNNING  Close               -> STOPPING: STOPPING CLOSED, stop SHUTDOWN 5.0s
+            RUNNING  Hurry               -> RUNNING:
+            RUNNING  Progressed          -> RUNNING:
+            RUNNING  StepDown            -> STOPPING: STOPPING STEPPED_DOWN, stop YIELDED 5.0s
+            RUNNING  Standstill          -> STOPPING: STOPPING STEPPED_DOWN, stop YIELDED 5.0s
+            RUNNING  Deferral            -> RUNNING:
 
-            STOPPING Tick      -> STOPPING:
-            STOPPING Granted   -> STOPPING:
-            STOPPING Startable -> STOPPING:
-            STOPPING Lost      -> STOPPING: stop SHUTDOWN 2.4s
-            STOPPING Outlived  -> STOPPING:
-            STOPPING Started   -> STOPPING:
-            STOPPING Ended     -> CLOSED: withdraw, release, CLOSED STOPPED, over COMPLETED
-            STOPPING FoundStuck -> STOPPING: kill SHUTDOWN
-            STOPPING Broken    -> STOPPING: kill SHUTDOWN
-            STOPPING NotAsked  -> STOPPING: kill SHUTDOWN
-            STOPPING Dying     -> STOPPING:
-            STOPPING Close     -> STOPPING:
-            STOPPING Hurry     -> STOPPING: stop SHUTDOWN 1.5s
-            STOPPING Progressed -> STOPPING:
-            STOPPING StepDown  -> STOPPING:
-            STOPPING Standstill -> STOPPING:
-            STOPPING Deferral  -> STOPPING:
+            STOPPING Wake                -> STOPPING:
+            STOPPING Granted             -> STOPPING:
+            STOPPING Startable           -> STOPPING:
+            STOPPING Lost                -> STOPPING: stop SHUTDOWN 2.4s
+            STOPPING ReservationUnneeded -> STOPPING:
+            STOPPING Started             -> STOPPING:
+            STOPPING Ended               -> CLOSED: withdraw, release, CLOSED STOPPED, over COMPLETED
+            STOPPING FoundStuck          -> STOPPING: kill SHUTDOWN
+            STOPPING ChildStateUnknown   -> STOPPING: kill SHUTDOWN
+            STOPPING StopRequestFailed   -> STOPPING: kill SHUTDOWN
+            STOPPING Dying               -> STOPPING:
+            STOPPING Close               -> STOPPING:
+            STOPPING Hurry               -> STOPPING: stop SHUTDOWN 1.5s
+            STOPPING Progressed          -> STOPPING:
+            STOPPING StepDown            -> STOPPING:
+            STOPPING Standstill          -> STOPPING:
+            STOPPING Deferral            -> STOPPING:
 
-            STUCK    Tick      -> STUCK:
-            STUCK    Granted   -> STUCK:
-            STUCK    Startable -> STUCK:
-            STUCK    Lost      -> STUCK: stuck lost halting
-            STUCK    Outlived  -> STUCK:
-            STUCK    Started   -> STUCK:
-            STUCK    Ended     -> CLOSED: withdraw, release, CLOSED STOPPED, over COMPLETED
-            STUCK    FoundStuck -> STUCK:
-            STUCK    Broken    -> STUCK:
-            STUCK    NotAsked  -> STUCK:
-            STUCK    Dying     -> STUCK:
-            STUCK    Close     -> STUCK:
-            STUCK    Hurry     -> STUCK:
-            STUCK    Progressed -> STUCK:
-            STUCK    StepDown  -> STUCK:
-            STUCK    Standstill -> STUCK:
-            STUCK    Deferral  -> STUCK:
+            STUCK    Wake                -> STUCK:
+            STUCK    Granted             -> STUCK:
+            STUCK    Startable           -> STUCK:
+            STUCK    Lost                -> STUCK: stuck lost halting
+            STUCK    ReservationUnneeded -> STUCK:
+            STUCK    Started             -> STUCK:
+            STUCK    Ended               -> CLOSED: withdraw, release, CLOSED STOPPED, over COMPLETED
+            STUCK    FoundStuck          -> STUCK:
+            STUCK    ChildStateUnknown   -> STUCK:
+            STUCK    StopRequestFailed   -> STUCK:
+            STUCK    Dying               -> STUCK:
+            STUCK    Close               -> STUCK:
+            STUCK    Hurry               -> STUCK:
+            STUCK    Progressed          -> STUCK:
+            STUCK    StepDown            -> STUCK:
+            STUCK    Standstill          -> STUCK:
+            STUCK    Deferral            -> STUCK:
 
-            CLOSED   Tick      -> CLOSED:
-            CLOSED   Granted   -> CLOSED: release
-            CLOSED   Startable -> CLOSED:
-            CLOSED   Lost      -> CLOSED:
-            CLOSED   Outlived  -> CLOSED:
-            CLOSED   Started   -> CLOSED:
-            CLOSED   Ended     -> CLOSED:
-            CLOSED   FoundStuck -> CLOSED:
-            CLOSED   Broken    -> CLOSED:
-            CLOSED   NotAsked  -> CLOSED:
-            CLOSED   Dying     -> CLOSED:
-            CLOSED   Close     -> CLOSED:
-            CLOSED   Hurry     -> CLOSED:
-            CLOSED   Progressed -> CLOSED:
-            CLOSED   StepDown  -> CLOSED:
-            CLOSED   Standstill -> CLOSED:
-            CLOSED   Deferral  -> CLOSED:
+            CLOSED   Wake                -> CLOSED:
+            CLOSED   Granted             -> CLOSED: release
+            CLOSED   Startable           -> CLOSED:
+            CLOSED   Lost                -> CLOSED:
+            CLOSED   ReservationUnneeded -> CLOSED:
+            CLOSED   Started             -> CLOSED:
+            CLOSED   Ended               -> CLOSED:
+            CLOSED   FoundStuck          -> CLOSED:
+            CLOSED   ChildStateUnknown   -> CLOSED:
+            CLOSED   StopRequestFailed   -> CLOSED:
+            CLOSED   Dying               -> CLOSED:
+            CLOSED   Close               -> CLOSED:
+            CLOSED   Hurry               -> CLOSED:
+            CLOSED   Progressed          -> CLOSED:
+            CLOSED   StepDown            -> CLOSED:
+            CLOSED   Standstill          -> CLOSED:
+            CLOSED   Deferral            -> CLOSED:
             """;
 
     private record Cell(State state, String event, State next, String commands) {
@@ -191,18 +191,18 @@ class SingletonMachineCellsTest {
 
     private static Event event(String name) {
         Event event = switch (name) {
-            case "Tick" -> MachineBench.TICK;
+            case "Wake" -> MachineBench.TICK;
             case "Granted" -> MachineBench.GRANTED;
             case "Startable" -> MachineBench.STARTABLE;
             case "Lost" -> MachineBench.LOST;
-            case "Outlived" -> new Event.ReservationUnneeded();
+            case "ReservationUnneeded" -> new Event.ReservationUnneeded();
             case "Hurry" -> new Event.Hurry();
             case "Started" -> MachineBench.STARTED;
             case "Ended" -> MachineBench.ENDED;
             case "FoundStuck" -> new Event.FoundStuck();
-            case "Broken" -> new Event.ChildStateUnknown(new IllegalStateException("broken"));
+            case "ChildStateUnknown" -> new Event.ChildStateUnknown(new IllegalStateException("broken"));
             case "Dying" -> new Event.Dying(new IllegalStateException("dead"));
-            case "NotAsked" -> new Event.StopRequestFailed();
+            case "StopRequestFailed" -> new Event.StopRequestFailed();
             case "Progressed" -> new Event.Progressed(0);
             case "Close" -> MachineBench.CLOSE;
             case "StepDown" -> MachineBench.stepDown(60);

@@ -24,12 +24,12 @@ let skew = 0;
 const now = () => Date.now() + skew;
 
 // Resolves to {status, body, size}. The status is 0 if no answer came. A failure without a receipt has body.error.
-async function call(path, { body, withToken, csrf, patience = 15 * SECOND } = {}) {
+async function call(path, { body, withToken, csrf, timeout = 15 * SECOND } = {}) {
   const headers = { Accept: 'application/json', ...csrf };
   if (withToken && token.value) headers['Highlander-Token'] = token.value;
   if (body) headers['Content-Type'] = 'application/json';
   try {
-    const options = { headers, cache: 'no-store', signal: AbortSignal.timeout(patience) };
+    const options = { headers, cache: 'no-store', signal: AbortSignal.timeout(timeout) };
     const response = await fetch(API + path, body ? { ...options, method: 'POST', body: JSON.stringify(body) } : options);
     const ahead = Date.parse(response.headers.get('Date')) + SECOND / 2 - Date.now();
     skew = Math.abs(ahead) > 3 * SECOND ? ahead : 0;
@@ -46,7 +46,7 @@ async function call(path, { body, withToken, csrf, patience = 15 * SECOND } = {}
 
 // Spring Security wants its CSRF token either as it came with the page, or as it is in a cookie. A request that it refuses has no effect.
 async function post(body) {
-  const sendWith = csrf => call('request', { body, withToken: true, csrf, patience: 3 * MINUTE });
+  const sendWith = csrf => call('request', { body, withToken: true, csrf, timeout: 3 * MINUTE });
   const answer = await sendWith(await csrfOfPage());
   const cookie = document.cookie.match(/(?:^|; )XSRF-TOKEN=([^;]*)/);
   return cookie && answer.body.isForeign && answer.status === 403 ? sendWith({ 'X-XSRF-TOKEN': cookie[1] }) : answer;

@@ -2,11 +2,11 @@
 
 // Each has a label, a length, and the distance between the marks of its axis.
 const SPANS = [['2 min', 2 * MINUTE, 30 * SECOND], ['10 min', 10 * MINUTE, 2 * MINUTE], ['1 h', HOUR, 10 * MINUTE], ['24 h', DAY, 4 * HOUR], ['7 days', 7 * DAY, DAY]];
-const MOST_DRAWN = 12;
+const MAX_DRAWN = 12;
 const NOT_SEEN = 'The page was not watching at this time.';
 
 function timeline(keys, isOneKey) {
-  const drawn = keys.toSorted(byLevel).slice(0, MOST_DRAWN);
+  const drawn = keys.toSorted(byLevel).slice(0, MAX_DRAWN);
   const [, length, step] = state.span ?? fittingSpan(drawn);
   const scale = { from: now() - length, length };
   const byNode = isOneKey || state.byNode;

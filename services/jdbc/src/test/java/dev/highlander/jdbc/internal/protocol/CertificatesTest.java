@@ -127,7 +127,7 @@ final class CertificatesTest {
 
         assertThat(standby.grants).hasSize(1);
         assertThat(standby.requests.stream().map(request -> request.getClass().getSimpleName()))
-                .endsWith("Poll", "Hear", "Find", "Take", "Announce");
+                .endsWith("Poll", "Hear", "CreateAndFindFree", "Take", "Announce");
         assertThat(standby.texts).containsExactly("last words");
     }
 

@@ -107,7 +107,7 @@ final class ExploreImage extends Image {
         rule(NUMBER, "PostgresProtocol.awaitedBarrier");
         // Whether a token is made in time to be used changes nothing but the time that it takes.
         rule(SKIP, "PostgresProtocol.latestToken", "IssueTokens.after");
-        rule(when(owner -> (Long) get(owner, "awaitedMark") > 0, DUE), "PostgresProtocol.barrierDeadline");
+        rule(when(owner -> (Long) get(owner, "awaitedBarrier") > 0, DUE), "PostgresProtocol.barrierDeadline");
         rule(DUE, "PostgresProtocol.beatAt", "TrySchedule.pollAt");
         rule(when(ExploreImage::isNew, PLAIN), "Tenure.settlesFrom", "Tenure.sent");
         rule(when(held -> phaseOf(held).equals("SETTLING"), DUE), "Tenure.startNotBefore");

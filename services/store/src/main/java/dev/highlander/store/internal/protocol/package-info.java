@@ -20,7 +20,7 @@
  * </ol>
  *
  * <p>{@code WriteFactory} makes the writes, and {@code StepActions} paces them. {@code Deaths} shortens the wait with
- * certificates of death, and {@code Mail} carries messages. {@code Poll} makes a view for a store that reports no changes.
+ * certificates of death, and {@code Mailbox} carries messages. {@code Poll} makes a view for a store that reports no changes.
  */
 @NullMarked
 package dev.highlander.store.internal.protocol;
