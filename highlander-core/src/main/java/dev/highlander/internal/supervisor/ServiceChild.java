@@ -30,7 +30,7 @@ public final class ServiceChild<S> implements Child {
     private final CompletableFuture<StopFailedException> stopFailure = new CompletableFuture<>();
     private volatile @Nullable Consumer<@Nullable Throwable> whenDying;
     private volatile @Nullable Thread stopper;
-    private volatile @Nullable StopReason killedFor;
+    private volatile boolean killed;
 
     private ServiceChild(String id, Service<S> service, S started, ThreadFactory threads) {
         this.threads = threads;
@@ -84,18 +84,13 @@ public final class ServiceChild<S> implements Child {
 
     /** Whether the current thread runs a stop whose grace is over. If that stop throws, its key is kept. */
     public static boolean isInKilledStop() {
-        return reasonOfKill() != null;
+        ServiceChild<?> child = STOPS.get();
+        return child != null && child.isKilled();
     }
 
-    /** Why the stop on the current thread was killed, or null. If the kill interrupts this thread, it has done so by then. */
-    public static @Nullable StopReason reasonOfKill() {
-        ServiceChild<?> child = STOPS.get();
-        if (child == null) {
-            return null;
-        }
-        synchronized (child) {
-            return child.killedFor;
-        }
+    /** Takes the lock, so that the interrupt of a kill has arrived when this returns true. */
+    private synchronized boolean isKilled() {
+        return killed;
     }
 
     public boolean isComponent() {
@@ -136,7 +131,7 @@ public final class ServiceChild<S> implements Child {
         exit.cause().filter(cause -> !cause.equals(failure)).ifPresent(cause -> cause.addSuppressed(failure));
         if (isComponent()) {
             stopFailure.complete(StopFailedException.threw(id, failure));
-        } else if (killedFor != null) {
+        } else if (killed) {
             stopFailure.complete(StopFailedException.interrupted(id, failure));
         } else {
             ended.complete(exit.isFailure() ? exit : exit.because(failure));
@@ -146,7 +141,7 @@ public final class ServiceChild<S> implements Child {
     @Override
     public synchronized void kill(StopReason why) {
         stop(why, Exit.stopped());
-        killedFor = why;
+        killed = true;
         if (stopper != null && !isComponent()) {
             stopper.interrupt();
         }

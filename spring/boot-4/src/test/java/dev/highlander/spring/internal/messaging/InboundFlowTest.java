@@ -123,6 +123,21 @@ class InboundFlowTest {
     }
 
     @Test
+    void a_poll_that_outlasts_the_grace_is_interrupted_only_when_the_key_is_lost() {
+        locks.automatic();
+        application(WithShortGrace.class).run(context -> {
+            soon().until(() -> rows.isBusy && singleton(context).isRunning());
+            FakeLocks.FakeHold hold = locks.holds().get(0);
+            singleton(context).stepDown(Duration.ofHours(1));
+            soon().failFast(hold::isReleased).until(() -> singleton(context).state() == State.STUCK);
+
+            hold.lose(Loss.DISCONNECTED);
+
+            soon().until(hold::isReleased);
+        });
+    }
+
+    @Test
     void a_role_is_revoked_after_its_grace_but_keeps_its_key_until_the_poll_has_ended() {
         locks.automatic();
         application(InRoleWithLongPoll.class).run(context -> {
@@ -262,6 +277,14 @@ class InboundFlowTest {
     static class Polling {
         @Bean
         @ClusterSingleton("orders")
+        IntegrationFlow orders(Rows rows) {
+            return rows.handling(rows.polled(adapter -> {}));
+        }
+    }
+
+    static class WithShortGrace {
+        @Bean
+        @ClusterSingleton(value = "orders", grace = "100ms")
         IntegrationFlow orders(Rows rows) {
             return rows.handling(rows.polled(adapter -> {}));
         }

@@ -1,5 +1,7 @@
 package dev.highlander.spring.internal.messaging;
 
+import dev.highlander.Term;
+import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.spring.internal.PrivateFields;
 import java.time.Duration;
 import java.util.List;
@@ -34,6 +36,7 @@ final class InboundFlow extends Receiver {
     private final AbstractEndpoint source;
     private final Pollers pollers;
     private final HandlerGate sends = new HandlerGate();
+    private volatile Optional<Term> term = Optional.empty();
 
     /** Empty if the flow has no source that Highlander can control. It then runs as any other lifecycle bean. */
     static Optional<Receiver> of(String name, String origin, ListableBeanFactory beans) {
@@ -151,6 +154,7 @@ final class InboundFlow extends Receiver {
 
     @Override
     void startReceiving() {
+        term = Term.current();
         pollers.resume();
         whole.start();
     }
@@ -163,6 +167,10 @@ final class InboundFlow extends Receiver {
             long stopped = System.nanoTime();
             await(() -> sends.isIdleFor(QUIET_PERIOD, stopped));
         }
+        // Once the key is lost and the time to stop is over, only an interrupt can still prevent the halt.
+        pollers.pauseAndWaitUnless(
+                () -> ServiceChild.isInKilledStop() && term.filter(Term::isHeld).isEmpty());
+        pollers.interrupt();
         pollers.pauseAndWait();
         source.stop();
         whole.stop();

@@ -1,8 +1,6 @@
 package dev.highlander.spring.internal.messaging;
 
-import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.spring.internal.PrivateFields;
-import dev.highlander.supervisor.StopReason;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,14 +92,12 @@ final class Pollers {
         polls.open();
     }
 
-    /**
-     * Lets no further poll begin, and waits for those in progress. If the key is lost and the time to stop is over, it interrupts them,
-     * because the JVM would otherwise halt.
-     */
-    void pauseAndWait() {
-        pauseAndWaitUnless(() -> ServiceChild.reasonOfKill() == StopReason.LOST);
+    void interrupt() {
         polls.threads().stream().distinct().forEach(Thread::interrupt);
-        Receiver.await(() -> polls.threads().isEmpty());
+    }
+
+    void pauseAndWait() {
+        pauseAndWaitUnless(() -> false);
     }
 
     /** Lets no further poll begin, and waits until those in progress have ended or {@code givesUp} is true. */
