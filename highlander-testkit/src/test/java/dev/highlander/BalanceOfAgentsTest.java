@@ -6,7 +6,7 @@ import dev.highlander.internal.placement.Mobility;
 import dev.highlander.internal.request.MoveMessage;
 import dev.highlander.internal.request.StandstillMessage;
 import dev.highlander.internal.request.StandstillMessage.Subject;
-import dev.highlander.internal.singleton.AgentJobStart;
+import dev.highlander.internal.singleton.AgentJobRecipe;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Key;
@@ -62,7 +62,7 @@ class BalanceOfAgentsTest {
                 node.locks().node().name(),
                 IntStream.range(0, jobs)
                         .mapToObj(i -> node.jobs("job-" + i, JobSpec.of("job", schedule, run -> {})))
-                        .map(spec -> node.start(AgentJobStart.wrap(spec, "jobs.yaml", mobility, Optional.empty())))
+                        .map(spec -> node.start(AgentJobRecipe.wrap(spec, "jobs.yaml", mobility, Optional.empty())))
                         .toList());
     }
 

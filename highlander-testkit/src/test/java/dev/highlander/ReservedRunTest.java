@@ -22,7 +22,7 @@ import dev.highlander.internal.reservation.UnreservedWarning;
 import dev.highlander.internal.reservation.WaitTally;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.Stamp;
-import dev.highlander.internal.singleton.AgentJobStart;
+import dev.highlander.internal.singleton.AgentJobRecipe;
 import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.internal.singleton.SameMachineGroup;
 import dev.highlander.job.JobSpec;
@@ -642,8 +642,8 @@ class ReservedRunTest {
     private void startOnSameMachine() {
         SameMachineGroup group = new SameMachineGroup(Key.of("crontab"));
         ChildSpec jobs = node.jobs("export", JobSpec.of("export", HOURLY, this::run));
-        node.start(AgentJobStart.wrap(jobs, "file", Mobility.NONE, Optional.of(group)));
-        node.start(AgentJobStart.sharedKey(group, "file", Mobility.NONE));
+        node.start(AgentJobRecipe.wrap(jobs, "file", Mobility.NONE, Optional.of(group)));
+        node.start(AgentJobRecipe.sharedKey(group, "file", Mobility.NONE));
         time.advance(ofSeconds(2));
     }
 
@@ -902,7 +902,7 @@ class ReservedRunTest {
     void the_job_of_an_agent_stores_no_fingerprint_because_its_commands_can_outlive_it() {
         node.schedule("java", HOURLY, run -> {});
         ChildSpec jobs = node.jobs("export", JobSpec.of("export", HOURLY, this::run));
-        node.start(AgentJobStart.wrap(jobs, "file", Mobility.NONE, Optional.empty()));
+        node.start(AgentJobRecipe.wrap(jobs, "file", Mobility.NONE, Optional.empty()));
         time.advance(ofSeconds(2));
 
         assertThat(record().isFree()).isFalse();

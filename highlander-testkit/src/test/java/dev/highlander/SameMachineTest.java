@@ -6,7 +6,7 @@ import dev.highlander.internal.placement.Mobility;
 import dev.highlander.internal.placement.Placement;
 import dev.highlander.internal.request.StandstillMessage;
 import dev.highlander.internal.request.StandstillMessage.Subject;
-import dev.highlander.internal.singleton.AgentJobStart;
+import dev.highlander.internal.singleton.AgentJobRecipe;
 import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.internal.singleton.SameMachineGroup;
 import dev.highlander.job.JobSpec;
@@ -62,7 +62,7 @@ class SameMachineTest {
             node = Highlander.with(own).withoutShutdownHook();
             jobs = Stream.of("dump", "upload").map(name -> job(name, SELDOM)).toList();
             machine.place(where);
-            shared = node.start(NAME, AgentJobStart.sharedKey(machine, "jobs.yaml", Mobility.OPENS));
+            shared = node.start(NAME, AgentJobRecipe.sharedKey(machine, "jobs.yaml", Mobility.OPENS));
             pass(20);
         }
 
@@ -93,7 +93,7 @@ class SameMachineTest {
         }
 
         Singleton add(ChildSpec spec) {
-            return node.start(AgentJobStart.wrap(spec, "jobs.yaml", Mobility.STAYS, Optional.of(machine)));
+            return node.start(AgentJobRecipe.wrap(spec, "jobs.yaml", Mobility.STAYS, Optional.of(machine)));
         }
 
         /** Starts a run that ends when the test says so, or when it is killed. */

@@ -19,7 +19,7 @@ import java.util.TreeSet;
  * setting means the same in both places. Percent escapes are decoded, but a plus sign does not become a space.
  */
 public final class ServiceUrl {
-    private static final int MAX_SECRET = 4096;
+    private static final int MAX_SECRET_LENGTH = 4096;
 
     private final String location;
     private final Map<String, String> values;
@@ -144,7 +144,7 @@ public final class ServiceUrl {
         return get(name)
                 .map(file -> TextFile.read(
                                 Path.of(file),
-                                MAX_SECRET,
+                                MAX_SECRET_LENGTH,
                                 why -> new IllegalArgumentException("The secret file " + printable(file)
                                         + " can't be used: " + why + ". Correct it, or give " + name + " another one."))
                         .strip());

@@ -17,7 +17,7 @@ import dev.highlander.internal.job.record.FailedRuns;
 import dev.highlander.internal.job.record.Notice;
 import dev.highlander.internal.job.record.Suspicion;
 import dev.highlander.internal.placement.Mobility;
-import dev.highlander.internal.singleton.AgentJobStart;
+import dev.highlander.internal.singleton.AgentJobRecipe;
 import dev.highlander.internal.singleton.SameMachineGroup;
 import dev.highlander.internal.verdict.Listing;
 import dev.highlander.job.JobSpec;
@@ -158,7 +158,7 @@ final class AgentJob implements ScheduledCommand.Listener {
         Mobility mobility = job.timing().isPresent() ? Mobility.BUSY : hasJustStarted ? Mobility.OPENS : Mobility.STAYS;
         Singleton started = highlander.start(
                 job.key(),
-                AgentJobStart.wrap(
+                AgentJobRecipe.wrap(
                         spec, parts.file(), parts.limited(machine.isPresent() ? Mobility.STAYS : mobility), machine));
         singleton = started;
         return started;

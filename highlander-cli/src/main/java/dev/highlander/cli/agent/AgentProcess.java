@@ -8,7 +8,7 @@ import dev.highlander.cli.log.LogSetup;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.page.LockServiceSource;
 import dev.highlander.cli.page.PageOptions;
-import dev.highlander.cli.place.DrainNowMessage;
+import dev.highlander.cli.place.DrainNowRequest;
 import dev.highlander.cli.place.LockServiceClient;
 import dev.highlander.cli.place.NodeOptions;
 import dev.highlander.cli.run.ConnectionWatch;
@@ -107,7 +107,7 @@ public final class AgentProcess {
         if (!how.storedRequestsOnly()) {
             var unused = locks.messages()
                     .map(nodes ->
-                            nodes.listen(text -> DrainNowMessage.nodeIn(text).ifPresent(agent::hurry)));
+                            nodes.listen(text -> DrainNowRequest.nodeIn(text).ifPresent(agent::hurry)));
         }
         answer("started");
         reloads.execute(() -> succeeds(() -> agent.apply(first)));

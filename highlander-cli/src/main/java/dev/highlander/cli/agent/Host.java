@@ -215,7 +215,7 @@ public final class Host {
         words.addAll(List.of(
                 "head",
                 "-c",
-                Integer.toString(Program.MAX_FIRST_LINE),
+                Integer.toString(Program.MAX_FIRST_LINE_BYTES),
                 file.toAbsolutePath().toString()));
         Process reader = StartScript.bare(words).redirectError(Redirect.DISCARD).start();
         try (InputStream output = reader.getInputStream()) {

@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  */
 final class JobOutput extends OutputStream {
 
-    private static final int MAX_LINE = 8 * 1024;
+    private static final int MAX_LINE_LENGTH = 8 * 1024;
     /** About 8 MB a second. */
     private static final long NANOS_PER_BYTE = 125;
 
@@ -58,8 +58,8 @@ final class JobOutput extends OutputStream {
         int start = from;
         long cost = length;
         for (int at = from; at < from + length; at++) {
-            boolean isLong = line.size() + at - start >= MAX_LINE && (bytes[at] & 0xC0) != 0x80;
-            if (bytes[at] == '\n' || isLong || line.size() + at - start >= 2 * MAX_LINE) {
+            boolean isLong = line.size() + at - start >= MAX_LINE_LENGTH && (bytes[at] & 0xC0) != 0x80;
+            if (bytes[at] == '\n' || isLong || line.size() + at - start >= 2 * MAX_LINE_LENGTH) {
                 line.write(bytes, start, at - start);
                 endLine();
                 cost += OutputLog.OVERHEAD;

@@ -29,7 +29,7 @@ public record Mail(String subject, String facts) {
     /** The path is fixed, so that no variable chooses the program. */
     private static final String SENDMAIL = "/usr/sbin/sendmail";
 
-    private static final int MAX_LINE = 76;
+    private static final int MAX_LINE_LENGTH = 76;
     /** As many characters as always fit in one encoded word of a header. */
     private static final Pattern WORD = Pattern.compile("(?s).{1,9}");
 
@@ -148,7 +148,7 @@ public record Mail(String subject, String facts) {
             boolean endsLine = i + 1 == bytes.length || bytes[i + 1] == '\n';
             boolean isPlain = (next == ' ' || next == '\t') ? !endsLine : next > ' ' && next <= '~' && next != '=';
             String encoded = isPlain ? Character.toString(next) : "=" + HEX.toHexDigits(next);
-            if (column + encoded.length() >= MAX_LINE) {
+            if (column + encoded.length() >= MAX_LINE_LENGTH) {
                 text.append("=\n");
                 column = 0;
             }

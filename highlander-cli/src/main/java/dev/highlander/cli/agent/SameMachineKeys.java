@@ -6,7 +6,7 @@ import dev.highlander.Term;
 import dev.highlander.cli.jobfile.JobDefinition;
 import dev.highlander.internal.placement.Mobility;
 import dev.highlander.internal.placement.Placement;
-import dev.highlander.internal.singleton.AgentJobStart;
+import dev.highlander.internal.singleton.AgentJobRecipe;
 import dev.highlander.internal.singleton.SameMachineGroup;
 import dev.highlander.lock.Key;
 import java.util.HashMap;
@@ -57,7 +57,7 @@ final class SameMachineKeys {
                     name,
                     unused -> highlander
                             .listener(new JobNarrator(parts.narrator().about(name.toString()), "its jobs", true))
-                            .start(name, AgentJobStart.sharedKey(named(name), parts.file(), parts.limited(mobility))));
+                            .start(name, AgentJobRecipe.sharedKey(named(name), parts.file(), parts.limited(mobility))));
         });
         claimed.forEach((name, singleton) -> {
             if (!wanted.containsKey(name)) {

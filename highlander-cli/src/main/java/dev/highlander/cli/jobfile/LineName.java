@@ -22,7 +22,7 @@ final class LineName {
             Pattern.compile("if|then|else|[!{]|exec|nice|nohup|chronic|(ba|da|z)?sh|java|node|bundle"
                     + "|(php|python|perl|ruby)[\\d.]*|[-\\d].*");
 
-    private static final int MAX_NAME = 40;
+    private static final int MAX_NAME_LENGTH = 40;
 
     /** Parts of paths that say nothing of a job. */
     private static final Pattern USUAL =
@@ -84,9 +84,9 @@ final class LineName {
                 }
             }
         }
-        return name.length() <= MAX_NAME
+        return name.length() <= MAX_NAME_LENGTH
                 ? name.toString()
-                : plain(name.substring(0, MAX_NAME - 5)) + "-"
+                : plain(name.substring(0, MAX_NAME_LENGTH - 5)) + "-"
                         + JobEntry.hash(List.of(name.toString())).substring(0, 4);
     }
 
@@ -127,7 +127,7 @@ final class LineName {
 
     private static String plain(String text) {
         String name = text.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
-        return name.substring(0, Math.min(name.length(), MAX_NAME)).replaceAll("^-|-$", "");
+        return name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH)).replaceAll("^-|-$", "");
     }
 
     /** Finds the program that matters. */

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 
 /** The options that say who may use the page. */
 public final class PageOptions implements Settings.Aware {
-    private static final int MIN_TOKEN = 16;
+    private static final int MIN_TOKEN_LENGTH = 16;
     private static final String MAKE_ONE = "(umask 077; openssl rand -hex 24 >FILE) makes one.";
 
     private Settings settings = Settings.none();
@@ -32,7 +32,7 @@ public final class PageOptions implements Settings.Aware {
             names = "--token-file",
             paramLabel = "FILE",
             order = 52,
-            description = "A file with a secret of " + MIN_TOKEN
+            description = "A file with a secret of " + MIN_TOKEN_LENGTH
                     + " characters or more. The page shows the output of jobs to" + " those who enter it.")
     private @Nullable Path tokenFile;
 
@@ -97,9 +97,9 @@ public final class PageOptions implements Settings.Aware {
                         file, 1024, why -> FailedException.usage(shown + " can't be read: " + why + ". " + MAKE_ONE))
                 .strip();
         Passwords.refuseReadable("The token file", file, "");
-        if (!token.matches("[ -~]{" + MIN_TOKEN + ",}")) {
+        if (!token.matches("[ -~]{" + MIN_TOKEN_LENGTH + ",}")) {
             throw FailedException.usage(
-                    shown + " must have one line of " + MIN_TOKEN + " or more ASCII characters. " + MAKE_ONE);
+                    shown + " must have one line of " + MIN_TOKEN_LENGTH + " or more ASCII characters. " + MAKE_ONE);
         }
         return token;
     }

@@ -124,6 +124,6 @@ final class PageRoutes implements StatusServer.Routes {
         return Reply.error(
                 400,
                 "The body must be a JSON object with the string fields action and name, and optionally to or job. It needs a Content-Length of at most "
-                        + IncomingRequest.MAX_BODY + ".");
+                        + IncomingRequest.MAX_BODY_BYTES + ".");
     }
 }

@@ -156,7 +156,7 @@ public final class LockServiceClient {
                 access,
                 List.of(),
                 asker,
-                nodes -> hurries ? DrainNowMessage.repeat(nodes, request.name()) : () -> {}));
+                nodes -> hurries ? DrainNowRequest.repeat(nodes, request.name()) : () -> {}));
     }
 
     /** Finds the entry of {@code key}, if a node holds it. Postgres shows only a key's number if its holder does not answer. */

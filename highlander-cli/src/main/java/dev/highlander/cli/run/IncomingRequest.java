@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads one HTTP request, with little memory. A body that is too large is not read. */
 public final class IncomingRequest {
     static final int MAX_BYTES = 32 * 1024;
-    public static final int MAX_BODY = 4096;
+    public static final int MAX_BODY_BYTES = 4096;
 
     private final List<String> lines = new ArrayList<>();
     private final StringBuilder line = new StringBuilder();
@@ -52,7 +52,7 @@ public final class IncomingRequest {
             body = ByteBuffer.allocate(header("Content-Length")
                     .filter(length -> length.matches("[0-9]{1,4}"))
                     .map(Integer::parseInt)
-                    .filter(length -> length <= MAX_BODY)
+                    .filter(length -> length <= MAX_BODY_BYTES)
                     .orElse(0));
         }
     }
@@ -86,7 +86,7 @@ public final class IncomingRequest {
                 .findFirst();
     }
 
-    /** Has no bytes if the length of the body is not given, or is above {@link #MAX_BODY}. */
+    /** Has no bytes if the length of the body is not given, or is above {@link #MAX_BODY_BYTES}. */
     public byte[] body() {
         return body == null ? new byte[0] : Arrays.copyOf(body.array(), body.position());
     }

@@ -32,7 +32,7 @@ public final class Program {
 
     private static final System.Logger LOG = System.getLogger("dev.highlander.cli");
     /** The most bytes that Linux reads of a script's first line. */
-    public static final int MAX_FIRST_LINE = 256;
+    public static final int MAX_FIRST_LINE_BYTES = 256;
 
     /** On Windows, commands run without a guard, and the agent does not run. */
     public static final boolean ON_WINDOWS = File.separatorChar == '\\';
@@ -51,7 +51,7 @@ public final class Program {
         check(name, environment, Program::head);
     }
 
-    /** Reads the first {@value #MAX_FIRST_LINE} bytes of a program. */
+    /** Reads the first {@value #MAX_FIRST_LINE_BYTES} bytes of a program. */
     @FunctionalInterface
     public interface Head {
         byte[] of(Path file) throws IOException;
@@ -100,7 +100,7 @@ public final class Program {
 
     public static byte[] head(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            return in.readNBytes(MAX_FIRST_LINE);
+            return in.readNBytes(MAX_FIRST_LINE_BYTES);
         }
     }
 

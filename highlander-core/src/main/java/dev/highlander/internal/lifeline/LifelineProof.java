@@ -72,7 +72,7 @@ public final class LifelineProof {
         return true;
     }
 
-    /** Computes the answer of {@code run} to a whole challenge, on a connection from {@code from} to {@code at}. */
+    /** Computes the answer of {@code process} to a whole challenge, on a connection from {@code from} to {@code at}. */
     public static byte[] answer(
             ProcessInstanceId process, InetSocketAddress at, InetSocketAddress from, byte[] challenge) {
         try {

@@ -34,7 +34,7 @@ final class Watchlist {
         return dead;
     }
 
-    /** Returns the texts of which {@code run} was the last process. */
+    /** Returns the texts of which {@code process} was the last process. */
     List<String> certified(ProcessInstanceId process) {
         List<String> dead = new ArrayList<>();
         for (Map.Entry<String, List<Announcement>> text : living.entrySet()) {

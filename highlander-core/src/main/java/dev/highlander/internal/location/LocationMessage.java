@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Messages between nodes about where keys are, in the format of {@link MessageCodec}. */
 public sealed interface LocationMessage {
     /** The maximum length of an address, so that a message with the longest key and node name fits in a text. */
-    int MAX_ADDRESS = 500;
+    int MAX_ADDRESS_LENGTH = 500;
 
     /** Asks who has the key. Its holder answers, and reports each change for a while. */
     record Who(Key key) implements LocationMessage {}
@@ -31,9 +31,9 @@ public sealed interface LocationMessage {
             throw new IllegalArgumentException(
                     "The address \"" + where + "\" has no scheme. Write it like http://10.0.0.5:8080.");
         }
-        if (where.toASCIIString().length() > MAX_ADDRESS) {
+        if (where.toASCIIString().length() > MAX_ADDRESS_LENGTH) {
             throw new IllegalArgumentException("The address has "
-                    + where.toASCIIString().length() + " characters. Use at most " + MAX_ADDRESS + ".");
+                    + where.toASCIIString().length() + " characters. Use at most " + MAX_ADDRESS_LENGTH + ".");
         }
         if (where.getRawUserInfo() != null) {
             throw new IllegalArgumentException("The address of " + where.getHost()

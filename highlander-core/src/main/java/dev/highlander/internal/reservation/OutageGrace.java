@@ -16,12 +16,12 @@ import java.util.function.Consumer;
  */
 public final class OutageGrace {
     private final Duration grace;
-    private final Duration reserved;
+    private final Duration reservationLength;
     private final Optional<Duration> outlast;
     private final Consumer<String> warnings;
 
     /** Why this node stores no records, as of the latest attempt. */
-    private volatile Optional<Problem> absence = Optional.empty();
+    private volatile Optional<Problem> whyNoRecords = Optional.empty();
 
     /**
      * @param outlast the setting, which limits the reservation to {@code maxReserved}
@@ -30,7 +30,7 @@ public final class OutageGrace {
     public OutageGrace(
             Duration grace, Lease lease, Optional<Duration> outlast, Duration maxReserved, Consumer<String> warnings) {
         this.grace = grace;
-        this.reserved = Collections.min(List.of(Collections.max(List.of(grace, lease.length())), maxReserved));
+        this.reservationLength = Collections.min(List.of(Collections.max(List.of(grace, lease.length())), maxReserved));
         this.outlast = outlast;
         this.warnings = warnings;
     }
@@ -39,20 +39,21 @@ public final class OutageGrace {
     public void reserve(Hold hold) {
         if (!(hold instanceof ReservedHold term)) {
             warnings.accept(UnreservedReason.UNSUPPORTED.advice(""));
-        } else if (reserved.isZero()) {
+        } else if (reservationLength.isZero()) {
             warnings.accept(UnreservedReason.SWITCHED_OFF.advice(""));
         } else if (term.mayReserve()) {
-            Consumer<Optional<Problem>> then = found -> term.node.decisions.execute(() -> prepared(term, found));
+            Consumer<Optional<Problem>> then =
+                    found -> term.node.decisions.execute(() -> onStoragePrepared(term, found));
             term.node.prepareRecords(
                     then, why -> then.accept(Optional.of(new Problem("UNREACHABLE", why, "This node tries again."))));
         }
     }
 
-    private void prepared(ReservedHold term, Optional<Problem> found) {
+    private void onStoragePrepared(ReservedHold term, Optional<Problem> found) {
         if (!term.mayReserve()) {
             return;
         }
-        absence = found;
+        whyNoRecords = found;
         Optional<UnreservedReason> shortfall = term.shortfallOfSettings(outlast, found.isEmpty());
         if (shortfall.isPresent()) {
             warnings.accept(new UnreservedWarning(
@@ -63,19 +64,19 @@ public final class OutageGrace {
             afterALease(term, () -> reserve(term));
             return;
         }
-        if (reserved.compareTo(grace) < 0) {
-            warnings.accept("It is limited by outlast, which is " + DurationText.of(reserved)
+        if (reservationLength.compareTo(grace) < 0) {
+            warnings.accept("It is limited by outlast, which is " + DurationText.of(reservationLength)
                     + ". Raise that setting of the node too.");
         }
-        term.reserveForStop(reserved);
-        review(term);
+        term.reserveForStop(reservationLength);
+        recheckDurability(term);
     }
 
     /** A term may last for months, and its Redis may cease to be durable meanwhile. */
-    private void review(ReservedHold term) {
+    private void recheckDurability(ReservedHold term) {
         afterALease(term, () -> {
             if (term.node.shelf.reserves(outlast.isPresent())) {
-                review(term);
+                recheckDurability(term);
             } else {
                 term.reserveForStop(Duration.ZERO);
                 reserve(term);
@@ -92,22 +93,22 @@ public final class OutageGrace {
     }
 
     /** The grace in nanoseconds if {@code hold} has its reservation, and else zero. */
-    public long nanosUnder(Hold hold) {
+    public long graceNanosUnder(Hold hold) {
         return hold instanceof ReservedHold term && term.isReserved() ? grace.toNanos() : 0;
     }
 
     /** Says what would have given a child that is stuck under {@code hold} more time. */
-    public String advice(ReservedHold hold) {
-        return hold.shortfall(outlast, absence.isEmpty()) == UnreservedReason.TOO_SHORT
+    public String adviceWhenStuck(ReservedHold hold) {
+        return hold.shortfall(outlast, whyNoRecords.isEmpty()) == UnreservedReason.TOO_SHORT
                 ? "The stop has taken longer than its outageGrace of " + DurationText.of(grace)
-                        + (reserved.compareTo(grace) < 0 ? ", as limited by outlast." : ".")
+                        + (reservationLength.compareTo(grace) < 0 ? ", as limited by outlast." : ".")
                         + " Raise that setting above the longest call of the work."
-                : "Its outageGrace had no effect. " + hold.advice(outlast, absence.isEmpty());
+                : "Its outageGrace had no effect. " + hold.advice(outlast, whyNoRecords.isEmpty());
     }
 
     /** See {@link ReservedHold#exposure}. */
     public Optional<UnreservedWarning> exposure(ReservedHold hold) {
-        Optional<Problem> found = absence;
+        Optional<Problem> found = whyNoRecords;
         return hold.exposure(
                 outlast,
                 found.isEmpty(),

@@ -29,7 +29,7 @@ final class Applications {
     private static final long AGAIN_NANOS = 60 * SECOND_NANOS;
 
     private static final long FORGOTTEN_NANOS = 3 * AGAIN_NANOS;
-    private static final int MAX_NAME = 100;
+    private static final int MAX_NAME_LENGTH = 100;
     /** This many hashes fit into a text, beside the longest name. */
     private static final int KEYS_A_MESSAGE = 150;
 
@@ -49,7 +49,7 @@ final class Applications {
     private record Met(Key key, String application, long at) {}
 
     Applications(String own, Namespace namespace) {
-        this.own = MessageCodec.fitted(own.replaceFirst("(?s)(.{" + MAX_NAME + "}).*", "$1"));
+        this.own = MessageCodec.fitted(own.replaceFirst("(?s)(.{" + MAX_NAME_LENGTH + "}).*", "$1"));
         this.namespace = namespace.name();
     }
 

@@ -20,23 +20,23 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MessageCodec {
     private static final System.Logger LOG = System.getLogger("dev.highlander");
-    private static final int MAX_NAME = 1000;
+    private static final int MAX_NAME_LENGTH = 1000;
 
     private MessageCodec() {}
 
     /** Refuses a name that would not fit in a message, or would disturb a log. */
     public static void check(String name) {
-        if (name.length() > MAX_NAME || name.chars().anyMatch(Character::isISOControl)) {
+        if (name.length() > MAX_NAME_LENGTH || name.chars().anyMatch(Character::isISOControl)) {
             throw new IllegalArgumentException(
                     "A name of " + name.length() + " characters can't be sent to other nodes." + " Use at most "
-                            + MAX_NAME + ", without control characters.");
+                            + MAX_NAME_LENGTH + ", without control characters.");
         }
     }
 
     /** Makes a sentence for people fit in a message, beside its other words. */
     public static String fitted(String sentence) {
         String line = sentence.replaceAll("\\p{Cc}+", " ");
-        int length = Math.min(line.length(), MAX_NAME);
+        int length = Math.min(line.length(), MAX_NAME_LENGTH);
         while (message("", line.substring(0, length)).length() > Messages.MAX_LENGTH / 2) {
             length /= 2;
         }

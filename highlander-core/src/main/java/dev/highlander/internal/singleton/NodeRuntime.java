@@ -130,15 +130,15 @@ public final class NodeRuntime {
             JobsStart recipe,
             long graceNanos,
             boolean obeysOnlyStored,
-            Optional<AgentJobStart> ofAgent,
+            Optional<AgentJobRecipe> ofAgent,
             Optional<Duration> outlast) {
         copyPauses();
-        Optional<SameMachineGroup> machine = ofAgent.flatMap(AgentJobStart::machine);
+        Optional<SameMachineGroup> machine = ofAgent.flatMap(AgentJobRecipe::machine);
         OpenJob.Settings settings = new OpenJob.Settings(
                 graceNanos,
                 machine.isPresent() ? 2 : 1,
                 obeysOnlyStored,
-                ofAgent.map(AgentJobStart::file),
+                ofAgent.map(AgentJobRecipe::file),
                 outlast,
                 () -> standstillOf(key, machine, obeysOnlyStored));
         return Daemons.callWith(loader, () -> jobs().open(key, recipe, settings));

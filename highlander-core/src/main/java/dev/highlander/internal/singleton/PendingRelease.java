@@ -13,13 +13,13 @@ import java.util.List;
 final class PendingRelease implements Runnable {
     private final SingletonRunner runner;
     private final Iterator<CleanUp> steps;
-    private final List<Action> actions = new ArrayList<>();
+    private final List<Action> postponedActions = new ArrayList<>();
     private boolean isDone;
 
     PendingRelease(SingletonRunner runner, Action release, List<CleanUp> steps) {
         this.runner = runner;
         this.steps = steps.iterator();
-        actions.add(release);
+        postponedActions.add(release);
     }
 
     /** Takes the next steps until one has to wait. That step calls this method again when it is over. */
@@ -32,21 +32,21 @@ final class PendingRelease implements Runnable {
                 }
             }
         } catch (Throwable t) {
-            runner.reporter().broken(actions.get(0), t);
+            runner.reporter().broken(postponedActions.get(0), t);
         }
-        finish();
+        releaseNow();
     }
 
     /** Queues {@code action} behind the release. Returns false if the release is over. */
-    boolean postpones(Action action) {
-        return !isDone && actions.add(action);
+    boolean tryPostpone(Action action) {
+        return !isDone && postponedActions.add(action);
     }
 
     /** Releases the key now, without the remaining steps. */
-    void finish() {
+    void releaseNow() {
         if (!isDone) {
             isDone = true;
-            for (Action action : actions) {
+            for (Action action : postponedActions) {
                 runner.tryToPerform(action);
             }
         }

@@ -64,7 +64,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         static final Settings NONE =
                 new Settings(null, Placement.ANYWHERE, Mobility.NONE, false, null, Optional.empty());
 
-        Settings with(AgentJobStart job) {
+        Settings with(AgentJobRecipe job) {
             return new Settings(address, placement, job.mobility(), obeysOnlyStored, label, job.machine());
         }
     }

@@ -41,7 +41,7 @@ public record SingletonOpener(
 
     public OpenSingleton open(Key key, ChildSpec given, Restarts restarts) {
         check(given);
-        Optional<AgentJobStart> ofAgent = recipeOf(given, AgentJobStart.class);
+        Optional<AgentJobRecipe> ofAgent = recipeOf(given, AgentJobRecipe.class);
         ofAgent.ifPresent(any -> runtime.copyPauses());
         if (hints.label() != null) {
             runtime.refuseSharedLabel(hints.label().name(), key);

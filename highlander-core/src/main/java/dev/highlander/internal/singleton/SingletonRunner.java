@@ -84,7 +84,7 @@ public final class SingletonRunner implements Child {
     private final CompletableFuture<Void> stuckAtClose = new CompletableFuture<>();
 
     private @Nullable Claim claim;
-    private volatile CurrentClaim currentClaim = new CurrentClaim();
+    private volatile ClaimListener currentClaim = new ClaimListener();
     private LeaseDisturbances disturbances = new LeaseDisturbances();
     private Agenda.@Nullable Timer timer;
     private long wakeAt = Long.MAX_VALUE;
@@ -157,7 +157,7 @@ public final class SingletonRunner implements Child {
 
     /** Treats the key as lost, because {@code other} has lost its own. */
     void loseWith(SingletonRunner other) {
-        CurrentClaim present = currentClaim;
+        ClaimListener present = currentClaim;
         Hold hold = present.hold;
         if (hold != null) {
             present.lost(hold, other.currentClaim.loss);
@@ -404,7 +404,7 @@ public final class SingletonRunner implements Child {
         }
         asideUntil = machine.asideUntil();
         for (Action action : actions) {
-            if (pendingRelease != null && pendingRelease.postpones(action)) {
+            if (pendingRelease != null && pendingRelease.tryPostpone(action)) {
                 continue;
             }
             if (action instanceof Action.Release) {
@@ -426,7 +426,7 @@ public final class SingletonRunner implements Child {
 
     private void finishRelease() {
         if (pendingRelease != null) {
-            pendingRelease.finish();
+            pendingRelease.releaseNow();
         }
     }
 
@@ -568,7 +568,7 @@ public final class SingletonRunner implements Child {
     }
 
     private void claim() {
-        CurrentClaim next = new CurrentClaim();
+        ClaimListener next = new ClaimListener();
         currentClaim = next;
         try {
             claim = locks.claim(
@@ -655,7 +655,7 @@ public final class SingletonRunner implements Child {
                     + UnreservedReason.UNSUPPORTED.advice("");
         }
         if (jobs().isEmpty()) {
-            return outageGrace.map(grace -> grace.advice(hold)).orElse(UnreservedReason.NO_JOB.advice(""));
+            return outageGrace.map(grace -> grace.adviceWhenStuck(hold)).orElse(UnreservedReason.NO_JOB.advice(""));
         }
         OpenJob job = jobs().get(0);
         return hold.advice(job.outlast().setting(), job.storesRecords());
@@ -727,8 +727,8 @@ public final class SingletonRunner implements Child {
         }
     }
 
-    /** One claim, and the hold that it is granted. Events of an earlier tenure are ignored. */
-    private final class CurrentClaim implements ReservingClaimant {
+    /** One claim, and the hold that it is granted. Events of an earlier claim are ignored. */
+    private final class ClaimListener implements ReservingClaimant {
         private volatile @Nullable Hold hold;
         /** A hold that the decisions thread has not seen yet. */
         private volatile @Nullable Hold incoming;
@@ -771,7 +771,7 @@ public final class SingletonRunner implements Child {
             postIfCurrent(
                     lostHold,
                     new Event.Lost(
-                            why, outageGrace.isPresent() ? outageGrace.get().nanosUnder(lostHold) : 0));
+                            why, outageGrace.isPresent() ? outageGrace.get().graceNanosUnder(lostHold) : 0));
         }
 
         @Override

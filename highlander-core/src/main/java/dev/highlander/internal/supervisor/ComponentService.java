@@ -27,10 +27,10 @@ final class ComponentService implements Service<ManagedComponent> {
     private final Time time;
     private final CompletableFuture<Void> death = new CompletableFuture<>();
     private volatile boolean hasStarted;
-    private volatile @Nullable Agenda checks;
+    private volatile @Nullable Agenda checkTimer;
 
     /** Keeps its thread, because a JVM starts one thread at a time. A new one for each check would delay the stops on a busy machine. */
-    private final ExecutorService checker;
+    private final ExecutorService checkExecutor;
 
     /** Counts intervals instead of time, so that a freeze of the process kills no component. */
     private final AtomicInteger unansweredSeconds = new AtomicInteger();
@@ -39,7 +39,7 @@ final class ComponentService implements Service<ManagedComponent> {
         this.id = id;
         this.component = component;
         this.time = time;
-        this.checker = new ThreadPoolExecutor(
+        this.checkExecutor = new ThreadPoolExecutor(
                 1,
                 1,
                 0,
@@ -49,17 +49,17 @@ final class ComponentService implements Service<ManagedComponent> {
                 new ThreadPoolExecutor.DiscardPolicy());
     }
 
-    /** Starts nothing: see {@link #beginWork}. */
+    /** Starts nothing: see {@link #startComponent}. */
     @Override
     public ManagedComponent start() {
         return component;
     }
 
-    void beginWork() throws Exception {
+    void startComponent() throws Exception {
         component.start();
         hasStarted = true;
         Agenda agenda = time.agenda(id + "-watch");
-        checks = agenda;
+        checkTimer = agenda;
         checkLater(agenda);
     }
 
@@ -68,9 +68,9 @@ final class ComponentService implements Service<ManagedComponent> {
             checkLater(agenda);
             int seconds = unansweredSeconds.getAndIncrement();
             if (seconds == 0) {
-                checker.execute(this::check);
+                checkExecutor.execute(this::check);
             } else if (seconds == MAX_UNANSWERED_SECONDS) {
-                die("has not answered for " + seconds + " s");
+                reportDeath("has not answered for " + seconds + " s");
             }
         });
     }
@@ -80,14 +80,14 @@ final class ComponentService implements Service<ManagedComponent> {
             if (component.isAlive()) {
                 unansweredSeconds.set(0);
             } else {
-                die("returned false");
+                reportDeath("returned false");
             }
         } catch (Throwable t) {
             death.completeExceptionally(t);
         }
     }
 
-    private void die(String why) {
+    private void reportDeath(String why) {
         death.completeExceptionally(
                 new IllegalStateException("The component " + id + " counts as dead, because its check " + why + "."));
     }
@@ -99,10 +99,10 @@ final class ComponentService implements Service<ManagedComponent> {
 
     @Override
     public void stop(ManagedComponent started, StopReason why) throws Exception {
-        Agenda agenda = checks;
+        Agenda agenda = checkTimer;
         if (agenda != null) {
             agenda.close();
-            checker.shutdown();
+            checkExecutor.shutdown();
         }
         try {
             component.stop();

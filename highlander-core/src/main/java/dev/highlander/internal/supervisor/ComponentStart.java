@@ -22,7 +22,7 @@ public record ComponentStart(String id, Callable<? extends ManagedComponent> fac
         ComponentService service = new ComponentService(id, component, time);
         // The child exists before the work begins, because ChildRun stops the children that a failed start has left.
         Child child = ServiceChild.start(id, service, ChildThreads.of(time, id + "-stop"));
-        service.beginWork();
+        service.startComponent();
         return child;
     }
 

@@ -29,7 +29,7 @@ public final class StopFailedException extends Exception {
                 cause);
     }
 
-    static StopFailedException exits(String id) {
+    static StopFailedException calledSystemExit(String id) {
         return new StopFailedException(
                 id, "called System.exit", "For a quick handover, let the stop end the work and return.", null);
     }

@@ -88,7 +88,7 @@ class LocationMessageTest {
                         Key.of("\u00e9".repeat(100)),
                         "\u00e9".repeat(31),
                         true,
-                        Optional.of(URI.create("a:" + "/".repeat(LocationMessage.MAX_ADDRESS - 2))),
+                        Optional.of(URI.create("a:" + "/".repeat(LocationMessage.MAX_ADDRESS_LENGTH - 2))),
                         OptionalLong.of(Long.MIN_VALUE),
                         Optional.of(Instant.ofEpochMilli(Long.MIN_VALUE))));
         List<LocationMessage> many = Collections.nCopies(1000, new Who(Key.of("relay")));

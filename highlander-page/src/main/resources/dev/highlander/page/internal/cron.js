@@ -8,7 +8,7 @@ const NICKNAMES = {
   '@yearly': '0 0 1 1 *', '@annually': '0 0 1 1 *', '@monthly': '0 0 1 * *', '@weekly': '0 0 * * 0',
   '@daily': '0 0 * * *', '@midnight': '0 0 * * *', '@hourly': '0 * * * *',
 };
-const MAX_CRON_WORDS = 120;
+const MAX_DESCRIPTION_LENGTH = 120;
 
 // "schedule" is an expression and its zone. Returns null for any other schedule, and if there are no short and exact words.
 function cronInWords(schedule) {
@@ -24,7 +24,7 @@ function cronInWords(schedule) {
   const time = timesInWords(seconds, minutes, hours);
   const needsBothDays = isSpring || fields[3].startsWith('*') || fields[5].startsWith('*');
   const words = time && withDates(time, days, months, ascending(weekdays.map(day => day || 7)), needsBothDays);
-  return words && words.length <= MAX_CRON_WORDS ? capitalized(words) : null;
+  return words && words.length <= MAX_DESCRIPTION_LENGTH ? capitalized(words) : null;
 }
 
 const ascending = numbers => [...new Set(numbers)].sort((one, other) => one - other);

@@ -32,7 +32,7 @@ public final class ClusterBuilder {
     private static final HostPort FIRST = new HostPort("localhost", HostPort.DEFAULT_PORT);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
-    private static final int MIN_SECRET = 16;
+    private static final int MIN_SECRET_LENGTH = 16;
 
     /** Each peer that does not answer occupies a thread, of which JGroups has 200. */
     private static final int MAX_PEERS = 100;
@@ -124,9 +124,9 @@ public final class ClusterBuilder {
      * @throws IllegalArgumentException if it has fewer than 16 characters
      */
     public ClusterBuilder secret(String shared) {
-        if (shared.length() < MIN_SECRET) {
-            throw new IllegalArgumentException("The secret has " + shared.length() + " characters. Use " + MIN_SECRET
-                    + " or more random characters.");
+        if (shared.length() < MIN_SECRET_LENGTH) {
+            throw new IllegalArgumentException("The secret has " + shared.length() + " characters. Use "
+                    + MIN_SECRET_LENGTH + " or more random characters.");
         }
         return secret(new ClusterSecret(shared));
     }

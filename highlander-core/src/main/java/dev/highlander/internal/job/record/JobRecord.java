@@ -57,9 +57,9 @@ public record JobRecord(
     private static final long TOLERATED_SKEW_MILLIS = 60_000;
 
     /** Leaves room for the stamp. */
-    private static final int MAX_CONTENT = Messages.MAX_LENGTH - 120;
+    private static final int MAX_CONTENT_LENGTH = Messages.MAX_LENGTH - 120;
 
-    private static final int MAX_WORDS = 80;
+    private static final int MAX_TEXT_LENGTH = 80;
     private static final String HEAD = "job";
     private static final String SUCCESS = "job-success";
     private static final String ENTRY = "job-run";
@@ -285,9 +285,9 @@ public record JobRecord(
     /** Shortens a schedule's name or a detail, so that a record has room for its history. Different texts stay different. */
     public static String fitted(String words) {
         String line = words.replaceAll("[^\\x20-\\x7e]", "?");
-        return line.equals(words) && line.length() <= MAX_WORDS
+        return line.equals(words) && line.length() <= MAX_TEXT_LENGTH
                 ? line
-                : line.substring(0, Math.min(line.length(), MAX_WORDS - 12)) + "... "
+                : line.substring(0, Math.min(line.length(), MAX_TEXT_LENGTH - 12)) + "... "
                         + SharedRecord.nameOf(words).substring(0, 8);
     }
 
@@ -309,7 +309,7 @@ public record JobRecord(
         while (true) {
             StringBuilder text = new StringBuilder(head);
             entries.forEach(each -> text.append(';').append(write(ENTRY, each)));
-            if (text.length() <= MAX_CONTENT || entries.isEmpty()) {
+            if (text.length() <= MAX_CONTENT_LENGTH || entries.isEmpty()) {
                 return text.toString();
             }
             dropOldest(entries);

@@ -22,10 +22,10 @@ import java.util.Optional;
  */
 @SuppressWarnings("ArrayRecordComponent") // nobody compares or changes it
 public record LastOutput(String node, long token, Instant began, Instant saved, byte[] bytes) {
-    private static final int MAX_TRACE = 65_536;
+    private static final int MAX_TRACE_LENGTH = 65_536;
 
     /** Leaves room in a key for the end of {@link #placeOfFailure}. */
-    private static final int MAX_PREFIX = 180;
+    private static final int MAX_PREFIX_LENGTH = 180;
 
     /**
      * The key under which a store keeps the output of the last failure of {@code key}. It is part of the format. It begins with the
@@ -34,7 +34,7 @@ public record LastOutput(String node, long token, Instant began, Instant saved, 
     public static Key placeOfFailure(Key key) {
         String text = key.normal().toString();
         String prefix = text.replaceFirst("^#", "_");
-        while (prefix.getBytes(StandardCharsets.UTF_8).length > MAX_PREFIX) {
+        while (prefix.getBytes(StandardCharsets.UTF_8).length > MAX_PREFIX_LENGTH) {
             prefix = prefix.substring(0, prefix.offsetByCodePoints(prefix.length(), -1));
         }
         return Key.of(prefix + ".failed-" + SharedRecord.nameOf(text).substring(0, 8));
@@ -49,7 +49,7 @@ public record LastOutput(String node, long token, Instant began, Instant saved, 
     public static LastOutput of(String node, long token, Instant began, Throwable thrown) {
         StringWriter trace = new StringWriter();
         thrown.printStackTrace(new PrintWriter(trace));
-        String text = trace.getBuffer().substring(0, Math.min(trace.getBuffer().length(), MAX_TRACE));
+        String text = trace.getBuffer().substring(0, Math.min(trace.getBuffer().length(), MAX_TRACE_LENGTH));
         return new LastOutput(node, token, began, began, text.getBytes(StandardCharsets.UTF_8));
     }
 

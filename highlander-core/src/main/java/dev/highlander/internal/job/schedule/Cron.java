@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /** An expression of crontab(5), with the rules of Debian's cron(8) for clock changes. Immutable. */
 public final class Cron {
-    private static final int MAX_EXPRESSION = 1000;
+    private static final int MAX_EXPRESSION_LENGTH = 1000;
     private static final String FIELDS = "minute, hour, day of month, month and day of week";
 
     private final String expression;
@@ -41,9 +41,9 @@ public final class Cron {
 
     /** Throws an {@link IllegalArgumentException} if the expression is wrong, or names a date that never comes. */
     public static Cron parse(String expression) {
-        if (expression.length() > MAX_EXPRESSION) {
+        if (expression.length() > MAX_EXPRESSION_LENGTH) {
             throw new IllegalArgumentException("The cron expression " + quoted(expression.substring(0, 40) + "...")
-                    + " has " + expression.length() + " characters. Use at most " + MAX_EXPRESSION + ".");
+                    + " has " + expression.length() + " characters. Use at most " + MAX_EXPRESSION_LENGTH + ".");
         }
         String plain = expression.strip().replaceAll("[ \t]+", " ");
         try {

@@ -30,7 +30,7 @@ public record ApiServerConfig(String server, String namespace, Optional<Path> to
     static final String CA_FILE = "ca-file";
 
     private static final String OUTSIDE = "kubernetes:http://127.0.0.1:8001?" + NAMESPACE + "=NAME";
-    private static final int MAX_FILE = 1 << 20;
+    private static final int MAX_FILE_BYTES = 1 << 20;
 
     /** Reads a URL. Only a URL without a server uses the pod's {@code account}, so its token never goes to another server. */
     public static ApiServerConfig of(ServiceUrl url, Map<String, String> environment, Path account) {
@@ -118,7 +118,7 @@ public record ApiServerConfig(String server, String namespace, Optional<Path> to
     }
 
     private static String read(Path file, String setting) {
-        return TextFile.read(file, MAX_FILE, why -> unusable(file, setting, why))
+        return TextFile.read(file, MAX_FILE_BYTES, why -> unusable(file, setting, why))
                 .strip();
     }
 

@@ -16,7 +16,7 @@ public final class LabelProvider implements PodLabel.Provider {
             " at most 63 letters, digits, dashes, underscores and dots, with a letter or digit at both ends";
     private static final String DOMAIN = "[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*";
     /** Kubernetes allows 253 characters, and the label's annotation needs some of them. */
-    private static final int MAX_PREFIX = 230;
+    private static final int MAX_PREFIX_LENGTH = 230;
 
     private final Path account;
 
@@ -36,11 +36,12 @@ public final class LabelProvider implements PodLabel.Provider {
             throw invalid(label, "has no value. Write NAME=VALUE, such as runs-the-relay=yes.");
         }
         int slash = parts[0].indexOf('/');
-        if (slash > MAX_PREFIX || (slash >= 0 && !parts[0].substring(0, slash).matches(DOMAIN))) {
+        if (slash > MAX_PREFIX_LENGTH
+                || (slash >= 0 && !parts[0].substring(0, slash).matches(DOMAIN))) {
             throw invalid(
                     label,
-                    "has an invalid prefix. Before the slash, write a domain in lower case, of at most " + MAX_PREFIX
-                            + " characters.");
+                    "has an invalid prefix. Before the slash, write a domain in lower case, of at most "
+                            + MAX_PREFIX_LENGTH + " characters.");
         }
         if (!parts[0].substring(slash + 1).matches(WORD)) {
             throw invalid(label, "has an invalid name. Write" + WORD_RULE + ".");

@@ -8,7 +8,7 @@ import java.time.Duration;
  * @param retryAfter the pause that the server asks for
  */
 public record Reply(int status, Json body, Duration retryAfter) {
-    private static final int MAX_MESSAGE = 400;
+    private static final int MAX_MESSAGE_LENGTH = 400;
 
     public boolean isSuccess() {
         return status / 100 == 2;
@@ -47,6 +47,8 @@ public record Reply(int status, Json body, Duration retryAfter) {
     public String toString() {
         String message = body.text("message").replaceAll("\\p{Cntrl}+", " ").strip();
         return status
-                + (message.isEmpty() ? "" : " (" + message.substring(0, Math.min(message.length(), MAX_MESSAGE)) + ")");
+                + (message.isEmpty()
+                        ? ""
+                        : " (" + message.substring(0, Math.min(message.length(), MAX_MESSAGE_LENGTH)) + ")");
     }
 }

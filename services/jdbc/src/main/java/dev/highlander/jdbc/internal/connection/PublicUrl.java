@@ -26,7 +26,7 @@ public final class PublicUrl {
     private static final Pattern POSTGRES_PORT = Pattern.compile(":5432(?=[,/])");
 
     /** Shorter parts of a password occur in any message by chance. */
-    private static final int MIN_HIDDEN = 3;
+    private static final int MIN_HIDDEN_LENGTH = 3;
 
     private PublicUrl() {}
 
@@ -60,7 +60,7 @@ public final class PublicUrl {
         for (MatchResult found : MISPLACED.matcher(url).results().toList()) {
             for (String part :
                     Objects.requireNonNullElse(found.group(1), found.group(2)).split("[:;,/?&@]", -1)) {
-                hidden = part.length() < MIN_HIDDEN ? hidden : hidden.replace(part, "***");
+                hidden = part.length() < MIN_HIDDEN_LENGTH ? hidden : hidden.replace(part, "***");
             }
         }
         return hidden;

@@ -12,7 +12,7 @@ public sealed interface Reply {
     /** How many rows were changed or counted. */
     record Rows(long count) implements Reply {}
 
-    record Looked(Server server) implements Reply {}
+    record ServerRead(Server server) implements Reply {}
 
     /** The rows of all lives. {@code texts} counts the rows of this namespace in the table of messages. */
     record Nodes(List<NodeRow> rows, long texts) implements Reply {}

@@ -73,10 +73,10 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <pre>{@code
- *          Look, Enter            Beat                after W, or at once on a settled server
+ *       ReadServer, Enter         Beat                after W, or at once on a settled server
  * no life ------------> entered -------> first wait ------------------------------------------> takes keys
  *    ^                                       ^                                                   |      ^
- *    |                                       | Look, ReadOwn,                       a connection |      | Beat
+ *    |                                       | ReadServer, ReadOwn,                 a connection |      | Beat
  *    |                                       | Release, Beat                               fails v      |
  *    |                                     moving <----------- a Beat changes no row ----------- interrupted
  *    |
@@ -695,7 +695,7 @@ public final class TableProtocol {
      * was under way.
      */
     private boolean repliedAboutLives(Request request, Reply reply, Moment sent) {
-        if (request instanceof Request.ReadServer && reply instanceof Reply.Looked looked) {
+        if (request instanceof Request.ReadServer && reply instanceof Reply.ServerRead looked) {
             looked(looked.server());
         } else if (request instanceof Request.Enter enter && reply instanceof Reply.Rows) {
             if (life != null && isPresent(enter.life())) {

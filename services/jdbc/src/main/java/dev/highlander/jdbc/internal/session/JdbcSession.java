@@ -438,7 +438,7 @@ public final class JdbcSession {
         if (done.rights() != null) {
             follow(done.rights());
         }
-        if (done.reply() instanceof Reply.Looked looked) {
+        if (done.reply() instanceof Reply.ServerRead looked) {
             longestLease = looked.server().longestLease();
             hasLookedOnLink = true;
             location = done.place();

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /** Executes requests on one connection. */
 public final class Tables {
     private static final long MILLI = 1_000_000L;
-    private static final int MAX_NODE = 200;
-    private static final int MAX_KEY = 1000;
+    private static final int MAX_NODE_LENGTH = 200;
+    private static final int MAX_KEY_LENGTH = 1000;
 
     private final Statements statements;
     private final Identity identity;
@@ -125,9 +125,9 @@ public final class Tables {
 
     private Reply reply(Request request) throws SQLException, RefusedException {
         if (request instanceof Request.ReadServer) {
-            return new Reply.Looked(admitAndLocate());
+            return new Reply.ServerRead(admitAndLocate());
         } else if (request instanceof Request.Enter enter) {
-            String name = AsciiText.write(identity.name(), MAX_NODE);
+            String name = AsciiText.write(identity.name(), MAX_NODE_LENGTH);
             return rows(Sql.of(
                     TableSql.ENTER, enter.life(), identity.lease().length().toMillis(), name));
         } else if (request instanceof Request.Beat beat) {
@@ -186,7 +186,7 @@ public final class Tables {
         } else if (request instanceof Request.ReadUnmarked) {
             return unmarked();
         } else if (request instanceof Request.ReadBusySessions) {
-            return new ServerActivity(statements).busySessions();
+            return new BusySessionFinder(statements).busySessions();
         } else if (request instanceof Request.Load) {
             return load();
         } else if (request instanceof Request.CountJobs) {
@@ -334,7 +334,7 @@ public final class Tables {
             }
         }
         if (!missing.isEmpty()) {
-            missing.replaceAll((key, name) -> AsciiText.write(name, MAX_KEY));
+            missing.replaceAll((key, name) -> AsciiText.write(name, MAX_KEY_LENGTH));
             statements.insert(TableSql.create(missing));
             missing.keySet().forEach(key -> free.put(key, 0L));
         }

@@ -127,7 +127,7 @@ final class SimTables {
     Reply execute(Request request, Set<String> livesAtItsBegin, long now, @Nullable String literal) {
         String here = literal == null ? incarnation() : literal;
         if (request instanceof Request.ReadServer) {
-            return new Reply.Looked(new Server(
+            return new Reply.ServerRead(new Server(
                     here,
                     state.settled,
                     longestLease,

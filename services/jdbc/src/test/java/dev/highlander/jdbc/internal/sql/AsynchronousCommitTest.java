@@ -62,7 +62,7 @@ final class AsynchronousCommitTest {
                 Statement plain = connection.createStatement()) {
             plain.execute("set synchronous_commit = off");
             Tables tables = TablesTest.open(connection, false, isPortable);
-            String incarnation = ((Reply.Looked) tables.execute(new Request.ReadServer()))
+            String incarnation = ((Reply.ServerRead) tables.execute(new Request.ReadServer()))
                     .server()
                     .incarnation();
             plain.execute(NOTE);

@@ -74,7 +74,7 @@ public final class TablesTest {
     }
 
     public static String incarnation(Tables tables) throws Exception {
-        return ((Reply.Looked) tables.execute(new Request.ReadServer()))
+        return ((Reply.ServerRead) tables.execute(new Request.ReadServer()))
                 .server()
                 .incarnation();
     }

@@ -1,6 +1,6 @@
 package dev.highlander.postgres.internal.job;
 
-import dev.highlander.internal.shared.PostgresActivity;
+import dev.highlander.internal.shared.PostgresSessionQuery;
 import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
@@ -149,7 +149,10 @@ public final class PostgresReservations implements ReservationShelf {
     @Override
     public Map<String, String> busySessions() {
         List<Map.Entry<String, String>> rows = session.await((mark, on) -> Query.all(
-                on, PostgresActivity.BUSY_SESSIONS, List.of(), row -> Map.entry(row.getString(1), row.getString(2))));
+                on,
+                PostgresSessionQuery.BUSY_SESSIONS,
+                List.of(),
+                row -> Map.entry(row.getString(1), row.getString(2))));
         return rows.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 

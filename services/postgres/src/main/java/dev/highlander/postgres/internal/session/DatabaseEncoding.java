@@ -18,7 +18,7 @@ public record DatabaseEncoding(boolean plain) {
     private static final DatabaseEncoding ASCII = new DatabaseEncoding(false);
 
     /** The server truncates longer names. */
-    private static final int MAX_SESSION = 63;
+    private static final int MAX_SESSION_NAME_LENGTH = 63;
 
     private static final String GAP = "..";
 
@@ -38,10 +38,10 @@ public record DatabaseEncoding(boolean plain) {
      */
     public static String ofSession(String node) {
         String whole = ASCII.write(node);
-        if (whole.length() <= MAX_SESSION) {
+        if (whole.length() <= MAX_SESSION_NAME_LENGTH) {
             return whole;
         }
-        int half = (MAX_SESSION - GAP.length()) / 2;
+        int half = (MAX_SESSION_NAME_LENGTH - GAP.length()) / 2;
         int[] characters = node.codePoints().toArray();
         String begin = "";
         String end = "";
@@ -67,13 +67,15 @@ public record DatabaseEncoding(boolean plain) {
 
     /** Whether the name of a session may lack a part of the node's name. Version 0.1.0 lets the server cut off the end. */
     public static boolean mayBeShortened(String session) {
-        return WITH_GAP.matcher(session).matches() || (session.length() == MAX_SESSION && session.contains("\\"));
+        return WITH_GAP.matcher(session).matches()
+                || (session.length() == MAX_SESSION_NAME_LENGTH && session.contains("\\"));
     }
 
     /** Whether {@code session} is the name that some version gives to a session of {@code node}. */
     public static boolean isSessionOf(String session, String node) {
         return session.equals(ofSession(node))
-                || (session.length() == MAX_SESSION && ASCII.write(node).startsWith(session));
+                || (session.length() == MAX_SESSION_NAME_LENGTH
+                        && ASCII.write(node).startsWith(session));
     }
 
     public String write(String text) {

@@ -17,11 +17,13 @@ public final class ForgetRule {
     public static boolean mayDelete(ParsedRecord key, Map<String, ParsedRecord> all, long wallMillis) {
         ParsedRecord life = all.get(key.life());
         boolean isFree = key.isSealed() ? key.life().isEmpty() || (life != null && life.isOver()) : key.isNew();
-        return isFree && key.token() <= wallMillis && all.values().stream().noneMatch(other -> isBehind(other, key));
+        return isFree
+                && key.token() <= wallMillis
+                && all.values().stream().noneMatch(other -> isClockBehindToken(other, key));
     }
 
     /** Without the record, the next token comes from a node's clock, which advances by over a lease while the new record stands still. */
-    private static boolean isBehind(ParsedRecord life, ParsedRecord key) {
+    private static boolean isClockBehindToken(ParsedRecord life, ParsedRecord key) {
         return RecordNames.isLife(life.name())
                 && life.namespace().equals(key.namespace())
                 && !life.isOver()

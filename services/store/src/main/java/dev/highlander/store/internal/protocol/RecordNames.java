@@ -8,7 +8,7 @@ import java.util.Locale;
 /** The names of records. They must never change: nodes that use different names for one key run two copies. */
 public final class RecordNames {
     private static final String LIFE = "highlander-run-";
-    private static final int MAX_TEXT = 40;
+    private static final int MAX_TEXT_LENGTH = 40;
     private static final int HASH_DIGITS = 32;
 
     private RecordNames() {}
@@ -17,7 +17,7 @@ public final class RecordNames {
     public static String ofKey(Key key, Namespace namespace) {
         Key normal = key.normal();
         String letters = normal.toString().replaceAll("[^A-Za-z0-9]", "").toLowerCase(Locale.ROOT);
-        String text = letters.isEmpty() ? "" : letters.substring(0, Math.min(letters.length(), MAX_TEXT)) + "-";
+        String text = letters.isEmpty() ? "" : letters.substring(0, Math.min(letters.length(), MAX_TEXT_LENGTH)) + "-";
         return "highlander-key-" + text + Sha256.of(key, namespace).substring(0, HASH_DIGITS);
     }
 

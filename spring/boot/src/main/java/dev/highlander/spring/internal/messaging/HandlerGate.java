@@ -20,7 +20,7 @@ final class HandlerGate {
     }
 
     /** Enters even a closed gate while another thread is inside, for work on which that thread may wait. */
-    synchronized boolean tryJoin() {
+    synchronized boolean tryEnterIfOccupied() {
         Thread current = Thread.currentThread();
         return !inside.stream().allMatch(current::equals) && inside.add(current);
     }

@@ -32,7 +32,7 @@ final class InboundFlow extends Receiver {
     /** A stopped adapter with threads of its own may still send what it has fetched, so its stop waits for a pause of this length. */
     private static final Duration QUIET_PERIOD = Duration.ofSeconds(1);
 
-    private final Lifecycle whole;
+    private final Lifecycle flowOrAdapter;
     private final AbstractEndpoint source;
     private final Pollers pollers;
     private final HandlerGate sends = new HandlerGate();
@@ -128,7 +128,7 @@ final class InboundFlow extends Receiver {
 
     private InboundFlow(Lifecycle whole, AbstractEndpoint source) {
         super(source);
-        this.whole = whole;
+        this.flowOrAdapter = whole;
         this.source = source;
         source.setAutoStartup(false);
         pollers = new Pollers(partsOf(whole, AbstractPollingEndpoint.class));
@@ -136,12 +136,12 @@ final class InboundFlow extends Receiver {
         if (source instanceof MessageProducerSupport adapter) {
             MessageChannel channel = adapter.getOutputChannel();
             if (channel != null && !isAsync(channel)) {
-                adapter.setOutputChannel(counting(channel));
+                adapter.setOutputChannel(countingSends(channel));
             }
         }
     }
 
-    private MessageChannel counting(MessageChannel channel) {
+    private MessageChannel countingSends(MessageChannel channel) {
         return (message, timeoutMillis) -> {
             sends.enter();
             try {
@@ -156,7 +156,7 @@ final class InboundFlow extends Receiver {
     void startReceiving() {
         term = Term.current();
         pollers.resume();
-        whole.start();
+        flowOrAdapter.start();
     }
 
     /** Stops the handlers last, because the rest of a poll would fail without them. */
@@ -165,7 +165,7 @@ final class InboundFlow extends Receiver {
         if (source instanceof MessageProducerSupport) {
             source.stop();
             long stopped = System.nanoTime();
-            await(() -> sends.isIdleFor(QUIET_PERIOD, stopped));
+            awaitUninterruptibly(() -> sends.isIdleFor(QUIET_PERIOD, stopped));
         }
         // Once the key is lost and the time to stop is over, only an interrupt can still prevent the halt.
         pollers.pauseAndWaitUnless(
@@ -173,6 +173,6 @@ final class InboundFlow extends Receiver {
         pollers.interrupt();
         pollers.pauseAndWait();
         source.stop();
-        whole.stop();
+        flowOrAdapter.stop();
     }
 }

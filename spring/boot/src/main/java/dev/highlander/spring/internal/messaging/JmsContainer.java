@@ -24,15 +24,15 @@ public final class JmsContainer extends ListenerContainer {
     JmsContainer(Object bean) {
         super((Lifecycle) bean);
         container = (DefaultMessageListenerContainer) bean;
-        container.setTaskExecutor(counting(PrivateFields.require(container, "taskExecutor")));
-        container.setBackOff(failingAtEnd(PrivateFields.require(container, "backOff")));
+        container.setTaskExecutor(countingConsumers(PrivateFields.require(container, "taskExecutor")));
+        container.setBackOff(failWhenExhausted(PrivateFields.require(container, "backOff")));
         // Otherwise a stop interrupts the handler, and drops a message that was acknowledged on receipt.
         container.setAcceptMessagesWhileStopping(true);
         container.shutdown();
     }
 
     @Override
-    Optional<UnprotectedReason> obstacle() {
+    Optional<UnprotectedReason> unprotectedReason() {
         if (container.getConnectionFactory() instanceof CachingConnectionFactory cache && cache.isCacheConsumers()) {
             return Optional.of(new UnprotectedReason(
                     "its CachingConnectionFactory caches consumers, which would keep prefetched messages from the next holder",
@@ -66,7 +66,7 @@ public final class JmsContainer extends ListenerContainer {
     void stopAndWait() {
         container.stop();
         container.shutdown();
-        await(this::haveConsumersEnded);
+        awaitUninterruptibly(this::haveConsumersEnded);
     }
 
     /** Leaves the containers of singletons out of its list, because Spring and many applications start all that it lists. */

@@ -35,11 +35,12 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
     /** How long a stop waits for commits after the last handler. Without a broker they take minutes, which would halt the JVM. */
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final Set<Reason> FAILURES = Set.of(Reason.ERROR, Reason.AUTH, Reason.FENCED, Reason.NO_OFFSET);
+    private static final Set<Reason> FATAL_STOP_REASONS =
+            Set.of(Reason.ERROR, Reason.AUTH, Reason.FENCED, Reason.NO_OFFSET);
 
     private final AbstractMessageListenerContainer<K, V> container;
-    private final HandlerGate handlers = new HandlerGate();
-    private final Set<Thread> recovering = ConcurrentHashMap.newKeySet();
+    private final HandlerGate handlerGate = new HandlerGate();
+    private final Set<Thread> threadsInErrorHandler = ConcurrentHashMap.newKeySet();
     private List<Optional<Object>> ownInterceptors = List.of();
 
     static ListenerContainer of(Object container) {
@@ -50,24 +51,24 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         super(container);
         this.container = container;
         ContainerProperties settings = container.getContainerProperties();
-        settings.setListenerTaskExecutor(counting(Objects.requireNonNullElseGet(
+        settings.setListenerTaskExecutor(countingConsumers(Objects.requireNonNullElseGet(
                 settings.getListenerTaskExecutor(),
                 () -> new SimpleAsyncTaskExecutor(container.getBeanName() + "-C-"))));
-        container.setApplicationEventPublisher(observing(container, event -> {
-            if (event instanceof ConsumerStoppedEvent stopped && FAILURES.contains(stopped.getReason())) {
+        container.setApplicationEventPublisher(observingPublisher(container, event -> {
+            if (event instanceof ConsumerStoppedEvent stopped && FATAL_STOP_REASONS.contains(stopped.getReason())) {
                 fail("a consumer has stopped with the reason " + stopped.getReason(), null);
             }
         }));
         // With these two settings, all fetched records count as handled, so they must be finished.
         if (!commitsAutomatically() && !settings.isFixTxOffsets()) {
             settings.setStopImmediate(true);
-            intercept();
+            installInterceptors();
         }
     }
 
-    private void intercept() {
-        RecordInterceptor<K, V> records = new Records();
-        BatchInterceptor<K, V> batches = new Batches();
+    private void installInterceptors() {
+        RecordInterceptor<K, V> records = new RecordGuard();
+        BatchInterceptor<K, V> batches = new BatchGuard();
         Optional<RecordInterceptor<K, V>> otherRecords = PrivateFields.get(container, "recordInterceptor");
         Optional<BatchInterceptor<K, V>> otherBatches = PrivateFields.get(container, "batchInterceptor");
         container.setRecordInterceptor(
@@ -75,7 +76,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         container.setBatchInterceptor(
                 otherBatches.isEmpty() ? batches : new CompositeBatchInterceptor<>(batches, otherBatches.get()));
         ownInterceptors = interceptors();
-        handlers.close();
+        handlerGate.close();
     }
 
     private List<Optional<Object>> interceptors() {
@@ -94,7 +95,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
     }
 
     @Override
-    Optional<UnprotectedReason> obstacle() {
+    Optional<UnprotectedReason> unprotectedReason() {
         if (commitsAutomatically()) {
             return Optional.of(new UnprotectedReason(
                     "it has enable.auto.commit=true, so it can't stop between two fetched records without losing the rest",
@@ -115,7 +116,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
 
     @Override
     void startContainer() {
-        handlers.open();
+        handlerGate.open();
         container.start();
     }
 
@@ -125,13 +126,13 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         boolean mayLeaveConsumers = container instanceof ConcurrentMessageListenerContainer
                 && interceptors().equals(ownInterceptors);
         long began = System.nanoTime();
-        await(() -> {
+        awaitUninterruptibly(() -> {
             container.stop(false); // repeated, because it may restart itself after a failed authentication
             return haveConsumersEnded()
-                    || (mayLeaveConsumers && handlers.isIdleFor(COMMIT_TIMEOUT, began) && !isRecovering());
+                    || (mayLeaveConsumers && handlerGate.isIdleFor(COMMIT_TIMEOUT, began) && !isRecovering());
         });
-        handlers.close();
-        await(() -> handlers.threads().isEmpty());
+        handlerGate.close();
+        awaitUninterruptibly(() -> handlerGate.threads().isEmpty());
         if (!haveConsumersEnded()) {
             LOG.log(
                     Level.WARNING,
@@ -142,20 +143,21 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
 
     /** Whether an error handler may be at work, as opposed to a commit before or after it. */
     private boolean isRecovering() {
-        return recovering.stream().anyMatch(thread -> !isIn(thread, "org.apache.kafka.clients.consumer."));
+        return threadsInErrorHandler.stream()
+                .anyMatch(thread -> !hasStackFrameIn(thread, "org.apache.kafka.clients.consumer."));
     }
 
     /** Only an Error ends a consumer without a commit and without the error handler, so that the holder gets the record. */
     private <T> T admit(T records) {
-        handlers.leave(); // a later interceptor may have dropped the previous record
-        if (!handlers.tryEnter()) {
+        handlerGate.leave(); // a later interceptor may have dropped the previous record
+        if (!handlerGate.tryEnter()) {
             throw new Error("The listener " + container.getListenerId()
                     + " leaves its records to the instance that holds its key.");
         }
         return records;
     }
 
-    private final class Records implements RecordInterceptor<K, V> {
+    private final class RecordGuard implements RecordInterceptor<K, V> {
         @Override
         public ConsumerRecord<K, V> intercept(ConsumerRecord<K, V> record, Consumer<K, V> consumer) {
             return admit(record);
@@ -164,19 +166,19 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         /** Leaves now, because the container commits before it calls the error handler. */
         @Override
         public void failure(ConsumerRecord<K, V> record, Exception failure, Consumer<K, V> consumer) {
-            recovering.add(Thread.currentThread());
-            handlers.leave();
+            threadsInErrorHandler.add(Thread.currentThread());
+            handlerGate.leave();
         }
 
         @Override
         public void clearThreadState(Consumer<?, ?> consumer) {
-            recovering.remove(Thread.currentThread());
-            handlers.leave();
+            threadsInErrorHandler.remove(Thread.currentThread());
+            handlerGate.leave();
         }
     }
 
     /** A failed batch stays in progress, because the error handler calls the listener again without an interceptor. */
-    private final class Batches implements BatchInterceptor<K, V> {
+    private final class BatchGuard implements BatchInterceptor<K, V> {
         @Override
         public ConsumerRecords<K, V> intercept(ConsumerRecords<K, V> records, Consumer<K, V> consumer) {
             return admit(records);
@@ -184,12 +186,12 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
 
         @Override
         public void success(ConsumerRecords<K, V> records, Consumer<K, V> consumer) {
-            handlers.leave();
+            handlerGate.leave();
         }
 
         @Override
         public void clearThreadState(Consumer<?, ?> consumer) {
-            handlers.leave();
+            handlerGate.leave();
         }
     }
 

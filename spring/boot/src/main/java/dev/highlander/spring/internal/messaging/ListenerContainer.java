@@ -15,7 +15,7 @@ import org.springframework.util.backoff.BackOffExecution;
 
 /** The base for the containers of all libraries. It counts their consumer threads, and tells a failure from a stop on purpose. */
 public abstract class ListenerContainer extends Receiver {
-    private final AtomicInteger consumers = new AtomicInteger();
+    private final AtomicInteger activeConsumers = new AtomicInteger();
     private volatile @Nullable RuntimeException failure;
 
     ListenerContainer(Lifecycle container) {
@@ -24,7 +24,7 @@ public abstract class ListenerContainer extends Receiver {
 
     abstract void startContainer();
 
-    abstract Optional<UnprotectedReason> obstacle();
+    abstract Optional<UnprotectedReason> unprotectedReason();
 
     /** Whether the broker drops the messages that arrive while no instance listens. */
     boolean hasTemporarySubscription() {
@@ -52,11 +52,11 @@ public abstract class ListenerContainer extends Receiver {
     }
 
     final boolean haveConsumersEnded() {
-        return consumers.get() == 0;
+        return activeConsumers.get() == 0;
     }
 
     /** Counts each task from its submission, because a consumer that waits for a thread may still receive a message. */
-    final AsyncTaskExecutor counting(Executor threads) {
+    final AsyncTaskExecutor countingConsumers(Executor threads) {
         return new AsyncTaskExecutor() {
             @Override
             public void execute(Runnable consumer) {
@@ -65,11 +65,12 @@ public abstract class ListenerContainer extends Receiver {
 
             @Override
             public CompletableFuture<Void> submitCompletable(Runnable consumer) {
-                consumers.incrementAndGet();
+                activeConsumers.incrementAndGet();
                 try {
-                    return CompletableFuture.runAsync(consumer, threads).whenComplete((none, thrown) -> ended(thrown));
+                    return CompletableFuture.runAsync(consumer, threads)
+                            .whenComplete((none, thrown) -> onConsumerEnded(thrown));
                 } catch (RuntimeException | Error rejected) {
-                    if (consumers.decrementAndGet() == 0) {
+                    if (activeConsumers.decrementAndGet() == 0) {
                         fail("it got no thread", rejected);
                     }
                     throw rejected;
@@ -78,15 +79,15 @@ public abstract class ListenerContainer extends Receiver {
         };
     }
 
-    private void ended(@Nullable Throwable thrown) {
+    private void onConsumerEnded(@Nullable Throwable thrown) {
         if (thrown != null) {
             fail("a consumer has died", thrown.getCause());
         }
-        consumers.decrementAndGet();
+        activeConsumers.decrementAndGet();
     }
 
     /** A container that has used up its attempts to connect calls its own {@code stop()}, just as an application would. */
-    final BackOff failingAtEnd(BackOff attempts) {
+    final BackOff failWhenExhausted(BackOff attempts) {
         return () -> {
             BackOffExecution execution = attempts.start();
             return new BackOffExecution() {
@@ -108,7 +109,7 @@ public abstract class ListenerContainer extends Receiver {
     }
 
     /** Returns a publisher for {@code container} that shows each event to {@code observer} first. */
-    static ApplicationEventPublisher observing(Object container, Consumer<Object> observer) {
+    static ApplicationEventPublisher observingPublisher(Object container, Consumer<Object> observer) {
         Optional<ApplicationEventPublisher> own = PrivateFields.get(container, "applicationEventPublisher");
         return event -> {
             observer.accept(event);

@@ -29,19 +29,19 @@ final class Pollers {
     /** A source in I/O gets most of the grace, because it may have marked rows that it has not returned yet. */
     private static final Duration IO_TIMEOUT = Duration.ofSeconds(20);
 
-    private static final Set<String> RECEIVING =
+    private static final Set<String> RECEIVING_CLASS_NAMES =
             Set.of(SourcePollingChannelAdapter.class.getName(), PollingConsumer.class.getName());
 
-    private final HandlerGate polls = new HandlerGate();
+    private final HandlerGate pollGate = new HandlerGate();
     private final List<AbstractPollingEndpoint> endpoints;
 
     /** Takes effect at the next start of the endpoints. */
     Pollers(List<AbstractPollingEndpoint> endpoints) {
         this.endpoints = endpoints;
-        endpoints.forEach(this::guard);
+        endpoints.forEach(this::installGate);
     }
 
-    private void guard(AbstractPollingEndpoint endpoint) {
+    private void installGate(AbstractPollingEndpoint endpoint) {
         List<Advice> chain = new ArrayList<>(
                 PrivateFields.<List<Advice>>get(endpoint, "adviceChain").orElse(List.of()));
         // Outermost, so that it includes the poll's transaction.
@@ -54,11 +54,11 @@ final class Pollers {
 
     /** The consumer of a full queue goes on during a stop, because the poll in hand may wait for room in that queue. */
     private boolean tryEnter(AbstractPollingEndpoint endpoint) {
-        return polls.tryEnter()
+        return pollGate.tryEnter()
                 || (endpoint instanceof PollingConsumer consumer
                         && consumer.getInputChannel() instanceof QueueChannel queue
                         && queue.getRemainingCapacity() == 0
-                        && polls.tryJoin());
+                        && pollGate.tryEnterIfOccupied());
     }
 
     private @Nullable Object pollIfOpen(AbstractPollingEndpoint endpoint, MethodInvocation poll) throws Throwable {
@@ -68,7 +68,7 @@ final class Pollers {
         try {
             return poll.proceed();
         } finally {
-            polls.leave();
+            pollGate.leave();
         }
     }
 
@@ -81,7 +81,7 @@ final class Pollers {
                     try {
                         own.execute(poll);
                     } finally {
-                        polls.leave();
+                        pollGate.leave();
                     }
                 }
             }
@@ -89,11 +89,11 @@ final class Pollers {
     }
 
     void resume() {
-        polls.open();
+        pollGate.open();
     }
 
     void interrupt() {
-        polls.threads().stream().distinct().forEach(Thread::interrupt);
+        pollGate.threads().stream().distinct().forEach(Thread::interrupt);
     }
 
     void pauseAndWait() {
@@ -102,15 +102,18 @@ final class Pollers {
 
     /** Lets no further poll begin, and waits until those in progress have ended or {@code givesUp} is true. */
     void pauseAndWaitUnless(BooleanSupplier givesUp) {
-        polls.close();
+        pollGate.close();
         long began = System.nanoTime();
-        BooleanSupplier isOver = () -> polls.threads().isEmpty() || givesUp.getAsBoolean();
+        BooleanSupplier isOver = () -> pollGate.threads().isEmpty() || givesUp.getAsBoolean();
         while (!isOver.getAsBoolean()) {
             long deadline = System.nanoTime() + RECEIVE_TIMEOUT.toNanos();
-            Receiver.await(() -> isOver.getAsBoolean() || System.nanoTime() - deadline > 0);
-            polls.threads().stream().distinct().filter(Pollers::waitsForMessage).forEach(Thread::interrupt);
+            Receiver.awaitUninterruptibly(() -> isOver.getAsBoolean() || System.nanoTime() - deadline > 0);
+            pollGate.threads().stream()
+                    .distinct()
+                    .filter(Pollers::waitsForMessage)
+                    .forEach(Thread::interrupt);
             if (System.nanoTime() - began > IO_TIMEOUT.toNanos()
-                    && polls.threads().stream().allMatch(Pollers::isReceiving)) {
+                    && pollGate.threads().stream().allMatch(Pollers::isReceiving)) {
                 endpoints.forEach(AbstractPollingEndpoint::stop); // interrupts the polls, and closes their sources
             }
         }
@@ -120,14 +123,14 @@ final class Pollers {
     private static boolean waitsForMessage(Thread poller) {
         Thread.State state = poller.getState();
         return (state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING)
-                && !Receiver.isIn(poller, "sun.nio.ch.")
+                && !Receiver.hasStackFrameIn(poller, "sun.nio.ch.")
                 && isReceiving(poller);
     }
 
     /** Reads the stack, because advice on a source would replace it with a proxy that the application can see. */
     private static boolean isReceiving(Thread poller) {
         return Stream.of(poller.getStackTrace())
-                .anyMatch(frame ->
-                        frame.getMethodName().equals("receiveMessage") && RECEIVING.contains(frame.getClassName()));
+                .anyMatch(frame -> frame.getMethodName().equals("receiveMessage")
+                        && RECEIVING_CLASS_NAMES.contains(frame.getClassName()));
     }
 }

@@ -20,7 +20,7 @@ public final class PollingRoles {
     public static final String BEAN = "highlanderPollingRoles";
 
     private final ListableBeanFactory beans;
-    private final Map<String, Start> recipes = new ConcurrentHashMap<>();
+    private final Map<String, Start> recipesByRole = new ConcurrentHashMap<>();
     private final Map<String, Pollers> pollers = new ConcurrentHashMap<>();
 
     public PollingRoles(ListableBeanFactory beans) {
@@ -28,13 +28,13 @@ public final class PollingRoles {
     }
 
     public void register(ChildSpec role) {
-        recipes.put(role.id(), role.start());
+        recipesByRole.put(role.id(), role.start());
     }
 
     /** Takes control of the pollers, if {@code bean} is a role that has some. The caller must then give it a component's graces. */
     public boolean adopt(ChildSpec bean) {
         List<AbstractPollingEndpoint> endpoints =
-                bean.start().equals(recipes.get(bean.id())) ? endpointsOf(bean.id()) : List.of();
+                bean.start().equals(recipesByRole.get(bean.id())) ? endpointsOf(bean.id()) : List.of();
         if (!endpoints.isEmpty()) {
             pollers.put(bean.id(), new Pollers(endpoints));
         }

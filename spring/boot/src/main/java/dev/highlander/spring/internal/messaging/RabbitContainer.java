@@ -26,9 +26,9 @@ public final class RabbitContainer extends ListenerContainer {
         super((Lifecycle) bean);
         this.beans = beans;
         container = (SimpleMessageListenerContainer) bean;
-        container.setTaskExecutor(counting(PrivateFields.require(container, "taskExecutor")));
-        container.setRecoveryBackOff(failingAtEnd(PrivateFields.require(container, "recoveryBackOff")));
-        container.setApplicationEventPublisher(observing(container, event -> {
+        container.setTaskExecutor(countingConsumers(PrivateFields.require(container, "taskExecutor")));
+        container.setRecoveryBackOff(failWhenExhausted(PrivateFields.require(container, "recoveryBackOff")));
+        container.setApplicationEventPublisher(observingPublisher(container, event -> {
             if (event instanceof ListenerContainerConsumerFailedEvent failed && failed.isFatal()) {
                 fail(String.valueOf(failed.getReason()), failed.getThrowable());
             }
@@ -38,7 +38,7 @@ public final class RabbitContainer extends ListenerContainer {
     }
 
     @Override
-    Optional<UnprotectedReason> obstacle() {
+    Optional<UnprotectedReason> unprotectedReason() {
         if (container.getAcknowledgeMode().isAutoAck()) {
             return Optional.of(new UnprotectedReason(
                     "it has the acknowledge mode NONE, so it can't stop before the end of a backlog without losing the rest",
@@ -70,7 +70,7 @@ public final class RabbitContainer extends ListenerContainer {
         container.setShutdownTimeout(timeoutMillis < DEFAULT_SHUTDOWN_TIMEOUT ? timeoutMillis : Integer.MAX_VALUE);
         container.stop();
         container.setShutdownTimeout(timeoutMillis);
-        await(this::haveConsumersEnded);
+        awaitUninterruptibly(this::haveConsumersEnded);
     }
 
     /**

@@ -50,7 +50,7 @@ public abstract class Receiver implements ManagedComponent {
     }
 
     /** Ignores interrupts, because an early return would release the key while a handler works. */
-    static void await(BooleanSupplier condition) {
+    static void awaitUninterruptibly(BooleanSupplier condition) {
         boolean interrupted = false;
         while (!condition.getAsBoolean()) {
             interrupted |= Thread.interrupted();
@@ -61,7 +61,7 @@ public abstract class Receiver implements ManagedComponent {
         }
     }
 
-    static boolean isIn(Thread thread, String packagePrefix) {
+    static boolean hasStackFrameIn(Thread thread, String packagePrefix) {
         return Stream.of(thread.getStackTrace())
                 .anyMatch(frame -> frame.getClassName().startsWith(packagePrefix));
     }

@@ -29,10 +29,10 @@ public final class Receivers implements BeanFactoryPostProcessor, SmartInitializ
             "org.springframework.integration.endpoint.AbstractEndpoint",
             "org.springframework.integration.core.MessageSource");
 
-    private final Map<Method, ListenerContainer> ofMethods = new ConcurrentHashMap<>();
-    private final Map<String, Optional<Receiver>> ofBeans = new HashMap<>();
+    private final Map<Method, ListenerContainer> byMethod = new ConcurrentHashMap<>();
+    private final Map<String, Optional<Receiver>> byBeanName = new HashMap<>();
     private final Set<Object> containers = ConcurrentHashMap.newKeySet();
-    private final List<Method> expected = new ArrayList<>();
+    private final List<Method> expectedMethods = new ArrayList<>();
 
     @SuppressWarnings("NullAway.Init") // Spring sets it before it calls any other method
     private ConfigurableListableBeanFactory beans;
@@ -55,14 +55,14 @@ public final class Receivers implements BeanFactoryPostProcessor, SmartInitializ
 
     /** Takes control of a bean that is a singleton. Empty if it is neither a known container nor a flow with a source. */
     public Optional<Receiver> ofBean(String name) {
-        return ofBeans.computeIfAbsent(name, absent -> {
+        return byBeanName.computeIfAbsent(name, absent -> {
             Object bean = beans.getBean(name);
             String origin = "The bean \"" + name + "\"";
             if (FLOW_TYPES.stream().anyMatch(type -> Beans.isA(bean.getClass(), type))) {
                 return InboundFlow.of(name, origin, beans);
             }
             return ListenerLibrary.adapt(bean, beans).map(container -> {
-                container.obstacle().ifPresent(obstacle -> obstacle.warn(origin));
+                container.unprotectedReason().ifPresent(obstacle -> obstacle.warn(origin));
                 warnOfSubscription(container, origin);
                 return container;
             });
@@ -71,17 +71,17 @@ public final class Receivers implements BeanFactoryPostProcessor, SmartInitializ
 
     /** Supplies the container of a listener method once the context starts. The library may not have created it before. */
     public Supplier<Receiver> ofMethod(Method method) {
-        expected.add(method);
+        expectedMethods.add(method);
         return () -> containerOf(method);
     }
 
     private Receiver containerOf(Method method) {
-        ListenerContainer container = ofMethods.get(method);
+        ListenerContainer container = byMethod.get(method);
         if (container == null) {
             throw new UnprotectedReason(
                             "its container is not in Spring's default endpoint registry, so Highlander can't keep it from starting",
                             "Use the default registry, or define the container as a bean with @ClusterSingleton.")
-                    .refusal(origin(method));
+                    .refusal(describeMethod(method));
         }
         return container;
     }
@@ -89,13 +89,13 @@ public final class Receivers implements BeanFactoryPostProcessor, SmartInitializ
     static boolean isSingleton(@Nullable Object bean, @Nullable Method method) {
         return bean != null
                 && method != null
-                && AnnotatedElementUtils.hasAnnotation(declared(bean, method), ClusterSingleton.class);
+                && AnnotatedElementUtils.hasAnnotation(declaredMethod(bean, method), ClusterSingleton.class);
     }
 
     /** Takes control of the container that a library has created for a method that {@link #isSingleton}. */
     void adopt(@Nullable Object bean, @Nullable Method invoked, @Nullable Object created) {
-        Method method = declared(Objects.requireNonNull(bean), Objects.requireNonNull(invoked));
-        String origin = origin(method);
+        Method method = declaredMethod(Objects.requireNonNull(bean), Objects.requireNonNull(invoked));
+        String origin = describeMethod(method);
         Object raw = Objects.requireNonNull(created);
         ListenerContainer container = ListenerLibrary.adapt(raw, beans)
                 .orElseThrow(() -> new UnprotectedReason(
@@ -103,13 +103,13 @@ public final class Receivers implements BeanFactoryPostProcessor, SmartInitializ
                                         + raw.getClass().getSimpleName() + " have ended",
                                 "Give it a containerFactory of the type that Spring Boot uses by default.")
                         .refusal(origin));
-        if (ofMethods.putIfAbsent(method, container) != null) {
+        if (byMethod.putIfAbsent(method, container) != null) {
             throw new UnprotectedReason(
                             "it has retry topics or several listener annotations, and a key covers only one container",
                             "Use one annotation on each method, and retry in place, as Kafka's DefaultErrorHandler does.")
                     .refusal(origin);
         }
-        container.obstacle().ifPresent(obstacle -> {
+        container.unprotectedReason().ifPresent(obstacle -> {
             throw obstacle.refusal(origin);
         });
         warnOfSubscription(container, origin);
@@ -129,11 +129,11 @@ public final class Receivers implements BeanFactoryPostProcessor, SmartInitializ
         return all.stream().filter(each -> !containers.contains(each)).toList();
     }
 
-    private static Method declared(Object bean, Method method) {
+    private static Method declaredMethod(Object bean, Method method) {
         return AopUtils.getMostSpecificMethod(method, AopProxyUtils.ultimateTargetClass(bean));
     }
 
-    private static String origin(Method method) {
+    private static String describeMethod(Method method) {
         return "The method " + method.getName() + " of "
                 + method.getDeclaringClass().getName();
     }
@@ -141,7 +141,7 @@ public final class Receivers implements BeanFactoryPostProcessor, SmartInitializ
     /** Refuses a listener whose container is unknown, in the first phase, so before any registry starts it. */
     @Override
     public void start() {
-        expected.forEach(this::containerOf);
+        expectedMethods.forEach(this::containerOf);
     }
 
     @Override

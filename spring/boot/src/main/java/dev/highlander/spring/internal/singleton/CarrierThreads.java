@@ -13,10 +13,10 @@ import java.util.concurrent.ThreadFactory;
  */
 final class CarrierThreads {
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
-    private static final String PARALLELISM = "jdk.virtualThreadScheduler.parallelism";
+    private static final String PARALLELISM_PROPERTY = "jdk.virtualThreadScheduler.parallelism";
 
     /** Static like the JVM's scheduler, so that a restarted context adds no further carriers. */
-    private static final Set<String> LOOPS = new HashSet<>();
+    private static final Set<String> LOOPS_WITH_CARRIER = new HashSet<>();
 
     private CarrierThreads() {}
 
@@ -27,9 +27,9 @@ final class CarrierThreads {
 
     /** Does nothing if the user has set the number of carriers. */
     static synchronized void addFor(String loop, ThreadFactory virtual) {
-        if (System.getProperty(PARALLELISM) != null
+        if (System.getProperty(PARALLELISM_PROPERTY) != null
                 || System.getProperty("jdk.virtualThreadScheduler.maxPoolSize") != null
-                || !LOOPS.add(loop)) {
+                || !LOOPS_WITH_CARRIER.add(loop)) {
             return;
         }
         try {
@@ -39,7 +39,7 @@ final class CarrierThreads {
             LOG.log(
                     Level.WARNING,
                     "Highlander could not add a carrier thread for the loop " + loop
-                            + ", which may so hold up other virtual threads. Set -D" + PARALLELISM
+                            + ", which may so hold up other virtual threads. Set -D" + PARALLELISM_PROPERTY
                             + " to the number of processors plus the number of loops.",
                     e);
         }

@@ -1,6 +1,6 @@
 package dev.highlander.jdbc.internal.sql;
 
-import dev.highlander.internal.shared.PostgresActivity;
+import dev.highlander.internal.shared.PostgresSessionQuery;
 import dev.highlander.jdbc.internal.protocol.Reply;
 import dev.highlander.jdbc.internal.sql.TableSql.Sql;
 import dev.highlander.lock.Condition.Problem;
@@ -12,29 +12,31 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Finds the sessions that may be executing a statement, on Postgres, MySQL and MariaDB. */
-record ServerActivity(Statements statements) {
+record BusySessionFinder(Statements sqlExecutor) {
     /** Covers the whole server, because a session can write to any database, and a procedure changes the one that is shown. */
-    private static final String CLIENTS = "select id, user, command <> 'Sleep' and command not like 'Binlog Dump%'"
-            + " and id <> connection_id() from information_schema.processlist"
-            + " where command not in ('Daemon', 'Connect') and user <> 'system user'";
+    private static final String SELECT_CLIENTS =
+            "select id, user, command <> 'Sleep' and command not like 'Binlog Dump%'"
+                    + " and id <> connection_id() from information_schema.processlist"
+                    + " where command not in ('Daemon', 'Connect') and user <> 'system user'";
 
     private record Client(String id, String user, boolean isBusy) {}
 
     /** Throws only errors that concern the locks too, because an exception ends the connection. */
     Reply busySessions() throws SQLException {
         try {
-            return switch (statements.dialect()) {
+            return switch (sqlExecutor.dialect()) {
                 case POSTGRES ->
                     new Reply.BusySessions(
-                            statements.queryMap(Sql.of(PostgresActivity.BUSY_SESSIONS), row -> row.getString(2)));
-                case MYSQL, MARIADB -> inProcessList();
+                            sqlExecutor.queryMap(Sql.of(PostgresSessionQuery.BUSY_SESSIONS), row -> row.getString(2)));
+                case MYSQL, MARIADB -> busyInProcessList();
                 case SQL_SERVER, ORACLE, H2, HSQLDB, OTHER -> new Reply.BusySessions(Map.of());
             };
         } catch (SQLException e) {
             if (Errors.meaningOf(e) == Errors.Meaning.UNREACHABLE) {
                 throw e;
             }
-            return hidden(Problems.text(e), "Let the user of the locks read the server's list of sessions.");
+            return sessionsHiddenReply(
+                    Problems.text(e), "Let the user of the locks read the server's list of sessions.");
         }
     }
 
@@ -42,9 +44,10 @@ record ServerActivity(Statements statements) {
      * Without the privilege PROCESS, the list silently omits other users, but the server's counters include them. A client explains a
      * counted connection only if it is listed both before and after the count, or a new client could mask a hidden one.
      */
-    private Reply inProcessList() throws SQLException {
+    private Reply busyInProcessList() throws SQLException {
         if (counter("wsrep_cluster_size").orElse(0L) > 1) {
-            return hidden("each member of a Galera cluster lists only its own", "Lower outlast for a shorter wait.");
+            return sessionsHiddenReply(
+                    "each member of a Galera cluster lists only its own", "Lower outlast for a shorter wait.");
         }
         Set<String> before = clients().stream().map(Client::id).collect(Collectors.toSet());
         long connected = counter("Threads_connected").orElse(Long.MAX_VALUE);
@@ -52,9 +55,9 @@ record ServerActivity(Statements statements) {
         boolean isComplete = clients.stream().map(Client::user).distinct().count() > 1
                 || clients.stream().map(Client::id).filter(before::contains).count() >= connected;
         if (!isComplete && counter("Threads_running").orElse(0L) != 1) {
-            return hidden(
+            return sessionsHiddenReply(
                     "the server hides those of other users",
-                    "Let an administrator execute: grant process on *.* to " + statements.user()
+                    "Let an administrator execute: grant process on *.* to " + sqlExecutor.user()
                             + ". Then restart this node.");
         }
         return new Reply.BusySessions(clients.stream()
@@ -63,16 +66,16 @@ record ServerActivity(Statements statements) {
     }
 
     private List<Client> clients() throws SQLException {
-        return statements.query(
-                Sql.of(CLIENTS), row -> new Client(row.getString(1), row.getString(2), row.getBoolean(3)));
+        return sqlExecutor.query(
+                Sql.of(SELECT_CLIENTS), row -> new Client(row.getString(1), row.getString(2), row.getBoolean(3)));
     }
 
     private Optional<Long> counter(String name) throws SQLException {
-        return statements.query(Sql.of("show global status like '" + name + "'"), row -> row.getLong(2)).stream()
+        return sqlExecutor.query(Sql.of("show global status like '" + name + "'"), row -> row.getLong(2)).stream()
                 .findFirst();
     }
 
-    private static Reply hidden(String why, String remedy) {
+    private static Reply sessionsHiddenReply(String why, String remedy) {
         return new Reply.Unusable(new Problem("PRIVILEGE", "This node can't list all sessions: " + why + ".", remedy));
     }
 }

@@ -13,10 +13,10 @@ import java.util.concurrent.TimeUnit;
  * The text of {@code drain --now}. It asks an agent to stop its scheduled runs, and has no effect unless that agent is drained. The
  * asker repeats it while it waits for the drain.
  */
-public final class DrainNowMessage {
+public final class DrainNowRequest {
     private static final String FIRST = "agent-hurry";
 
-    private DrainNowMessage() {}
+    private DrainNowRequest() {}
 
     /** Returns the name of the drained node, or nothing for any other text. */
     public static Optional<String> nodeIn(String text) {

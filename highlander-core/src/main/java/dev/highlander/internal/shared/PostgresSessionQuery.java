@@ -1,7 +1,7 @@
 package dev.highlander.internal.shared;
 
 /** The query by which both lock services on Postgres find the sessions that may be executing a statement. */
-public final class PostgresActivity {
+public final class PostgresSessionQuery {
     /**
      * Returns the id and a description of each such session of this database. Postgres hides the state and the type of another role's
      * sessions, so those count too, apart from replication and from autovacuum, which has no role.
@@ -17,5 +17,5 @@ public final class PostgresActivity {
             + " and usesysid is not null and coalesce(backend_type = 'client backend', true)"
             + " and coalesce(state not like 'idle%', true) and pid not in (select pid from pg_stat_replication)) end)";
 
-    private PostgresActivity() {}
+    private PostgresSessionQuery() {}
 }

@@ -15,19 +15,20 @@ import java.util.Optional;
  * @param mobility {@code BUSY} for a scheduled job, and {@code OPENS} or {@code STAYS} for a daemon
  * @param machine the jobs that this one shares its machine with
  */
-public record AgentJobStart(TermStart recipe, String file, Mobility mobility, Optional<SameMachineGroup> machine)
+public record AgentJobRecipe(TermStart recipe, String file, Mobility mobility, Optional<SameMachineGroup> machine)
         implements TermStart {
 
     /** {@code child} must have a recipe that needs a term. */
     public static ChildSpec wrap(ChildSpec child, String file, Mobility mobility, Optional<SameMachineGroup> machine) {
         StartWithTerm start = (StartWithTerm) child.start();
-        return child.start(new StartWithTerm(child.id(), new AgentJobStart(start.recipe(), file, mobility, machine)));
+        return child.start(new StartWithTerm(child.id(), new AgentJobRecipe(start.recipe(), file, mobility, machine)));
     }
 
     /** The child for the key that the jobs of {@code machine} share. */
     public static ChildSpec sharedKey(SameMachineGroup machine, String file, Mobility mobility) {
         String id = machine.key().toString();
-        return ChildSpec.of(id, new StartWithTerm(id, new AgentJobStart(machine, file, mobility, Optional.of(machine))))
+        return ChildSpec.of(
+                        id, new StartWithTerm(id, new AgentJobRecipe(machine, file, mobility, Optional.of(machine))))
                 .shutdown(Shutdown.forEver());
     }
 
