@@ -2,7 +2,7 @@ package dev.highlander.supervisor;
 
 import dev.highlander.internal.supervisor.ChildThreads;
 import dev.highlander.internal.supervisor.CloseableService;
-import dev.highlander.internal.supervisor.ComponentStart;
+import dev.highlander.internal.supervisor.ComponentRecipe;
 import dev.highlander.internal.supervisor.ServiceStart;
 import dev.highlander.internal.supervisor.TaskStart;
 import dev.highlander.time.DurationText;
@@ -127,7 +127,7 @@ public final class ChildSpec {
      */
     public static ChildSpec component(String id, Callable<? extends ManagedComponent> factory) {
         Objects.requireNonNull(factory, "factory");
-        return of(id, new ComponentStart(id, factory))
+        return of(id, new ComponentRecipe(id, factory))
                 .shutdown(GRACE_OF_COMPONENT)
                 .outageGrace(OUTAGE_GRACE_OF_COMPONENT);
     }

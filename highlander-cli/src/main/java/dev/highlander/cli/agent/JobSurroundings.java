@@ -31,7 +31,7 @@ record JobSurroundings(
     }
 
     @Override
-    public VariableFeed handover() throws IOException {
+    public EnvironmentFeed handover() throws IOException {
         return new StartScript(setup.directory(), setup.present(), new byte[0]);
     }
 

@@ -18,7 +18,7 @@ import java.util.Map;
  * that user run code as root. A shell of the user reads this script from a pipe, and then becomes the job's program. Arguments
  * can't carry the variables, because every user can read them.
  */
-final class StartScript implements Surroundings.VariableFeed {
+final class StartScript implements Surroundings.EnvironmentFeed {
     /** The environment before the change of user. Bash makes these two read-only unless it inherits them, and jobs may set them. */
     private static final Map<String, String> FIXED = Map.of("UID", "", "EUID", "");
 

@@ -14,7 +14,7 @@ public final class Launch {
     private final Surroundings surroundings;
     private final String lineAwaited;
     private volatile Map<String, String> environment = Map.of();
-    private volatile Surroundings.VariableFeed feed = Surroundings.VariableFeed.NOTHING;
+    private volatile Surroundings.EnvironmentFeed feed = Surroundings.EnvironmentFeed.NOTHING;
     private volatile @Nullable OutputTap tap;
 
     /**
@@ -55,7 +55,7 @@ public final class Launch {
 
     /** Starts a hook with the command's user and variables, and those of {@code change}. */
     Process startHook(List<String> words, Map<String, String> change) throws IOException {
-        Surroundings.VariableFeed variables = surroundings.handover();
+        Surroundings.EnvironmentFeed variables = surroundings.handover();
         ProcessBuilder builder = surroundings.prepare(words);
         builder.environment().putAll(change);
         Process hook = surroundings.startLogged(builder);

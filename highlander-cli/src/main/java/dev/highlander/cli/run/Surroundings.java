@@ -10,8 +10,8 @@ import java.util.Map;
 public interface Surroundings {
     /** Gives a process that has just started the variables that its builder must not have, and closes the pipe to its input. */
     @FunctionalInterface
-    interface VariableFeed {
-        VariableFeed NOTHING = (process, given) -> process.getOutputStream().close();
+    interface EnvironmentFeed {
+        EnvironmentFeed NOTHING = (process, given) -> process.getOutputStream().close();
 
         /** The variables of the builder are {@code given}, and take precedence. */
         void to(Process process, Map<String, String> given) throws IOException;
@@ -21,8 +21,8 @@ public interface Surroundings {
     ProcessBuilder prepare(List<String> words);
 
     /** Call this before the start, so that no process is left waiting if the variables can't be read. */
-    default VariableFeed handover() throws IOException {
-        return VariableFeed.NOTHING;
+    default EnvironmentFeed handover() throws IOException {
+        return EnvironmentFeed.NOTHING;
     }
 
     /** Starts a script whose standard error goes to that of highlander. */

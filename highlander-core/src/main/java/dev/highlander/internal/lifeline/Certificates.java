@@ -85,7 +85,7 @@ public class Certificates {
         record Reset(ProcessInstanceId process) implements Action {}
 
         /** The run is certainly dead. */
-        record Certified(ProcessInstanceId process) implements Action {}
+        record CertifiedDead(ProcessInstanceId process) implements Action {}
     }
 
     private enum State {
@@ -407,7 +407,7 @@ public class Certificates {
         Announcement to = line.pair.to;
         if (rules.provesDeath(line.answered && known.isAloneAt(to), now - line.answeredFrom, lease, line.ended)) {
             known.died(to.process());
-            actions.add(new Action.Certified(to.process()));
+            actions.add(new Action.CertifiedDead(to.process()));
             forget(line.pair);
         }
     }

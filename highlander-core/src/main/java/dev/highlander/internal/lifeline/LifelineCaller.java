@@ -221,7 +221,7 @@ public final class LifelineCaller {
             LOG.log(Level.INFO, "node {0}: the process {1} has confirmed that it is alive.", node, lives.process());
         } else if (action instanceof Action.HungUp gone) {
             owner.hungUp(gone.process());
-        } else if (action instanceof Action.Certified dead) {
+        } else if (action instanceof Action.CertifiedDead dead) {
             // First, because the first log line of a JVM takes longer than a takeover.
             reportDead(watchlist.certified(dead.process()));
             LOG.log(

@@ -107,7 +107,7 @@ public final class OutageGrace {
     }
 
     /** See {@link ReservedHold#exposure}. */
-    public Optional<UnreservedWarning> exposure(ReservedHold hold) {
+    public Optional<UnreservedWarning> unreservedWarning(ReservedHold hold) {
         Optional<Problem> found = whyNoRecords;
         return hold.exposure(
                 outlast,

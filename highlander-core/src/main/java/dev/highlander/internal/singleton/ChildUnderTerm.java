@@ -2,7 +2,7 @@ package dev.highlander.internal.singleton;
 
 import dev.highlander.internal.log.LastingLog;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
-import dev.highlander.internal.supervisor.ComponentStart;
+import dev.highlander.internal.supervisor.ComponentRecipe;
 import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.internal.supervisor.StopFailedException;
 import dev.highlander.internal.supervisor.StopHooks;
@@ -162,7 +162,7 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
 
     private boolean isComponent() {
         ServiceChild<?> present = service;
-        return present == null ? spec.start() instanceof ComponentStart : present.isComponent();
+        return present == null ? spec.start() instanceof ComponentRecipe : present.isComponent();
     }
 
     /** Says why the child is stuck and what to do, unless it has simply ignored its kill. */

@@ -359,7 +359,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         if (!runsJobs()) {
             return runner.outageGrace
                     .filter(any -> state().hasChild())
-                    .flatMap(grace -> runner.reservedHold().flatMap(grace::exposure));
+                    .flatMap(grace -> runner.reservedHold().flatMap(grace::unreservedWarning));
         }
         OpenJob job = runner.jobs().get(0); // the jobs of a key share their settings
         Optional<String> problem =

@@ -11,7 +11,7 @@ import dev.highlander.internal.reservation.OutageGrace;
 import dev.highlander.internal.singleton.OpenSingletons.Closer;
 import dev.highlander.internal.singleton.SingletonMachine.Policy;
 import dev.highlander.internal.singleton.SingletonMachine.Restarts;
-import dev.highlander.internal.supervisor.ComponentStart;
+import dev.highlander.internal.supervisor.ComponentRecipe;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
@@ -65,7 +65,8 @@ public record SingletonOpener(
                 : grace.isPresent() && child.start().diesWithProcess();
         SingletonRunner runner = runtime.enter(threads -> new SingletonRunner(
                 key, child, locks, policy, runtime, threads, halt, allHints, grace, isFreedByRestart));
-        if (child.start() instanceof ComponentStart && locks.guarantee().lease().isPresent()) {
+        if (child.start() instanceof ComponentRecipe
+                && locks.guarantee().lease().isPresent()) {
             JvmWarmUp.once(locks.time(), true);
         }
         OpenSingleton singleton = new OpenSingleton(runner);

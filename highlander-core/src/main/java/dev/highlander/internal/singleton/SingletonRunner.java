@@ -353,7 +353,7 @@ public final class SingletonRunner implements Child {
         }
         NestedStops.onClosing(this);
         if (close.killBy() != Long.MAX_VALUE) {
-            decisions.at(StopRules.releaseBy(close.killBy(), locks.time().nanos()), this::finishRelease);
+            decisions.at(StopRules.releaseDeadline(close.killBy(), locks.time().nanos()), this::finishRelease);
         }
     }
 
@@ -417,7 +417,7 @@ public final class SingletonRunner implements Child {
 
     private void beginRelease(Action release) {
         endTerm(); // code that still has the term must not trust it
-        List<CleanUp> steps = StopRules.beforeRelease(
+        List<CleanUp> steps = StopRules.stepsBeforeRelease(
                 closing && NestedStops.isAwaited(this), hints.hasLabel(), hasOutrunItsGrace && !jobs().isEmpty());
         hasOutrunItsGrace = false;
         pendingRelease = new PendingRelease(this, release, steps);

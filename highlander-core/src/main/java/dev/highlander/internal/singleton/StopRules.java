@@ -25,10 +25,10 @@ final class StopRules {
      * One call that closes an inner singleton, as seen from an outer singleton that has lost its key.
      *
      * @param isByOuterChild whether the calling thread belongs to the outer singleton's child
-     * @param isAfterOuterStop whether that child had been asked to stop before the call
-     * @param closesOuterToo whether the calling thread has also closed the outer singleton
+     * @param isAfterOuterStopBegan whether that child had been asked to stop before the call
+     * @param threadClosedOuterToo whether the calling thread has also closed the outer singleton
      */
-    record CloseCall(boolean isByOuterChild, boolean isAfterOuterStop, boolean closesOuterToo) {}
+    record CloseCall(boolean isByOuterChild, boolean isAfterOuterStopBegan, boolean threadClosedOuterToo) {}
 
     private StopRules() {}
 
@@ -43,7 +43,7 @@ final class StopRules {
      * both singletons, such as a shutdown hook, stands outside of both.
      */
     static boolean mayWaitFor(CloseCall call, boolean outerSurvivesKill) {
-        return call.isByOuterChild || ((call.isAfterOuterStop || outerSurvivesKill) && !call.closesOuterToo);
+        return call.isByOuterChild || ((call.isAfterOuterStopBegan || outerSurvivesKill) && !call.threadClosedOuterToo);
     }
 
     /**
@@ -58,7 +58,7 @@ final class StopRules {
      * The steps before a release, in order. Jobs that are killed end without waiting for their records, so without that step the next holder
      * would blame a crash for their runs.
      */
-    static List<CleanUp> beforeRelease(boolean isAwaited, boolean hasLabel, boolean hasKilledRuns) {
+    static List<CleanUp> stepsBeforeRelease(boolean isAwaited, boolean hasLabel, boolean hasKilledRuns) {
         if (isAwaited) {
             return List.of();
         }
@@ -74,7 +74,7 @@ final class StopRules {
     }
 
     /** When a release stops waiting, because a supervisor that kills the singleton at {@code killBy} calls it stuck soon afterwards. */
-    static long releaseBy(long killBy, long now) {
+    static long releaseDeadline(long killBy, long now) {
         return plus(Math.max(killBy, now), KILL_WAIT_NANOS / 2);
     }
 

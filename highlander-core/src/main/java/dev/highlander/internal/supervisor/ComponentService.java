@@ -25,7 +25,7 @@ final class ComponentService implements Service<ManagedComponent> {
     private final String id;
     private final ManagedComponent component;
     private final Time time;
-    private final CompletableFuture<Void> death = new CompletableFuture<>();
+    private final CompletableFuture<Void> deathFuture = new CompletableFuture<>();
     private volatile boolean hasStarted;
     private volatile @Nullable Agenda checkTimer;
 
@@ -83,18 +83,18 @@ final class ComponentService implements Service<ManagedComponent> {
                 reportDeath("returned false");
             }
         } catch (Throwable t) {
-            death.completeExceptionally(t);
+            deathFuture.completeExceptionally(t);
         }
     }
 
     private void reportDeath(String why) {
-        death.completeExceptionally(
+        deathFuture.completeExceptionally(
                 new IllegalStateException("The component " + id + " counts as dead, because its check " + why + "."));
     }
 
     @Override
     public CompletionStage<?> ended(ManagedComponent started) {
-        return death;
+        return deathFuture;
     }
 
     @Override

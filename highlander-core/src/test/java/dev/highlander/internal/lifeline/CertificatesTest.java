@@ -131,7 +131,7 @@ class CertificatesTest {
     void who_answered_and_is_refused_after_the_end_of_its_connection_is_dead() {
         long connection = answered(A);
 
-        assertThat(refusedAfterItsEnd(connection, A)).containsExactly(new Action.Certified(A.process()));
+        assertThat(refusedAfterItsEnd(connection, A)).containsExactly(new Action.CertifiedDead(A.process()));
         assertThat(certificates.isCertified(A.process())).isTrue();
         assertThat(certificates.wakeAt()).isEqualTo(Long.MAX_VALUE);
         watch(A);
@@ -155,7 +155,7 @@ class CertificatesTest {
         long afterReset = the(Action.Dial.class).connection();
 
         assertThat(refusedAfterItsEnd(2, A))
-                .containsExactly(new Action.Certified(A.process()), new Action.HangUp(afterReset));
+                .containsExactly(new Action.CertifiedDead(A.process()), new Action.HangUp(afterReset));
     }
 
     @Test
@@ -207,7 +207,7 @@ class CertificatesTest {
         }
         takeActions();
 
-        assertThat(refusedAfterItsEnd(first, A)).contains(new Action.Certified(A.process()));
+        assertThat(refusedAfterItsEnd(first, A)).contains(new Action.CertifiedDead(A.process()));
     }
 
     @Test
@@ -244,7 +244,7 @@ class CertificatesTest {
         now += LEASE / 5;
         on(new Event.Wake(), now);
         on(new Event.Refused(the(Action.Dial.class).connection()), now);
-        assertThat(takeActions()).containsExactly(new Action.Certified(A.process()));
+        assertThat(takeActions()).containsExactly(new Action.CertifiedDead(A.process()));
     }
 
     /** The kernel of a process that dies resets who comes between the end of its connections and that of its listener. */
@@ -305,7 +305,7 @@ class CertificatesTest {
         now += LEASE - SECOND;
         on(new Event.Refused(dialled), now);
 
-        assertThat(the(Action.Certified.class).process()).isEqualTo(A.process());
+        assertThat(the(Action.CertifiedDead.class).process()).isEqualTo(A.process());
     }
 
     /** A firewall that begins to refuse ends no connection. */
@@ -348,7 +348,7 @@ class CertificatesTest {
             dialled = the(Action.Dial.class).connection();
         }
         on(new Event.Refused(dialled), now);
-        assertThat(takeActions()).containsExactly(new Action.Certified(A.process()));
+        assertThat(takeActions()).containsExactly(new Action.CertifiedDead(A.process()));
     }
 
     @Test
@@ -423,7 +423,7 @@ class CertificatesTest {
     void another_process_at_the_same_address_can_be_certified_in_its_turn() {
         assertThat(refusedAfterItsEnd(answered(A), A)).hasSize(1);
 
-        assertThat(refusedAfterItsEnd(answered(B), B)).containsExactly(new Action.Certified(B.process()));
+        assertThat(refusedAfterItsEnd(answered(B), B)).containsExactly(new Action.CertifiedDead(B.process()));
     }
 
     @Test
@@ -482,7 +482,7 @@ class CertificatesTest {
         nothing();
 
         on(new Event.Refused(dialled), now);
-        the(Action.Certified.class);
+        the(Action.CertifiedDead.class);
     }
 
     @Test

@@ -57,13 +57,14 @@ class StopRulesTest {
             """)
     void a_release_cleans_up_in_order_unless_it_is_awaited(
             boolean isAwaited, boolean hasLabel, boolean hasKilledRuns, String steps) {
-        assertThat(StopRules.beforeRelease(isAwaited, hasLabel, hasKilledRuns)).hasToString(steps);
+        assertThat(StopRules.stepsBeforeRelease(isAwaited, hasLabel, hasKilledRuns))
+                .hasToString(steps);
     }
 
     @ParameterizedTest
     @CsvSource({"5000, 1000, 5500", "0, 1000, 1500"})
     void a_release_ends_half_a_second_after_the_kill_by_a_supervisor(long killBy, long now, long expected) {
-        assertThat(StopRules.releaseBy(killBy * MILLI, now * MILLI)).isEqualTo(expected * MILLI);
+        assertThat(StopRules.releaseDeadline(killBy * MILLI, now * MILLI)).isEqualTo(expected * MILLI);
     }
 
     @ParameterizedTest

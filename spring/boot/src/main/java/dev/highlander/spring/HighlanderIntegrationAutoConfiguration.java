@@ -21,7 +21,7 @@ public class HighlanderIntegrationAutoConfiguration {
     /** Called by Spring. */
     public HighlanderIntegrationAutoConfiguration() {}
 
-    @Bean(PollingRoles.BEAN)
+    @Bean(PollingRoles.BEAN_NAME)
     PollingRoles highlanderPollingRoles(AbstractApplicationContext context) {
         return new PollingRoles(context);
     }

@@ -13,7 +13,7 @@ public enum BackgroundWork {
     KILLED("background work was killed");
 
     /** Leaves room for the words in a {@linkplain JobRecord#fitted fitted} detail. */
-    private static final int MAX_REST_LENGTH = 52;
+    private static final int MAX_RUN_DETAIL_LENGTH = 52;
 
     private final String words;
 
@@ -28,7 +28,7 @@ public enum BackgroundWork {
     /** Returns {@code detail} with this fate. */
     public String notedIn(String detail) {
         String rest = detail.replaceFirst("(, )?" + GOES_ON.words + "$", "");
-        return rest.substring(0, Math.min(rest.length(), MAX_REST_LENGTH))
+        return rest.substring(0, Math.min(rest.length(), MAX_RUN_DETAIL_LENGTH))
                 + (rest.isEmpty() || words.isEmpty() ? "" : ", ")
                 + words;
     }

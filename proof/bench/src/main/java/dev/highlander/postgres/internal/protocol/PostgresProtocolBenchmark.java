@@ -123,7 +123,7 @@ public class PostgresProtocolBenchmark {
         }
     }
 
-    private static String text(Request.LockToken term) {
+    private static String text(Request.LockAndToken term) {
         return term.lock().wire() + " " + term.token();
     }
 }

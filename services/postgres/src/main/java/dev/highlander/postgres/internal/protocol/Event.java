@@ -54,7 +54,7 @@ public sealed interface Event {
     record HungUp(ProcessInstanceId process) implements Event {}
 
     /** A run is certainly dead. */
-    record Certified(ProcessInstanceId process) implements Event {}
+    record CertifiedDead(ProcessInstanceId process) implements Event {}
 
     /** The session can execute a request. Requests wait for this event, so that one statement can serve many claims. */
     record Ready() implements Event {}

@@ -123,13 +123,13 @@ public class PostgresProtocol {
     private final Set<ProcessInstanceId> certified = new HashSet<>();
     private @Nullable Supplier<@Nullable Announcement> announcement;
     /** Whether this session has yet to send {@code ask}. It has missed the {@code run} of each term that began before it connected. */
-    private boolean mustSendAsk;
+    private boolean mustAskForTerms;
     /** Whether some terms may have to send {@code run} again. */
-    private boolean mustRepeatRuns;
+    private boolean mustReannounceTerms;
 
     private long lastHold;
     /** The number of the mark that must arrive before the latest grants are checked for evidence; 0 if there is none. */
-    private long awaitedBarrier;
+    private long awaitedBarrierNumber;
 
     /** The mark is due by this time. Otherwise the session does not get its notifications. */
     private long barrierDeadline;
@@ -225,7 +225,7 @@ public class PostgresProtocol {
             reply(replied.request(), replied.reply(), replied.sent(), now);
         } else if (event instanceof Event.HungUp gone) {
             hungUp(gone.process(), now);
-        } else if (event instanceof Event.Certified dead) {
+        } else if (event instanceof Event.CertifiedDead dead) {
             certified(dead.process(), now);
         } else if (event instanceof Event.Ready) {
             Request request = next(now);
@@ -383,13 +383,13 @@ public class PostgresProtocol {
     private void connected(int backendPid, @Nullable Lease ceiling, long now) {
         connected = true;
         backend = backendPid;
-        awaitedBarrier = 0;
+        awaitedBarrierNumber = 0;
         latestToken = 0;
         keepsLedger = ceiling != null;
         beginsAt = longerLease == null ? Long.MIN_VALUE : rules.beginsAt(longerLease, now);
         openAt = ceiling == null ? NEVER : Math.max(beginsAt, rules.opensAt(ceiling, now));
-        mustSendAsk = announcement != null || ownBeats.isEnabled();
-        mustRepeatRuns = false;
+        mustAskForTerms = announcement != null || ownBeats.isEnabled();
+        mustReannounceTerms = false;
         ownBeats.connected();
         beatAt = now;
         onlyReleases = false;
@@ -452,7 +452,7 @@ public class PostgresProtocol {
         }
         if (message instanceof Message.Barrier mark) {
             // Each session numbers its own marks, so the number alone does not identify one.
-            if (rules.isOwnMark(sender, backend) && awaitedBarrier > 0 && mark.number() == awaitedBarrier) {
+            if (rules.isOwnMark(sender, backend) && awaitedBarrierNumber > 0 && mark.number() == awaitedBarrierNumber) {
                 onBarrier(now);
             }
         } else if (message instanceof Message.Run run) {
@@ -511,7 +511,7 @@ public class PostgresProtocol {
             lose(held, Loss.REVOKED);
         } else if (held.phase() == Phase.STARTABLE) {
             held.repeats = true;
-            mustRepeatRuns = true;
+            mustReannounceTerms = true;
         }
     }
 
@@ -568,7 +568,7 @@ public class PostgresProtocol {
      * could have been followed by a {@code run} that was still on its way.
      */
     private void onBarrier(long now) {
-        awaitedBarrier = 0;
+        awaitedBarrierNumber = 0;
         for (Tenure held : tenures.in(Phase.GRANTED)) {
             if (tenures.isUnconfirmed(held)) {
                 // A take-back needs no settle, because the only child that can still run is its own.
@@ -628,7 +628,7 @@ public class PostgresProtocol {
         if (!connected) {
             return null;
         }
-        if (awaitedBarrier > 0 && now > barrierDeadline) {
+        if (awaitedBarrierNumber > 0 && now > barrierDeadline) {
             // A session that misses its own mark may also have missed a "run".
             distrust(ProtocolProblems.deaf());
             return null;
@@ -682,11 +682,11 @@ public class PostgresProtocol {
         if (!begun.isEmpty()) {
             return run(begun.iterator().next());
         }
-        if (mustSendAsk && tenures.unconfirmed().isEmpty()) {
-            mustSendAsk = false;
+        if (mustAskForTerms && tenures.unconfirmed().isEmpty()) {
+            mustAskForTerms = false;
             return new Request.Ask();
         }
-        Request repeated = mustRepeatRuns ? nextRepeat(batch) : null;
+        Request repeated = mustReannounceTerms ? nextRepeat(batch) : null;
         if (repeated != null) {
             return repeated;
         }
@@ -696,7 +696,7 @@ public class PostgresProtocol {
             unread.forEach(held -> tenures.become(held, Phase.READING));
             return new Request.Read(locksOf(unread));
         }
-        Request again = awaitedBarrier > 0 ? null : takeBack.next(batch, now);
+        Request again = awaitedBarrierNumber > 0 ? null : takeBack.next(batch, now);
         if (again != null) {
             return again;
         }
@@ -745,15 +745,15 @@ public class PostgresProtocol {
         Announcement by = announcement == null ? null : announcement.get();
         for (Tenure held : tenures.view(Phase.STARTABLE)) {
             held.repeats = ownBeats.announces() || (by != null && by.equals(held.announcedProcess));
-            mustRepeatRuns |= held.repeats;
+            mustReannounceTerms |= held.repeats;
         }
     }
 
     /** Returns the next batch of these terms. Each names the same process as it did at first. */
     private @Nullable Request nextRepeat(int batch) {
         List<Tenure> first = tenures.in(Phase.STARTABLE, 1, held -> held.repeats && !held.isGivenUp());
-        mustRepeatRuns = !first.isEmpty();
-        if (!mustRepeatRuns) {
+        mustReannounceTerms = !first.isEmpty();
+        if (!mustReannounceTerms) {
             return null;
         }
         Announcement by = first.get(0).announcedProcess;
@@ -766,7 +766,7 @@ public class PostgresProtocol {
     }
 
     private @Nullable Request nextTry(int batch, long now) {
-        if (awaitedBarrier > 0) {
+        if (awaitedBarrierNumber > 0) {
             return null;
         }
         List<LockId> locks = tries.next(contests.keySet(), this::isOpen, batch, now);
@@ -788,7 +788,7 @@ public class PostgresProtocol {
             return beatAt;
         }
         long wake = Math.min(beatAt, openAt);
-        if (awaitedBarrier > 0) {
+        if (awaitedBarrierNumber > 0) {
             wake = Math.min(wake, barrierDeadline + 1);
         } else if (!contests.isEmpty()) {
             wake = Math.min(wake, Math.min(tries.wakeAt(), takeBack.wakeAt()));
@@ -847,7 +847,7 @@ public class PostgresProtocol {
         } else if (request instanceof Request.IssueTokens) {
             tenures.in(Phase.BEGINNING).forEach(held -> tenures.become(held, Phase.SETTLING));
         } else if (request instanceof Request.Ask) {
-            mustSendAsk = true;
+            mustAskForTerms = true;
         } else if (request instanceof Request.AnnounceTerms) {
             List<Tenure> first = tenures.in(Phase.ANNOUNCING);
             first.forEach(held -> tenures.become(held, Phase.BEGUN));
@@ -921,7 +921,7 @@ public class PostgresProtocol {
             beatAt = Math.min(beatAt, sent.at() + lease.heartbeat());
         }
         if (!got.locks().isEmpty()) {
-            awaitedBarrier = got.mark();
+            awaitedBarrierNumber = got.mark();
             barrierDeadline = now + lease.replyLimit();
         }
         tries.got(got.locks());
@@ -1009,10 +1009,10 @@ public class PostgresProtocol {
         return locks;
     }
 
-    private static List<Request.LockToken> termsOf(List<Tenure> some) {
-        List<Request.LockToken> terms = new ArrayList<>(some.size());
+    private static List<Request.LockAndToken> termsOf(List<Tenure> some) {
+        List<Request.LockAndToken> terms = new ArrayList<>(some.size());
         for (Tenure held : some) {
-            terms.add(new Request.LockToken(held.lock, held.token));
+            terms.add(new Request.LockAndToken(held.lock, held.token));
         }
         return terms;
     }

@@ -35,7 +35,7 @@ public sealed interface Request {
      * if there is one, and with {@code beats} it promises announced checks. The commit waits for no disk and no standby, because
      * all other notifications wait for it.
      */
-    record AnnounceTerms(List<LockToken> terms, @Nullable Announcement by, boolean beats) implements Request {
+    record AnnounceTerms(List<LockAndToken> terms, @Nullable Announcement by, boolean beats) implements Request {
         @Override
         public List<LockId> locks() {
             return locksOf(terms);
@@ -83,7 +83,7 @@ public sealed interface Request {
      * Sends {@code clean} and {@code free} for each of these terms whose lock this session holds, and gives the lock back.
      * No other session can take the lock before both messages are sent.
      */
-    record Clean(List<LockToken> terms) implements Request {
+    record Clean(List<LockAndToken> terms) implements Request {
         @Override
         public List<LockId> locks() {
             return locksOf(terms);
@@ -102,9 +102,9 @@ public sealed interface Request {
      * @param lock the lock
      * @param token the term's token
      */
-    record LockToken(LockId lock, long token) {}
+    record LockAndToken(LockId lock, long token) {}
 
-    private static List<LockId> locksOf(List<LockToken> terms) {
-        return terms.stream().map(LockToken::lock).toList();
+    private static List<LockId> locksOf(List<LockAndToken> terms) {
+        return terms.stream().map(LockAndToken::lock).toList();
     }
 }

@@ -137,7 +137,7 @@ final class LedgerRequests {
     /** Returns the locks whose terms have ended. */
     Set<LockId> clean(Request.Clean clean) throws SQLException, RefusedException {
         List<LockId> locks = clean.locks();
-        String tokens = Query.array(clean.terms(), Request.LockToken::token);
+        String tokens = Query.array(clean.terms(), Request.LockAndToken::token);
         PreparedStatement statement = connection.prepare(
                 sql.clean(),
                 locks,

@@ -205,7 +205,7 @@ final class LockRequests {
         }
         if (request instanceof Request.AnnounceTerms run) {
             String rest = run.words(settings.lease());
-            String tokens = Query.array(run.terms(), Request.LockToken::token);
+            String tokens = Query.array(run.terms(), Request.LockAndToken::token);
             return new Reply.Applied(
                     connection.places(connection.prepare(Sql.RUN, channel, rest, locks, tokens), locks));
         }
@@ -213,7 +213,7 @@ final class LockRequests {
             return beat(beat);
         }
         if (request instanceof Request.Clean clean) {
-            String tokens = Query.array(clean.terms(), Request.LockToken::token);
+            String tokens = Query.array(clean.terms(), Request.LockAndToken::token);
             return givenBack(connection.places(connection.prepare(Sql.CLEAN, channel, channel, locks, tokens), locks));
         }
         return givenBack(connection.places(connection.prepare(Sql.UNLOCK, channel, locks), locks));

@@ -243,7 +243,7 @@ public final class ProtocolRunner {
     }
 
     public void certified(ProcessInstanceId process) {
-        on(new Event.Certified(process));
+        on(new Event.CertifiedDead(process));
     }
 
     public boolean isFinished() {

@@ -279,7 +279,7 @@ class CertificateExplorationTest {
                     calls.get(indexOf(asked.connection())).challenge = asked.bytes();
                 } else if (action instanceof Action.HangUp hangUp) {
                     calls.removeIf(call -> call.number == hangUp.connection());
-                } else if (action instanceof Action.Certified found) {
+                } else if (action instanceof Action.CertifiedDead found) {
                     certified = true;
                     for (int i = 0; i < RUNS.size(); i++) {
                         if (RUNS.get(i).process().equals(found.process()) && !dead[i]) {

@@ -174,7 +174,7 @@ final class CertificateMutants {
             if (!granted.isEmpty()) {
                 early = new Request.AnnounceTerms(
                         granted.stream()
-                                .map(lock -> new Request.LockToken(lock, ExploreMessages.NO_TERM))
+                                .map(lock -> new Request.LockAndToken(lock, ExploreMessages.NO_TERM))
                                 .toList(),
                         by.get(),
                         false);

@@ -63,7 +63,7 @@ class CertificateRulesTest {
     @Test
     void a_hold_whose_last_run_is_dead_may_start_without_a_settle_after_its_own_mark_and_run() {
         hearRun(7, KEY, 5, ONE);
-        node.on(new Event.Certified(ONE.process()));
+        node.on(new Event.CertifiedDead(ONE.process()));
         node.claim(1, KEY);
         node.got(KEY);
         assertThat(asksToRun()).as("before its mark").isFalse();
@@ -80,7 +80,7 @@ class CertificateRulesTest {
         granted();
         assertThat(asksToRun()).isFalse();
 
-        node.on(new Event.Certified(ONE.process()));
+        node.on(new Event.CertifiedDead(ONE.process()));
 
         assertThat(node.protocol.wakeAt()).isLessThanOrEqualTo(node.now);
         assertThat(asksToRun()).isTrue();
@@ -92,10 +92,10 @@ class CertificateRulesTest {
         hearRun(8, KEY, 6, TWO);
         long hold = granted().hold();
 
-        node.on(new Event.Certified(ONE.process()));
+        node.on(new Event.CertifiedDead(ONE.process()));
         assertThat(node.protocol.endedToken(hold)).isZero();
 
-        node.on(new Event.Certified(TWO.process()));
+        node.on(new Event.CertifiedDead(TWO.process()));
         node.ran(7);
         assertThat(node.protocol.endedToken(hold)).isEqualTo(6);
     }
@@ -104,10 +104,10 @@ class CertificateRulesTest {
     void the_death_of_an_earlier_holder_says_nothing() {
         hearRun(7, KEY, 5, ONE);
         hearRun(8, KEY, 6, TWO);
-        node.on(new Event.Certified(ONE.process()));
+        node.on(new Event.CertifiedDead(ONE.process()));
 
         assertSettlesInFull(granted());
-        node.on(new Event.Certified(ONE.process()));
+        node.on(new Event.CertifiedDead(ONE.process()));
         assertThat(asksToRun()).isFalse();
     }
 
@@ -115,7 +115,7 @@ class CertificateRulesTest {
     void the_death_of_who_runs_another_key_says_nothing() {
         hearRun(7, KEY, 5, ONE);
         hearRun(8, OTHER_KEY, 6, TWO);
-        node.on(new Event.Certified(TWO.process()));
+        node.on(new Event.CertifiedDead(TWO.process()));
 
         assertSettlesInFull(granted());
     }
@@ -124,7 +124,7 @@ class CertificateRulesTest {
     void a_last_run_that_names_nobody_says_nothing() {
         hearRun(7, KEY, 5, ONE);
         node.hearRun(8, KEY, 6);
-        node.on(new Event.Certified(ONE.process()));
+        node.on(new Event.CertifiedDead(ONE.process()));
 
         assertSettlesInFull(granted());
     }
@@ -132,7 +132,7 @@ class CertificateRulesTest {
     @Test
     void what_was_heard_on_an_earlier_session_is_worth_nothing() {
         hearRun(7, KEY, 5, ONE);
-        node.on(new Event.Certified(ONE.process()));
+        node.on(new Event.CertifiedDead(ONE.process()));
         node.disconnected(Loss.DISCONNECTED);
         node.connect(BACKEND);
         node.take(Request.Ask.class);
@@ -143,7 +143,7 @@ class CertificateRulesTest {
 
     @Test
     void nobody_was_heard_of() {
-        node.on(new Event.Certified(ONE.process()));
+        node.on(new Event.CertifiedDead(ONE.process()));
         assertSettlesInFull(granted());
     }
 
@@ -153,8 +153,8 @@ class CertificateRulesTest {
         granted();
         hearRun(8, KEY, 6, TWO);
 
-        node.on(new Event.Certified(ONE.process()));
-        node.on(new Event.Certified(TWO.process()));
+        node.on(new Event.CertifiedDead(ONE.process()));
+        node.on(new Event.CertifiedDead(TWO.process()));
 
         assertThat(asksToRun()).isFalse();
     }
@@ -164,7 +164,7 @@ class CertificateRulesTest {
         hearRun(7, KEY, 5, ONE);
         Action.Grant granted = granted();
         node.release(granted.hold());
-        node.on(new Event.Certified(ONE.process()));
+        node.on(new Event.CertifiedDead(ONE.process()));
 
         assertThat(node.next()).isInstanceOf(Request.Unlock.class);
     }
@@ -278,11 +278,11 @@ class CertificateRulesTest {
         node.pass(LEASE.settle());
 
         node.began(5);
-        Request.AnnounceTerms ofKey = new Request.AnnounceTerms(List.of(new Request.LockToken(KEY, 5)), OWN, false);
+        Request.AnnounceTerms ofKey = new Request.AnnounceTerms(List.of(new Request.LockAndToken(KEY, 5)), OWN, false);
         assertThat(node.take(Request.AnnounceTerms.class)).isEqualTo(ofKey);
         node.answer(new Reply.Applied(Set.of(KEY)));
         assertThat(node.take(Request.AnnounceTerms.class))
-                .isEqualTo(new Request.AnnounceTerms(List.of(new Request.LockToken(OTHER_KEY, 5)), null, false));
+                .isEqualTo(new Request.AnnounceTerms(List.of(new Request.LockAndToken(OTHER_KEY, 5)), null, false));
         node.answer(new Reply.Applied(Set.of(OTHER_KEY)));
 
         node.hear(7, "ask");
@@ -297,7 +297,7 @@ class CertificateRulesTest {
 
         Request.AnnounceTerms tell = node.take(Request.AnnounceTerms.class);
         node.answer(new Reply.Applied(Set.of(KEY)));
-        assertThat(tell.terms()).containsExactly(new Request.LockToken(KEY, 5));
+        assertThat(tell.terms()).containsExactly(new Request.LockAndToken(KEY, 5));
         assertThat(node.next()).isNull();
     }
 
@@ -317,7 +317,7 @@ class CertificateRulesTest {
         Set<LockId> told = new LinkedHashSet<>();
         for (int size : new int[] {PostgresProtocol.BATCH, 1}) {
             List<LockId> some = node.take(Request.AnnounceTerms.class).terms().stream()
-                    .map(Request.LockToken::lock)
+                    .map(Request.LockAndToken::lock)
                     .toList();
             assertThat(some).hasSize(size);
             told.addAll(some);
@@ -393,7 +393,7 @@ class CertificateRulesTest {
     void terms_that_began_together_do_not_share_the_process_that_only_one_has_named() {
         hearRun(7, OTHER_KEY, 5, ONE);
         node.hearRun(7, KEY, 5);
-        node.on(new Event.Certified(ONE.process()));
+        node.on(new Event.CertifiedDead(ONE.process()));
         assertSettlesInFull(granted());
     }
 
@@ -401,7 +401,7 @@ class CertificateRulesTest {
     void a_certificate_proves_the_end_of_the_latest_term_of_a_session() {
         hearRun(7, KEY, 5, ONE);
         hearRun(7, KEY, 6, ONE);
-        node.on(new Event.Certified(ONE.process()));
+        node.on(new Event.CertifiedDead(ONE.process()));
         assertThat(node.protocol.endedToken(granted().hold())).isEqualTo(6);
     }
 

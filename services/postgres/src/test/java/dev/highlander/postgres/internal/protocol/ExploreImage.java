@@ -104,10 +104,10 @@ final class ExploreImage extends Image {
         rule(when(ExploreImage::isTimed, PLAIN), "ExploreNode.sent");
         // Counters: the next number is one that nobody has.
         rule(SKIP, "PostgresProtocol.lastHold", "ExploreNode.lastClaim", "Claimants.lastClaim");
-        rule(NUMBER, "PostgresProtocol.awaitedBarrier");
+        rule(NUMBER, "PostgresProtocol.awaitedBarrierNumber");
         // Whether a token is made in time to be used changes nothing but the time that it takes.
         rule(SKIP, "PostgresProtocol.latestToken", "IssueTokens.after");
-        rule(when(owner -> (Long) get(owner, "awaitedBarrier") > 0, DUE), "PostgresProtocol.barrierDeadline");
+        rule(when(owner -> (Long) get(owner, "awaitedBarrierNumber") > 0, DUE), "PostgresProtocol.barrierDeadline");
         rule(DUE, "PostgresProtocol.beatAt", "TrySchedule.pollAt");
         rule(when(ExploreImage::isNew, PLAIN), "Tenure.settlesFrom", "Tenure.sent");
         rule(when(held -> phaseOf(held).equals("SETTLING"), DUE), "Tenure.startNotBefore");
@@ -115,7 +115,7 @@ final class ExploreImage extends Image {
         rule(HOLD, "Tenure.id", "Granted.number");
         rule(VALUES, "Tenures.tenures", "ProtocolRunner.grantsByHold", "Claimants.holds");
         rule(when(post -> get(post, "hold") == null, PLAIN), "Post.number");
-        rule(NUMBER, "Tenure.token", "LockToken.token", "ServiceHold.token");
+        rule(NUMBER, "Tenure.token", "LockAndToken.token", "ServiceHold.token");
         rule(when(said -> !(Boolean) get(said, "clean"), NUMBER), "Said.token");
         rule(when(said -> !(Boolean) get(said, "clean"), PLAIN), "Said.backend");
         // The end of a hold's lease is all that becomes of its grant and the session's checks, once it is made.

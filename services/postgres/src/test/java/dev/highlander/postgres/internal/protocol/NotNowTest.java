@@ -72,7 +72,7 @@ final class NotNowTest {
 
         awaitCheck();
 
-        assertThat(node.take(Request.AnnounceTerms.class).terms()).containsExactly(new Request.LockToken(KEY, 7));
+        assertThat(node.take(Request.AnnounceTerms.class).terms()).containsExactly(new Request.LockAndToken(KEY, 7));
         node.answer(new Reply.Applied(Set.of(KEY)));
         assertThat(node.the(Action.Start.class).token()).isEqualTo(7);
     }
@@ -88,7 +88,7 @@ final class NotNowTest {
 
         node.release(granted.hold());
 
-        assertThat(node.take(Request.Clean.class).terms()).containsExactly(new Request.LockToken(KEY, 7));
+        assertThat(node.take(Request.Clean.class).terms()).containsExactly(new Request.LockAndToken(KEY, 7));
     }
 
     @Test
@@ -128,7 +128,7 @@ final class NotNowTest {
         listening.answer(new Reply.Checked(true));
 
         assertThat(listening.take(Request.AnnounceTerms.class).terms())
-                .isEqualTo(List.of(new Request.LockToken(KEY, 5)));
+                .isEqualTo(List.of(new Request.LockAndToken(KEY, 5)));
     }
 
     @Test

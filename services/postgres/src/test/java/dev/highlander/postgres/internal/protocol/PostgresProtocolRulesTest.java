@@ -252,7 +252,7 @@ class PostgresProtocolRulesTest {
         void a_term_that_ran_says_clean_with_its_token_and_is_given_back_by_that() {
             Action.Start term = node.startable(1, KEY, 5);
             node.release(term.hold());
-            assertThat(node.take(Request.Clean.class).terms()).containsExactly(new Request.LockToken(KEY, 5));
+            assertThat(node.take(Request.Clean.class).terms()).containsExactly(new Request.LockAndToken(KEY, 5));
 
             node.answer(new Reply.Applied(Set.of(KEY)));
             assertThat(node.next()).isInstanceOf(Request.Try.class);
@@ -293,7 +293,7 @@ class PostgresProtocolRulesTest {
             node.answer(new Reply.Applied(Set.of(KEY)));
 
             assertThat(node.nothingTold()).isTrue();
-            assertThat(node.take(Request.Clean.class).terms()).containsExactly(new Request.LockToken(KEY, 6));
+            assertThat(node.take(Request.Clean.class).terms()).containsExactly(new Request.LockAndToken(KEY, 6));
         }
 
         @Test

@@ -737,8 +737,8 @@ class PostgresProtocolTest {
                 new Request.Open(),
                 new Request.Try(List.of(KEY)),
                 new Request.IssueTokens(List.of(KEY), 0),
-                new Request.AnnounceTerms(List.of(new Request.LockToken(KEY, 1)), null, false),
-                new Request.Clean(List.of(new Request.LockToken(KEY, 1))),
+                new Request.AnnounceTerms(List.of(new Request.LockAndToken(KEY, 1)), null, false),
+                new Request.Clean(List.of(new Request.LockAndToken(KEY, 1))),
                 new Request.Unlock(List.of(KEY)));
         Map<Class<? extends Reply>, Reply> replies = Map.of(
                 Reply.Checked.class, new Reply.Checked(true),

@@ -107,7 +107,7 @@ final class SimCalm {
         }
 
         @Override
-        public void announced(SimServer.Backend session, Request.LockToken term) {}
+        public void announced(SimServer.Backend session, Request.LockAndToken term) {}
 
         @Override
         public void givenBack(SimServer.Backend session, LockId lock) {}

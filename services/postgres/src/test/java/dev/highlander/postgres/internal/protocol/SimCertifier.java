@@ -56,7 +56,7 @@ final class SimCertifier {
                 }
             } else if (action instanceof Certificates.Action.HungUp gone) {
                 talk.post(conversation -> conversation.hungUp(gone.process()));
-            } else if (action instanceof Certificates.Action.Certified certified) {
+            } else if (action instanceof Certificates.Action.CertifiedDead certified) {
                 network.certified(process, certified.process());
                 talk.post(conversation -> conversation.certified(certified.process()));
             }

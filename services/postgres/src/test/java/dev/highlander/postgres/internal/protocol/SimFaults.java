@@ -112,7 +112,7 @@ final class SimFaults {
             }
 
             @Override
-            public void announced(SimServer.Backend session, Request.LockToken term) {
+            public void announced(SimServer.Backend session, Request.LockAndToken term) {
                 judge.announced(session, term);
             }
 

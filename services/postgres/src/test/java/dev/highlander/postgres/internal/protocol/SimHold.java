@@ -17,7 +17,7 @@ final class SimHold implements Hold {
     private final Runnable startable;
     private boolean startedEarly;
     private boolean released;
-    private Request.LockToken term;
+    private Request.LockAndToken term;
 
     SimHold(Hold real, SimSingleton singleton, SimTruth truth, Runnable startable) {
         this.real = real;
@@ -44,11 +44,11 @@ final class SimHold implements Hold {
     }
 
     void began() {
-        term = new Request.LockToken(lock, real.token());
+        term = new Request.LockAndToken(lock, real.token());
     }
 
     /** Null before the hold is startable. */
-    Request.LockToken term() {
+    Request.LockAndToken term() {
         return term;
     }
 

@@ -51,7 +51,7 @@ final class SimJudge {
             violated("the previous token is " + previous + ", but the term " + before + " came between");
         }
         for (SimChild other : alive) { // also a frozen one, whose reserved run would go on afterwards
-            Request.LockToken term = other.hold().term();
+            Request.LockAndToken term = other.hold().term();
             if (term != null && other.hold().key().equals(key) && child.hold().hasSeenEndOf(term.token())) {
                 violated("the end of term " + term.token() + " was seen while its child was alive");
             }
@@ -87,7 +87,7 @@ final class SimJudge {
     }
 
     /** Once a term is announced, the child of every earlier one is down. */
-    void announced(SimServer.Backend session, Request.LockToken term) {
+    void announced(SimServer.Backend session, Request.LockAndToken term) {
         for (SimChild child : alive) {
             if (child.isActive()
                     && child.hold().backend() != session

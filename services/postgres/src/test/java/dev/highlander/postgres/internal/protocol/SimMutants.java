@@ -318,7 +318,7 @@ final class SimMutants {
 
     /** It has lost its session and stopped its child; what it has to say of that, it says on the next session. */
     private static final class CleanOnAnotherSession extends Tampered {
-        private final Map<LockId, Request.LockToken> ran = new LinkedHashMap<>();
+        private final Map<LockId, Request.LockAndToken> ran = new LinkedHashMap<>();
         private Request.Clean late;
 
         CleanOnAnotherSession(Lease lease, LockId leaseLock, DoubleSupplier random) {
@@ -347,9 +347,9 @@ final class SimMutants {
                 return;
             }
             if (reply instanceof Reply.Began begun) {
-                begun.tokens().forEach((lock, token) -> ran.put(lock, new Request.LockToken(lock, token)));
+                begun.tokens().forEach((lock, token) -> ran.put(lock, new Request.LockAndToken(lock, token)));
             } else if (reply instanceof Reply.Acquired got) {
-                List<Request.LockToken> terms = ran.values().stream()
+                List<Request.LockAndToken> terms = ran.values().stream()
                         .filter(term -> got.locks().contains(term.lock()))
                         .toList();
                 late = terms.isEmpty() ? null : new Request.Clean(terms);

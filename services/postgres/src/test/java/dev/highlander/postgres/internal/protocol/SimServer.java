@@ -45,7 +45,7 @@ final class SimServer {
         Mishap executed(Backend session, Request request);
 
         /** A term was announced. */
-        void announced(Backend session, Request.LockToken term);
+        void announced(Backend session, Request.LockAndToken term);
 
         /** A lock was given back, or said to be clean. */
         void givenBack(Backend session, LockId lock);
@@ -237,7 +237,7 @@ final class SimServer {
             }
             Set<LockId> did = new LinkedHashSet<>();
             if (request instanceof Request.AnnounceTerms run) {
-                for (Request.LockToken term : run.terms()) {
+                for (Request.LockAndToken term : run.terms()) {
                     if (holds(term.lock()) || !options.guarded()) {
                         watcher.announced(this, term);
                         commit("run " + term.lock().wire() + " " + term.token() + " " + run.words(member.lease()));
@@ -248,7 +248,7 @@ final class SimServer {
             }
             if (request instanceof Request.Clean clean) {
                 long transaction = member.ledger() ? writtenLazily() : 0;
-                for (Request.LockToken term : clean.terms()) {
+                for (Request.LockAndToken term : clean.terms()) {
                     boolean may = holds(term.lock()) || !options.guarded();
                     unlock(term.lock());
                     if (may && (!member.ledger() || clean(transaction, term))) {
@@ -292,7 +292,7 @@ final class SimServer {
             for (LockId lock : begin.locks()) {
                 if (holds(lock) || !options.guarded()) {
                     long token = tokenOf(lock, transaction);
-                    watcher.announced(this, new Request.LockToken(lock, token));
+                    watcher.announced(this, new Request.LockAndToken(lock, token));
                     if (member.ledger()) {
                         write(lock, token, transaction);
                     }
@@ -315,7 +315,7 @@ final class SimServer {
             return home.lastTransaction;
         }
 
-        private boolean clean(long transaction, Request.LockToken term) {
+        private boolean clean(long transaction, Request.LockAndToken term) {
             boolean any = options.mistake() == Mistake.CLEAN_OF_WHATEVER_TERM_IS_LAST;
             long token = any ? home.ledger.lastToken(term.lock()) : term.token();
             return home.ledger.clean(transaction, term.lock(), token) || any;

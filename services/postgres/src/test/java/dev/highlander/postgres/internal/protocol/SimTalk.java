@@ -92,7 +92,7 @@ final class SimTalk {
     private long connections;
     private int failures;
     private boolean isOld;
-    private final Map<Request.LockToken, SimTruth.Checked> terms = new HashMap<>();
+    private final Map<Request.LockAndToken, SimTruth.Checked> terms = new HashMap<>();
 
     /** {@code asking} is told each request just before it is sent. */
     SimTalk(

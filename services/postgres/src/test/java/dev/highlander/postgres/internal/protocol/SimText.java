@@ -18,11 +18,13 @@ final class SimText {
         }
         if (request instanceof Request.AnnounceTerms run) {
             return "run "
-                    + keys(run.terms().stream().map(Request.LockToken::lock).toList());
+                    + keys(run.terms().stream().map(Request.LockAndToken::lock).toList());
         }
         if (request instanceof Request.Clean clean) {
             return "clean "
-                    + keys(clean.terms().stream().map(Request.LockToken::lock).toList());
+                    + keys(clean.terms().stream()
+                            .map(Request.LockAndToken::lock)
+                            .toList());
         }
         if (request instanceof Request.Back back) {
             return "back " + keys(back.locks());

@@ -6,8 +6,8 @@ import java.util.Map;
 /** What is really known about the holds of one connection, in true time; no mistake of a node changes it. */
 final class SimTruth {
     private final Map<LockId, Long> grants = new HashMap<>();
-    private final Map<Request.LockToken, Checked> terms;
-    private final Map<LockId, Request.LockToken> announced = new HashMap<>();
+    private final Map<Request.LockAndToken, Checked> terms;
+    private final Map<LockId, Request.LockAndToken> announced = new HashMap<>();
     private SimServer.Backend backend;
     private long latestCheck = Long.MIN_VALUE / 2;
 
@@ -15,12 +15,12 @@ final class SimTruth {
     record Checked(long at, SimServer.Backend by) {}
 
     /** All connections of a process share {@code terms}. */
-    SimTruth(Map<Request.LockToken, Checked> terms) {
+    SimTruth(Map<Request.LockAndToken, Checked> terms) {
         this.terms = terms;
     }
 
     /** The latest check that proves a term which began on this connection. */
-    Checked latestCheck(Request.LockToken term) {
+    Checked latestCheck(Request.LockAndToken term) {
         Checked later = terms.get(term);
         return later != null && later.at > latestCheck ? later : new Checked(latestCheck, backend);
     }

@@ -191,7 +191,7 @@ class TakeBackRulesTest {
             reconnect();
             getLocksAgain(KEY);
 
-            assertThat(answerRun().terms()).containsExactly(new Request.LockToken(KEY, TOKEN));
+            assertThat(answerRun().terms()).containsExactly(new Request.LockAndToken(KEY, TOKEN));
             assertThat(node.told()).isEmpty();
         }
 
@@ -368,7 +368,7 @@ class TakeBackRulesTest {
         void answers_back_from_an_earlier_holder_with_its_run() {
             hearBack(OTHER_NODE);
 
-            assertThat(answerRun().terms()).containsExactly(new Request.LockToken(KEY, TOKEN));
+            assertThat(answerRun().terms()).containsExactly(new Request.LockAndToken(KEY, TOKEN));
             assertThat(node.told()).isEmpty();
         }
 
@@ -402,7 +402,7 @@ class TakeBackRulesTest {
         void goes_on_if_the_last_row_is_its_own_and_has_no_end() {
             read(Map.of(KEY, new LedgerRow(TOKEN, Outcome.HELD, LEASE, history)));
 
-            assertThat(answerRun().terms()).containsExactly(new Request.LockToken(KEY, TOKEN));
+            assertThat(answerRun().terms()).containsExactly(new Request.LockAndToken(KEY, TOKEN));
             assertThat(node.told()).isEmpty();
         }
 

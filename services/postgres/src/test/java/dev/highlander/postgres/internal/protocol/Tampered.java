@@ -33,7 +33,7 @@ abstract class Tampered extends PostgresProtocol {
             heard(heard.sender(), heard.payload(), now);
         } else if (event instanceof Event.Replied replied) {
             reply(replied.request(), replied.reply(), replied.sent(), now);
-        } else if (event instanceof Event.Certified certified) {
+        } else if (event instanceof Event.CertifiedDead certified) {
             certified(certified.process(), now);
         } else if (event instanceof Event.Ready) {
             Request request = next(now);
@@ -77,7 +77,7 @@ abstract class Tampered extends PostgresProtocol {
     }
 
     void certified(ProcessInstanceId process, long now) {
-        pass(new Event.Certified(process), now);
+        pass(new Event.CertifiedDead(process), now);
     }
 
     Request next(long now) {

@@ -30,7 +30,7 @@ public class StoreProtocol {
     private final Deaths deaths;
     private final Keys keys;
     private final Holds holds;
-    private final Mailbox mailbox = new Mailbox();
+    private final Mailbox peerMailbox = new Mailbox();
 
     /** Events of an earlier view may still arrive, and would mix old keys with new heartbeats. So each names its view. */
     private long viewNumber;
@@ -113,7 +113,7 @@ public class StoreProtocol {
     }
 
     public void say(String text) {
-        mailbox.say(text);
+        peerMailbox.say(text);
     }
 
     /** A node that does not know the notes yet takes no key. It keeps those that it holds. */
@@ -155,11 +155,12 @@ public class StoreProtocol {
             if (item.content()
                     .fact(ParsedRecord.NAMESPACE)
                     .equals(identity.namespace().name())) {
-                List<String> texts = mailbox.hear(item.name(), item.content().fact(ParsedRecord.SAID));
+                List<String> texts =
+                        peerMailbox.hear(item.name(), item.content().fact(ParsedRecord.SAID));
                 texts.stream().filter(any -> hasListed).forEach(text -> actions.add(new Action.Told(text)));
             }
         }
-        mailbox.forgetLives(name -> view.get(name) == null);
+        peerMailbox.forgetLives(name -> view.get(name) == null);
     }
 
     /** The store no longer reports changes. A view that has worked is followed again at once. */
@@ -187,7 +188,7 @@ public class StoreProtocol {
             if (result.isPresent()) {
                 present.latest = result.get();
                 present.showsBy = Math.min(present.showsBy, now + actions.timeout());
-                mailbox.written();
+                peerMailbox.written();
             } else {
                 notWritten(present, actions.timeout(), now);
             }
@@ -365,7 +366,7 @@ public class StoreProtocol {
     }
 
     private void end(Life present, Moment now) {
-        mailbox.clear();
+        peerMailbox.clear();
         ended.add(present);
         life = null;
         followAt = needsLife() ? Math.min(followAt, now.at()) : followAt;
@@ -376,16 +377,16 @@ public class StoreProtocol {
      * before.
      */
     private void act(Life present, Item latest, Moment now) {
-        boolean isBeatDue = actions.hasCome(mailbox.isPending() ? present.textsAt : present.beatAt, now.at());
+        boolean isBeatDue = actions.hasCome(peerMailbox.isPending() ? present.textsAt : present.beatAt, now.at());
         if (isBeatDue && !actions.isWriting(present.name)) {
             present.beatAt = now.at() + rules.lease().heartbeat();
-            String said = mailbox.post(now.at(), rules.lease());
+            String said = peerMailbox.post(now.at(), rules.lease());
             actions.write(writes.heartbeat(present, latest, said, now), null);
         }
         boolean leaves = isClosing && holds.isEmpty();
         // A text may name the next holder, so it has to arrive before the key is free. One "over" frees many keys.
         boolean overFrees = leaves && view.keysOf(present.name).size() > StoreRules.MAX_WRITES;
-        if (!mailbox.isPending() && !overFrees) {
+        if (!peerMailbox.isPending() && !overFrees) {
             keys.release(present, now);
         }
         // Without a recent heartbeat of this node, the view may be what stands still, and a new child would have to

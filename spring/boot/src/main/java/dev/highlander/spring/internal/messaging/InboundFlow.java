@@ -143,7 +143,7 @@ final class InboundFlow extends Receiver {
 
     private MessageChannel countingSends(MessageChannel channel) {
         return (message, timeoutMillis) -> {
-            sends.enter();
+            sends.enterEvenIfClosed();
             try {
                 return channel.send(message, timeoutMillis);
             } finally {

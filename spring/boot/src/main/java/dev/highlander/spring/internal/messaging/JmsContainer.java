@@ -70,10 +70,10 @@ public final class JmsContainer extends ListenerContainer {
     }
 
     /** Leaves the containers of singletons out of its list, because Spring and many applications start all that it lists. */
-    public static class Registry extends JmsListenerEndpointRegistry {
+    public static class SingletonHidingRegistry extends JmsListenerEndpointRegistry {
         private final Receivers receivers;
 
-        public Registry(Receivers receivers) {
+        public SingletonHidingRegistry(Receivers receivers) {
             this.receivers = receivers;
         }
 
@@ -83,7 +83,7 @@ public final class JmsContainer extends ListenerContainer {
             if (endpoint instanceof MethodJmsListenerEndpoint own
                     && Receivers.isSingleton(own.getBean(), own.getMethod())) {
                 super.registerListenerContainer(endpoint, factory, false);
-                receivers.adopt(
+                receivers.adoptContainer(
                         own.getBean(), own.getMethod(), getListenerContainer(Objects.requireNonNull(own.getId())));
             } else {
                 super.registerListenerContainer(endpoint, factory, start);

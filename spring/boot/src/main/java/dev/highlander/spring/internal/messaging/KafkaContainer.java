@@ -148,7 +148,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
     }
 
     /** Only an Error ends a consumer without a commit and without the error handler, so that the holder gets the record. */
-    private <T> T admit(T records) {
+    private <T> T enterGateOrEndConsumer(T records) {
         handlerGate.leave(); // a later interceptor may have dropped the previous record
         if (!handlerGate.tryEnter()) {
             throw new Error("The listener " + container.getListenerId()
@@ -160,7 +160,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
     private final class RecordGuard implements RecordInterceptor<K, V> {
         @Override
         public ConsumerRecord<K, V> intercept(ConsumerRecord<K, V> record, Consumer<K, V> consumer) {
-            return admit(record);
+            return enterGateOrEndConsumer(record);
         }
 
         /** Leaves now, because the container commits before it calls the error handler. */
@@ -181,7 +181,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
     private final class BatchGuard implements BatchInterceptor<K, V> {
         @Override
         public ConsumerRecords<K, V> intercept(ConsumerRecords<K, V> records, Consumer<K, V> consumer) {
-            return admit(records);
+            return enterGateOrEndConsumer(records);
         }
 
         @Override
@@ -196,10 +196,10 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
     }
 
     /** Leaves the containers of singletons out of its list, because Spring and many applications start all that it lists. */
-    public static class Registry extends KafkaListenerEndpointRegistry {
+    public static class SingletonHidingRegistry extends KafkaListenerEndpointRegistry {
         private final Receivers receivers;
 
-        public Registry(Receivers receivers) {
+        public SingletonHidingRegistry(Receivers receivers) {
             this.receivers = receivers;
         }
 
@@ -209,7 +209,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
             if (endpoint instanceof MethodKafkaListenerEndpoint<?, ?> own
                     && Receivers.isSingleton(own.getBean(), own.getMethod())) {
                 super.registerListenerContainer(endpoint, factory, false);
-                receivers.adopt(
+                receivers.adoptContainer(
                         own.getBean(), own.getMethod(), getListenerContainer(Objects.requireNonNull(own.getId())));
             } else {
                 super.registerListenerContainer(endpoint, factory, start);

@@ -21,17 +21,17 @@ public enum ListenerLibrary {
     RABBIT("org.springframework.amqp.rabbit", "Rabbit", "Simple");
 
     private final String annotation;
-    private final String registryBean;
+    private final String registryBeanName;
     private final String containerType;
 
     ListenerLibrary(String root, String name, String containerPrefix) {
         annotation = root + ".annotation." + name + "Listener";
-        registryBean = root + ".config.internal" + name + "ListenerEndpointRegistry";
+        registryBeanName = root + ".config.internal" + name + "ListenerEndpointRegistry";
         containerType = root + ".listener." + containerPrefix + "MessageListenerContainer";
     }
 
     /** Returns the library whose annotation makes {@code method} a listener. */
-    public static Optional<ListenerLibrary> of(Method method) {
+    public static Optional<ListenerLibrary> ofListenerMethod(Method method) {
         MergedAnnotations annotations = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY);
         return Stream.of(values())
                 .filter(each -> annotations.isPresent(each.annotation))
@@ -49,7 +49,7 @@ public enum ListenerLibrary {
     }
 
     /** Takes control of {@code container}. Empty if it is not of a supported type. */
-    static Optional<ListenerContainer> adapt(Object container, ConfigurableListableBeanFactory beans) {
+    static Optional<ListenerContainer> wrapContainer(Object container, ConfigurableListableBeanFactory beans) {
         Object target = Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(container), container);
         return Stream.of(values())
                 .filter(each -> Beans.isA(target.getClass(), each.containerType))
@@ -64,16 +64,16 @@ public enum ListenerLibrary {
     /** Replaces the library's registry of containers with a subclass, but leaves one that the application or a test has defined. */
     void replaceRegistry(ConfigurableListableBeanFactory beans) {
         if (!(beans instanceof BeanDefinitionRegistry definitions)
-                || !beans.containsBeanDefinition(registryBean)
-                || beans.containsSingleton(registryBean)) {
+                || !beans.containsBeanDefinition(registryBeanName)
+                || beans.containsSingleton(registryBeanName)) {
             return;
         }
         Class<?> subclass = switch (this) {
-            case KAFKA -> KafkaContainer.Registry.class;
-            case JMS -> JmsContainer.Registry.class;
-            case RABBIT -> RabbitContainer.Registry.class;
+            case KAFKA -> KafkaContainer.SingletonHidingRegistry.class;
+            case JMS -> JmsContainer.SingletonHidingRegistry.class;
+            case RABBIT -> RabbitContainer.SingletonHidingRegistry.class;
         };
-        BeanDefinition springs = beans.getBeanDefinition(registryBean);
+        BeanDefinition springs = beans.getBeanDefinition(registryBeanName);
         if (subclass.getSuperclass().getName().equals(springs.getBeanClassName())
                 || "org.springframework.jms.annotation.JmsBootstrapConfiguration"
                         .equals(springs.getFactoryBeanName())) {
@@ -81,8 +81,8 @@ public enum ListenerLibrary {
             ours.getConstructorArgumentValues().addIndexedArgumentValue(0, new RuntimeBeanReference(Receivers.class));
             ours.setPropertyValues(springs.getPropertyValues());
             ours.setRole(springs.getRole());
-            definitions.removeBeanDefinition(registryBean);
-            definitions.registerBeanDefinition(registryBean, ours);
+            definitions.removeBeanDefinition(registryBeanName);
+            definitions.registerBeanDefinition(registryBeanName, ours);
         }
     }
 }

@@ -17,7 +17,7 @@ import org.springframework.integration.support.SmartLifecycleRoleController;
  * wait for them only later, and only if it is a bean.
  */
 public final class PollingRoles {
-    public static final String BEAN = "highlanderPollingRoles";
+    public static final String BEAN_NAME = "highlanderPollingRoles";
 
     private final ListableBeanFactory beans;
     private final Map<String, Start> recipesByRole = new ConcurrentHashMap<>();
@@ -32,7 +32,7 @@ public final class PollingRoles {
     }
 
     /** Takes control of the pollers, if {@code bean} is a role that has some. The caller must then give it a component's graces. */
-    public boolean adopt(ChildSpec bean) {
+    public boolean adoptPollers(ChildSpec bean) {
         List<AbstractPollingEndpoint> endpoints =
                 bean.start().equals(recipesByRole.get(bean.id())) ? endpointsOf(bean.id()) : List.of();
         if (!endpoints.isEmpty()) {

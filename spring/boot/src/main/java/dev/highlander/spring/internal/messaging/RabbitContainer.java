@@ -77,10 +77,10 @@ public final class RabbitContainer extends ListenerContainer {
      * Leaves the containers of singletons out of its list, because Spring and many applications start all that it lists. It never names
      * their interface, which is in another package since Spring AMQP 4.1.
      */
-    public static class Registry extends RabbitListenerEndpointRegistry {
+    public static class SingletonHidingRegistry extends RabbitListenerEndpointRegistry {
         private final Receivers receivers;
 
-        public Registry(Receivers receivers) {
+        public SingletonHidingRegistry(Receivers receivers) {
             this.receivers = receivers;
         }
 
@@ -93,7 +93,7 @@ public final class RabbitContainer extends ListenerContainer {
                 super.registerListenerContainer(endpoint, factory, false);
                 List<Object> added = new ArrayList<>(super.getListenerContainers());
                 added.removeAll(before);
-                receivers.adopt(own.getBean(), own.getMethod(), added.get(0));
+                receivers.adoptContainer(own.getBean(), own.getMethod(), added.get(0));
             } else {
                 super.registerListenerContainer(endpoint, factory, start);
             }

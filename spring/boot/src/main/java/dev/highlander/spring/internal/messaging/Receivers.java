@@ -61,7 +61,7 @@ public final class Receivers implements BeanFactoryPostProcessor, SmartInitializ
             if (FLOW_TYPES.stream().anyMatch(type -> Beans.isA(bean.getClass(), type))) {
                 return InboundFlow.of(name, origin, beans);
             }
-            return ListenerLibrary.adapt(bean, beans).map(container -> {
+            return ListenerLibrary.wrapContainer(bean, beans).map(container -> {
                 container.unprotectedReason().ifPresent(obstacle -> obstacle.warn(origin));
                 warnOfSubscription(container, origin);
                 return container;
@@ -93,11 +93,11 @@ public final class Receivers implements BeanFactoryPostProcessor, SmartInitializ
     }
 
     /** Takes control of the container that a library has created for a method that {@link #isSingleton}. */
-    void adopt(@Nullable Object bean, @Nullable Method invoked, @Nullable Object created) {
+    void adoptContainer(@Nullable Object bean, @Nullable Method invoked, @Nullable Object created) {
         Method method = declaredMethod(Objects.requireNonNull(bean), Objects.requireNonNull(invoked));
         String origin = describeMethod(method);
         Object raw = Objects.requireNonNull(created);
-        ListenerContainer container = ListenerLibrary.adapt(raw, beans)
+        ListenerContainer container = ListenerLibrary.wrapContainer(raw, beans)
                 .orElseThrow(() -> new UnprotectedReason(
                                 "Highlander can't see when the handlers of its "
                                         + raw.getClass().getSimpleName() + " have ended",

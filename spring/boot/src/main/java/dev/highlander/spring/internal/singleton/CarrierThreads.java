@@ -26,7 +26,7 @@ final class CarrierThreads {
     }
 
     /** Does nothing if the user has set the number of carriers. */
-    static synchronized void addFor(String loop, ThreadFactory virtual) {
+    static synchronized void addCarrierForLoop(String loop, ThreadFactory virtual) {
         if (System.getProperty(PARALLELISM_PROPERTY) != null
                 || System.getProperty("jdk.virtualThreadScheduler.maxPoolSize") != null
                 || !LOOPS_WITH_CARRIER.add(loop)) {

@@ -137,7 +137,7 @@ final class ChildFactory {
         if (List.of(method.getParameterTypes()).contains(Term.class)) {
             throw SingletonProblems.termInListener(origin);
         }
-        ListenerLibrary library = ListenerLibrary.of(method).orElseThrow();
+        ListenerLibrary library = ListenerLibrary.ofListenerMethod(method).orElseThrow();
         if (!library.isEnabledIn(beans)) {
             LOG.log(
                     Level.WARNING,
@@ -168,8 +168,8 @@ final class ChildFactory {
     }
 
     private ChildSpec withGracesOfRole(ChildSpec spec) {
-        if (!beans.containsBean(PollingRoles.BEAN)
-                || !beans.getBean(PollingRoles.class).adopt(spec)) {
+        if (!beans.containsBean(PollingRoles.BEAN_NAME)
+                || !beans.getBean(PollingRoles.class).adoptPollers(spec)) {
             return spec;
         }
         return withOutageGrace(spec.shutdown().equals(Shutdown.DEFAULT) ? spec.shutdown(COMPONENT.shutdown()) : spec);
@@ -303,7 +303,7 @@ final class ChildFactory {
         }
         ThreadFactory virtual = new VirtualThreadTaskExecutor(loop.id() + "-").getVirtualThreadFactory();
         ClassLoader loader = Thread.currentThread().getContextClassLoader();
-        CarrierThreads.addFor(loop.id(), virtual);
+        CarrierThreads.addCarrierForLoop(loop.id(), virtual);
         return (CarrierThreads.canBePinned() ? withOutageGrace(loop) : loop).threads(work -> {
             Thread thread = virtual.newThread(work);
             thread.setContextClassLoader(loader);

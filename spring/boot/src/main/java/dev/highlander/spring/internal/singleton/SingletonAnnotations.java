@@ -145,7 +145,8 @@ record SingletonAnnotations(
     /** Whether a singleton's work begins with {@code method}, which an interface may declare. */
     boolean isEntry(Method method) {
         Method own = AopUtils.getMostSpecificMethod(method, type);
-        return (onMethods.containsKey(own) && ListenerLibrary.of(own).isEmpty())
+        return (onMethods.containsKey(own)
+                        && ListenerLibrary.ofListenerMethod(own).isEmpty())
                 || scheduled.contains(own)
                 || (onBean != null && scheduled.isEmpty() && UnguardedCalls.ENTRIES.contains(own.getName()));
     }
@@ -154,7 +155,7 @@ record SingletonAnnotations(
     Stream<Loop> loops() {
         Stream<Loop> methods = onMethods.entrySet().stream()
                 .filter(each -> ScheduledMethod.annotations(each.getKey()).isEmpty())
-                .filter(each -> ListenerLibrary.of(each.getKey()).isEmpty())
+                .filter(each -> ListenerLibrary.ofListenerMethod(each.getKey()).isEmpty())
                 .map(each -> new Loop(this, each.getKey(), each.getValue().restart()));
         Method run = onBean != null && scheduled.isEmpty() ? runOf(type) : null;
         return onBean == null || run == null

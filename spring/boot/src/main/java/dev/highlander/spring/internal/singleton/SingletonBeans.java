@@ -95,7 +95,7 @@ final class SingletonBeans {
         annotations.onMethods().forEach((method, annotation) -> {
             String origin = annotations.origin(method);
             requireOne(name, origin);
-            if (ListenerLibrary.of(method).isPresent()) {
+            if (ListenerLibrary.ofListenerMethod(method).isPresent()) {
                 children.ofListener(name, origin, method, annotation).ifPresent(found::add);
             } else if (ScheduledMethod.annotations(method).isEmpty()) {
                 warnOfRefresh(name, origin);

@@ -230,7 +230,7 @@ final class UnguardedCalls {
     private static boolean isGuardedListener(MergedAnnotation<?> annotation, Method method) {
         return AnnotatedElementUtils.hasAnnotation(method, ClusterSingleton.class)
                 && ScheduledMethod.annotations(method).isEmpty()
-                && ListenerLibrary.of(method)
+                && ListenerLibrary.ofListenerMethod(method)
                         .filter(library -> annotations(annotation.getType()).isPresent(library.annotation())
                                 || annotation.getMetaTypes().stream()
                                         .anyMatch(type -> type.getName().equals(library.annotation())))

@@ -7,7 +7,7 @@ import dev.highlander.time.Time;
 import java.util.concurrent.Callable;
 
 /** A recipe for components. */
-public record ComponentStart(String id, Callable<? extends ManagedComponent> factory) implements Start {
+public record ComponentRecipe(String id, Callable<? extends ManagedComponent> factory) implements Start {
     @Override
     public Child start() throws Exception {
         return start(Time.system());
