@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.RuntimeBeanReference;
@@ -75,8 +76,9 @@ public enum ListenerLibrary {
         };
         BeanDefinition springs = beans.getBeanDefinition(registryBeanName);
         if (subclass.getSuperclass().getName().equals(springs.getBeanClassName())
-                || "org.springframework.jms.annotation.JmsBootstrapConfiguration"
-                        .equals(springs.getFactoryBeanName())) {
+                || (springs instanceof AnnotatedBeanDefinition method
+                        && "org.springframework.jms.annotation.JmsBootstrapConfiguration"
+                                .equals(method.getMetadata().getClassName()))) {
             RootBeanDefinition ours = new RootBeanDefinition(subclass);
             ours.getConstructorArgumentValues().addIndexedArgumentValue(0, new RuntimeBeanReference(Receivers.class));
             ours.setPropertyValues(springs.getPropertyValues());
