@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.State;
+import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
@@ -13,9 +14,11 @@ import dev.highlander.lock.Lease;
 import dev.highlander.spring.Fakes;
 import dev.highlander.spring.Ran;
 import dev.highlander.testkit.FakeLocks;
+import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfiguration;
@@ -24,6 +27,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.test.util.ReflectionTestUtils;
 
 /** Applications with Boot's scheduler, on fake locks that store the records of jobs and grant each key at once. */
 abstract class ScheduledFixture {
@@ -75,6 +79,9 @@ abstract class ScheduledFixture {
         Thread closing = new Thread(context::close);
         closing.start();
         await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(10)).until(() -> singleton.state() == State.STOPPING);
+        // The state changes just before the jobs are asked to stop, so wait for the end of that decision too.
+        Agenda decisions = ReflectionTestUtils.invokeMethod(((OpenSingleton) singleton).runner(), "decisions");
+        await().atMost(TIMEOUT).until(CompletableFuture.runAsync(() -> {}, decisions::execute)::isDone);
         return closing;
     }
 
