@@ -14,7 +14,7 @@ public final class Launch {
     private final Surroundings surroundings;
     private final String lineAwaited;
     private volatile Map<String, String> environment = Map.of();
-    private volatile Surroundings.EnvironmentFeed feed = Surroundings.EnvironmentFeed.NOTHING;
+    private volatile Surroundings.EnvironmentFeed environmentFeed = Surroundings.EnvironmentFeed.NOTHING;
     private volatile @Nullable OutputTap tap;
 
     /**
@@ -41,7 +41,7 @@ public final class Launch {
 
     /** The caller adds the variables of the term, and calls {@link #started} after the start. */
     public ProcessBuilder prepare() throws IOException {
-        feed = surroundings.handover();
+        environmentFeed = surroundings.handover();
         ProcessBuilder builder = surroundings.prepare(process);
         if (surroundings.capturesOutput()) {
             builder.redirectErrorStream(true);
@@ -73,7 +73,7 @@ public final class Launch {
         builder.environment().clear();
         builder.environment().putAll(environment);
         Process check = builder.start();
-        feed.to(check, builder.environment());
+        environmentFeed.to(check, builder.environment());
         return check;
     }
 
@@ -85,7 +85,7 @@ public final class Launch {
             tap = started;
             started.start(program());
         }
-        feed.to(process, given);
+        environmentFeed.to(process, given);
     }
 
     /** Waits until the command's output is copied, at most for {@code timeoutNanos}. */

@@ -170,7 +170,7 @@ public final class NodeReservations implements AutoCloseable {
         reads.add(new Call<>(id, texts -> then.accept(texts.getOrDefault(id, "")), failed));
     }
 
-    void listUnmarked(Consumer<List<String>> then, Consumer<String> failed) {
+    void listUnmarkedNodes(Consumer<List<String>> then, Consumer<String> failed) {
         idleLookAt = time.nanos() + LEASES_BETWEEN_IDLE_LOOKS * lease.nanos();
         looks.add(new Call<>("", then, failed));
     }
@@ -180,7 +180,7 @@ public final class NodeReservations implements AutoCloseable {
         decisions.at(time.nanos() + lease.nanos(), () -> {
             keepLooking(hasJobs);
             if (isReached && time.nanos() >= idleLookAt && hasJobs.getAsBoolean()) {
-                listUnmarked(names -> {}, why -> {}); // the lock service reports its own outage
+                listUnmarkedNodes(names -> {}, why -> {}); // the lock service reports its own outage
             }
         });
     }

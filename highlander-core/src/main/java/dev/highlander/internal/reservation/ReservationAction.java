@@ -17,7 +17,7 @@ sealed interface ReservationAction {
     record WriteTally(String expected, String next) implements ReservationAction {}
 
     /** List the nodes that would ignore a reservation, and answer with {@code looked} or {@code lookFailed}. */
-    record ListUnmarked() implements ReservationAction {}
+    record ListUnmarkedNodes() implements ReservationAction {}
 
     /** The wait is over, and the record has the text {@code stored}. */
     record Start(String stored) implements ReservationAction {}

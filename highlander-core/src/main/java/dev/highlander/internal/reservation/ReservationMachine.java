@@ -349,7 +349,7 @@ class ReservationMachine implements ReservationAction.Answers {
             isLooking = true;
             // All keys of a node look at the same moments, so that they share their requests.
             lookAt = now - Math.floorMod(now, renewalNanos) + renewalNanos;
-            actions.add(new ReservationAction.ListUnmarked());
+            actions.add(new ReservationAction.ListUnmarkedNodes());
         }
         if (now >= nextRequest()) {
             request(wallMillis);

@@ -464,8 +464,8 @@ public final class ReservedHold implements Hold, Reserver {
                         "This node can't store how long it has waited for a reserved key, so a restart would begin that wait again.",
                         why);
             });
-        } else if (action instanceof ReservationAction.ListUnmarked) {
-            node.listUnmarked(
+        } else if (action instanceof ReservationAction.ListUnmarkedNodes) {
+            node.listUnmarkedNodes(
                     names -> postToMachine(each -> each.looked(names)),
                     why -> postToMachine(each -> each.lookFailed(why)));
         } else if (action instanceof ReservationAction.Start start) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.internal.reservation.ReservationAction.DoubtStore;
 import dev.highlander.internal.reservation.ReservationAction.EndTerm;
-import dev.highlander.internal.reservation.ReservationAction.ListUnmarked;
+import dev.highlander.internal.reservation.ReservationAction.ListUnmarkedNodes;
 import dev.highlander.internal.reservation.ReservationAction.Lose;
 import dev.highlander.internal.reservation.ReservationAction.Outlasted;
 import dev.highlander.internal.reservation.ReservationAction.Read;
@@ -79,7 +79,7 @@ class ReservationMachineTest {
         assertThat(step()).isEmpty();
         assertThat(machine.mayBegin()).isTrue();
 
-        assertThat(at(102)).containsExactly(new ListUnmarked());
+        assertThat(at(102)).containsExactly(new ListUnmarkedNodes());
         machine.looked(List.of("old"));
         assertThat(step()).isEmpty();
         assertThat(machine.status()).isEqualTo(new ReservationStatus(Kind.PREVENTED, "old"));
@@ -88,12 +88,12 @@ class ReservationMachineTest {
     @Test
     void later_looks_fall_on_the_same_moments_whenever_the_run_began() {
         machine.onRunsChanged(true, 40 * SECOND);
-        assertThat(at(101)).containsExactly(new ListUnmarked());
+        assertThat(at(101)).containsExactly(new ListUnmarkedNodes());
         machine.looked(List.of());
         step();
         machine.written();
 
-        assertThat(at(102)).containsExactly(new ListUnmarked());
+        assertThat(at(102)).containsExactly(new ListUnmarkedNodes());
         machine.looked(List.of());
         assertThat(machine.wakeAt()).isEqualTo(104 * SECOND);
     }
@@ -112,7 +112,8 @@ class ReservationMachineTest {
         reserve();
         machine.onRunsChanged(true, 60 * SECOND);
         assertThat(step())
-                .containsExactly(new ListUnmarked(), new Write(own(40, true, 1).text(), own(60, true, 2)));
+                .containsExactly(
+                        new ListUnmarkedNodes(), new Write(own(40, true, 1).text(), own(60, true, 2)));
         assertDeadBy(150);
         machine.written();
 
@@ -129,7 +130,8 @@ class ReservationMachineTest {
         at(101);
         machine.lockLost(why);
         assertThat(step())
-                .containsExactly(new ListUnmarked(), new Write(own(40, true, 1).text(), own(40, false, 2)));
+                .containsExactly(
+                        new ListUnmarkedNodes(), new Write(own(40, true, 1).text(), own(40, false, 2)));
         lockEnd = 200;
 
         assertThat(at(deadline - 5)).isEmpty();
@@ -141,7 +143,7 @@ class ReservationMachineTest {
     @Test
     void a_holder_wakes_when_its_lock_expires_and_stops_if_it_has_slept_through_the_reservation() {
         reserve();
-        assertThat(at(102)).containsExactly(new ListUnmarked());
+        assertThat(at(102)).containsExactly(new ListUnmarkedNodes());
         assertThat(machine.wakeAt()).isEqualTo(106 * SECOND);
 
         assertThat(at(149)).containsExactly(new Lose(Loss.EXPIRED));
@@ -186,7 +188,7 @@ class ReservationMachineTest {
     void a_holder_reads_its_record_once_a_lease_and_restores_a_lost_one() {
         reserve();
         lockEnd = 200;
-        assertThat(at(109)).containsExactly(new ListUnmarked());
+        assertThat(at(109)).containsExactly(new ListUnmarkedNodes());
         assertThat(at(110)).containsExactly(new Read());
         machine.found(own(40, true, 1).text());
         assertThat(at(120)).containsExactly(new Read());
@@ -202,7 +204,7 @@ class ReservationMachineTest {
         assertFreesWithItsLock();
 
         machine.onRunsChanged(true, 40 * SECOND);
-        assertThat(step()).containsExactly(new ListUnmarked());
+        assertThat(step()).containsExactly(new ListUnmarkedNodes());
     }
 
     @Test
@@ -259,7 +261,7 @@ class ReservationMachineTest {
         machine.looked(List.of());
         machine.shutsDown();
 
-        assertThat(at(122)).containsExactly(new ListUnmarked());
+        assertThat(at(122)).containsExactly(new ListUnmarkedNodes());
     }
 
     @Test
@@ -296,7 +298,7 @@ class ReservationMachineTest {
 
     private List<ReservationAction> ask() {
         machine.onRunsChanged(true, 40 * SECOND);
-        assertThat(at(100)).containsExactly(new ListUnmarked());
+        assertThat(at(100)).containsExactly(new ListUnmarkedNodes());
         machine.looked(List.of());
         return step();
     }
@@ -311,7 +313,8 @@ class ReservationMachineTest {
     private void renewWithoutLockAt120() {
         reserve();
         assertThat(at(120))
-                .containsExactly(new ListUnmarked(), new Write(own(40, true, 1).text(), own(40, false, 2)));
+                .containsExactly(
+                        new ListUnmarkedNodes(), new Write(own(40, true, 1).text(), own(40, false, 2)));
     }
 
     private void assertFreesWithItsLock() {

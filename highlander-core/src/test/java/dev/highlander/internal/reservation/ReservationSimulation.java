@@ -532,7 +532,7 @@ final class ReservationSimulation {
                 send(() -> execute(write, asker), () -> asker.failed("timed out"));
             } else if (action.isOfTally()) {
                 send(() -> executeOnTally(action, asker), () -> asker.failed("timed out"));
-            } else if (action instanceof ReservationAction.ListUnmarked) {
+            } else if (action instanceof ReservationAction.ListUnmarkedNodes) {
                 send(this::look, () -> machine.lookFailed("timed out"));
             } else if (action instanceof ReservationAction.Start start) {
                 judge(wait.tally);

@@ -123,7 +123,7 @@ public final class PostgresReservations implements ReservationShelf {
      */
     @Override
     public List<String> unmarkedNodes() {
-        Map<Integer, String> found = listUnmarked(false);
+        Map<Integer, String> found = listUnmarkedNodes(false);
         if (!unmarked.containsAll(found.keySet())) {
             try {
                 Thread.sleep(SECOND_LOOK_MILLIS);
@@ -132,14 +132,14 @@ public final class PostgresReservations implements ReservationShelf {
                 throw new LocksUnavailableException(
                         "The search for nodes that ignore reservations was interrupted.", e);
             }
-            found = listUnmarked(true);
+            found = listUnmarkedNodes(true);
         }
         unmarked = found.keySet();
         return found.values().stream().distinct().sorted().toList();
     }
 
-    private Map<Integer, String> listUnmarked(boolean reviewsFirst) {
-        ReservationMark.Look look = session.await((mark, on) -> mark.listUnmarked(on, reviewsFirst));
+    private Map<Integer, String> listUnmarkedNodes(boolean reviewsFirst) {
+        ReservationMark.Look look = session.await((mark, on) -> mark.listUnmarkedNodes(on, reviewsFirst));
         if (look.unmarked().isEmpty()) {
             agreed = look.mark();
         }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each node that obeys reservations holds a shared advisory lock, its <em>mark</em>. The lock's id depends on the {@link
  * ReservationTables} that the node reads, so nodes with equal marks find each other's reservations. A holder reserves only while a
- * {@link #listUnmarked} into {@code pg_locks} shows its own mark on all connected nodes of the namespace.
+ * {@link #listUnmarkedNodes} into {@code pg_locks} shows its own mark on all connected nodes of the namespace.
  *
  * <p>For example, with a lease of 10 s, A has a reserved run, and B loses its rights on the table. B notices that at 0 s, and gives up its
  * mark. A looks every 2 s, so by 2 s it stops relying on its reservation. If A has no lock, it also stops its run, which takes up to 4 s.
@@ -257,7 +257,7 @@ public final class ReservationMark {
      * Lists the connected nodes whose mark differs from this node's. If this node has no mark, it compares them with the mark of a node that may
      * use all tables, so it lists itself too.
      */
-    public Look listUnmarked(Connection on, boolean reviewsFirst) throws SQLException {
+    public Look listUnmarkedNodes(Connection on, boolean reviewsFirst) throws SQLException {
         if (reviewsFirst) {
             review(on);
         }

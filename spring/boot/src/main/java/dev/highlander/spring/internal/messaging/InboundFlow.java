@@ -41,8 +41,9 @@ final class InboundFlow extends Receiver {
     /** Empty if the flow has no source that Highlander can control. It then runs as any other lifecycle bean. */
     static Optional<Receiver> of(String name, String origin, ListableBeanFactory beans) {
         Object bean = beans.getBean(name);
-        Object whole =
-                beans.findAnnotationOnBean(name, InboundChannelAdapter.class) != null ? adapterOf(bean, beans) : bean;
+        Object whole = beans.findAnnotationOnBean(name, InboundChannelAdapter.class) != null
+                ? adapterOfSource(bean, beans)
+                : bean;
         List<AbstractEndpoint> endpoints = partsOf(whole, AbstractEndpoint.class);
         if (endpoints.isEmpty()) {
             return Optional.empty();
@@ -75,7 +76,7 @@ final class InboundFlow extends Receiver {
     }
 
     /** Returns the endpoint that {@code @InboundChannelAdapter} has created for a source, or else the source. */
-    private static Object adapterOf(Object source, ListableBeanFactory beans) {
+    private static Object adapterOfSource(Object source, ListableBeanFactory beans) {
         return beans.getBeanProvider(SourcePollingChannelAdapter.class).stream()
                 .filter(adapter -> source.equals(adapter.getMessageSource()))
                 .<Object>map(adapter -> adapter)

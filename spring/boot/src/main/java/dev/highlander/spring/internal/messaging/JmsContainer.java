@@ -24,7 +24,7 @@ public final class JmsContainer extends ListenerContainer {
     JmsContainer(Object bean) {
         super((Lifecycle) bean);
         container = (DefaultMessageListenerContainer) bean;
-        container.setTaskExecutor(countingConsumers(PrivateFields.require(container, "taskExecutor")));
+        container.setTaskExecutor(countingExecutor(PrivateFields.require(container, "taskExecutor")));
         container.setBackOff(failWhenExhausted(PrivateFields.require(container, "backOff")));
         // Otherwise a stop interrupts the handler, and drops a message that was acknowledged on receipt.
         container.setAcceptMessagesWhileStopping(true);

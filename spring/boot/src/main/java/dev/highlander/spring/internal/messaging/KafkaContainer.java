@@ -51,7 +51,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         super(container);
         this.container = container;
         ContainerProperties settings = container.getContainerProperties();
-        settings.setListenerTaskExecutor(countingConsumers(Objects.requireNonNullElseGet(
+        settings.setListenerTaskExecutor(countingExecutor(Objects.requireNonNullElseGet(
                 settings.getListenerTaskExecutor(),
                 () -> new SimpleAsyncTaskExecutor(container.getBeanName() + "-C-"))));
         container.setApplicationEventPublisher(observingPublisher(container, event -> {

@@ -56,7 +56,7 @@ public abstract class ListenerContainer extends Receiver {
     }
 
     /** Counts each task from its submission, because a consumer that waits for a thread may still receive a message. */
-    final AsyncTaskExecutor countingConsumers(Executor threads) {
+    final AsyncTaskExecutor countingExecutor(Executor threads) {
         return new AsyncTaskExecutor() {
             @Override
             public void execute(Runnable consumer) {

@@ -26,7 +26,7 @@ public final class RabbitContainer extends ListenerContainer {
         super((Lifecycle) bean);
         this.beans = beans;
         container = (SimpleMessageListenerContainer) bean;
-        container.setTaskExecutor(countingConsumers(PrivateFields.require(container, "taskExecutor")));
+        container.setTaskExecutor(countingExecutor(PrivateFields.require(container, "taskExecutor")));
         container.setRecoveryBackOff(failWhenExhausted(PrivateFields.require(container, "recoveryBackOff")));
         container.setApplicationEventPublisher(observingPublisher(container, event -> {
             if (event instanceof ListenerContainerConsumerFailedEvent failed && failed.isFatal()) {
