@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
-import dev.highlander.State;
 import dev.highlander.Term;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
@@ -165,10 +164,7 @@ class ScheduledTest {
         locks.automatic();
         application(Unhurried.class).run(context -> {
             assertThat(ran.next()).isEqualTo("run began");
-            Thread closing = new Thread(context::close);
-            closing.start();
-            Singleton singleton = context.getBean(Highlander.class).singletons().get(0);
-            await().atMost(Duration.ofMinutes(2)).until(() -> singleton.state() == State.STOPPING);
+            Thread closing = ScheduledFixture.beginToClose(context, ScheduledFixture.singleton(context));
 
             context.getBean(Unhurried.class).end.countDown();
 
