@@ -108,7 +108,7 @@ public final class JobsText {
             case LOST -> " was last stopped on ";
             default -> " last failed on ";
         };
-        return job.label() + how + run.node() + " at " + time(run.began())
+        return job.label() + how + run.node() + ", in the run that began at " + time(run.began())
                 + (run.detail().isEmpty() ? "." : ": " + run.detail() + ".");
     }
 

@@ -101,8 +101,10 @@ public final class OutageGrace {
     public String adviceWhenStuck(ReservedHold hold) {
         return hold.shortfall(outlast, whyNoRecords.isEmpty()) == UnreservedReason.TOO_SHORT
                 ? "The stop has taken longer than its outageGrace of " + DurationText.of(grace)
-                        + (reservationLength.compareTo(grace) < 0 ? ", as limited by outlast." : ".")
-                        + " Raise that setting above the longest call of the work."
+                        + (reservationLength.compareTo(grace) < 0
+                                ? ", as limited by outlast. Raise both"
+                                : ". Raise it")
+                        + " above the longest call of the work."
                 : "Its outageGrace had no effect. " + hold.advice(outlast, whyNoRecords.isEmpty());
     }
 
