@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Where a locale is not installed, Java reads {@code käse} as {@code k??se}. Two nodes would then have different keys, and the command
+ * Java reads {@code käse} as {@code k??se} if its locale is not installed. Two nodes would then have different keys, and the command
  * would get changed arguments.
  */
 @EnabledOnOs(OS.LINUX)
