@@ -21,7 +21,7 @@ public record ComponentRecipe(String id, Callable<? extends ManagedComponent> fa
         }
         ComponentService service = new ComponentService(id, component, time);
         // The child exists before the work begins, because ChildRun stops the children that a failed start has left.
-        Child child = ServiceChild.start(id, service, ChildThreads.of(time, id + "-stop"));
+        Child child = ServiceChild.start(id, service, time, ChildThreads.of(time, id + "-stop"));
         service.startComponent();
         return child;
     }

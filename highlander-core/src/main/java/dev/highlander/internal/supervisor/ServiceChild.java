@@ -5,6 +5,7 @@ import dev.highlander.supervisor.ChildRun;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.Service;
 import dev.highlander.supervisor.StopReason;
+import dev.highlander.time.Time;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,6 +26,7 @@ public final class ServiceChild<S> implements Child {
     private final Service<S> service;
     private final S started;
     private final ThreadFactory threads;
+    private final StopDeadline deadline;
     private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
     private final CompletableFuture<Exit> ended = new CompletableFuture<>();
     private final CompletableFuture<StopFailedException> stopFailure = new CompletableFuture<>();
@@ -32,15 +34,16 @@ public final class ServiceChild<S> implements Child {
     private volatile @Nullable Thread stopper;
     private volatile boolean killed;
 
-    private ServiceChild(String id, Service<S> service, S started, ThreadFactory threads) {
+    private ServiceChild(String id, Service<S> service, S started, Time time, ThreadFactory threads) {
+        this.deadline = new StopDeadline(time);
         this.threads = threads;
         this.id = id;
         this.service = service;
         this.started = started;
     }
 
-    static <S> Child start(String id, Service<S> service, ThreadFactory threads) throws Exception {
-        ServiceChild<S> child = new ServiceChild<>(id, service, service.start(), threads);
+    static <S> Child start(String id, Service<S> service, Time time, ThreadFactory threads) throws Exception {
+        ServiceChild<S> child = new ServiceChild<>(id, service, service.start(), time, threads);
         ChildRun.announce(child);
         try {
             service.ended(child.started).whenComplete((ok, died) -> child.died(died));
@@ -88,6 +91,12 @@ public final class ServiceChild<S> implements Child {
         return child != null && child.isKilled();
     }
 
+    /** Returns the deadline of the stop that the current thread runs. On any other thread, it begins now and never ends. */
+    public static StopDeadline currentDeadline() {
+        ServiceChild<?> child = STOPS.get();
+        return child == null ? new StopDeadline(Time.system()) : child.deadline;
+    }
+
     /** Takes the lock, so that the interrupt of a kill has arrived when this returns true. */
     private synchronized boolean isKilled() {
         return killed;
@@ -104,11 +113,13 @@ public final class ServiceChild<S> implements Child {
 
     @Override
     public void stop(StopReason why, long killBy) {
+        deadline.update(why, killBy);
         stop(why, Exit.stopped());
     }
 
     private synchronized void stop(StopReason why, Exit exit) {
         if (stopper == null) {
+            deadline.begin();
             Thread made = ChildThreads.make(threads, () -> {
                 Thread.currentThread().setContextClassLoader(loader); // not the loader of the calling thread
                 stopper = Thread.currentThread(); // owns() takes no lock, and the stop may ask it at once
@@ -140,6 +151,7 @@ public final class ServiceChild<S> implements Child {
 
     @Override
     public synchronized void kill(StopReason why) {
+        deadline.expire(why);
         stop(why, Exit.stopped());
         killed = true;
         if (stopper != null && !isComponent()) {

@@ -14,12 +14,12 @@ import dev.highlander.time.Time;
 public record ServiceStart<S>(String id, Service<S> service) implements Start {
     @Override
     public Child start() throws Exception {
-        return ServiceChild.start(id, service, Daemons.factory(id + "-stop"));
+        return ServiceChild.start(id, service, Time.system(), Daemons.factory(id + "-stop"));
     }
 
     @Override
     public Child start(Time time) throws Exception {
-        return ServiceChild.start(id, service, ChildThreads.of(time, id + "-stop"));
+        return ServiceChild.start(id, service, time, ChildThreads.of(time, id + "-stop"));
     }
 
     @Override

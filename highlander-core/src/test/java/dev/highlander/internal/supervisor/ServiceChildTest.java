@@ -9,6 +9,7 @@ import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.Service;
 import dev.highlander.supervisor.StopReason;
+import dev.highlander.time.Time;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -63,7 +64,7 @@ class ServiceChildTest {
     @Test
     void one_for_whose_stop_there_was_no_thread_is_stopped_by_its_kill() throws Exception {
         AtomicInteger asked = new AtomicInteger();
-        Child child = ServiceChild.start("it", new Scripted(() -> {}), work -> new Thread(work) {
+        Child child = ServiceChild.start("it", new Scripted(() -> {}), Time.system(), work -> new Thread(work) {
             @Override
             public synchronized void start() {
                 if (asked.getAndIncrement() == 0) {

@@ -25,6 +25,9 @@ public abstract class Receiver implements ManagedComponent {
 
     abstract void stopAndWait();
 
+    /** Checks what Spring creates only after the beans. Called when the context starts. */
+    void checkLateSetup() {}
+
     @Override
     public final synchronized void start() {
         isStarted = true;

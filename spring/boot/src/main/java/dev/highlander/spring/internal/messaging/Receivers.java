@@ -142,6 +142,7 @@ public final class Receivers implements BeanFactoryPostProcessor, SmartInitializ
     @Override
     public void start() {
         expectedMethods.forEach(this::containerOf);
+        byBeanName.values().forEach(bean -> bean.ifPresent(Receiver::checkLateSetup));
     }
 
     @Override
