@@ -87,13 +87,22 @@ groups:
           summary: "{{ $value }} nodes run {{ $labels.key }} of {{ $labels.job }}."
           description: "Several nodes hold the key. In a peer cluster without a quorum, the network may be split. Otherwise look for nodes with different namespaces, databases or lock services."
       - alert: HighlanderStuck
-        expr: highlander_state{state="stuck"} == 1
+        expr: highlander_state{state="stuck"} == 1 or highlander_trouble{code="CHILD_STUCK"} == 1
         for: 30s
         labels:
           severity: critical
         annotations:
-          summary: "The singleton {{ $labels.key }} on {{ $labels.instance }} ignores its stop."
+          summary: "The singleton {{ $labels.key }} on {{ $labels.instance }}, or a child in its tree, ignores its stop."
           description: "Its key is kept until it ends, so no other node runs it. For Java code, its log says why. Unless the stop is only slow, take a thread dump and restart that process. A command is stuck in the kernel: check its disks and mounts."
+      # Add the code STOPPED if your application never stops a listener or bean on purpose.
+      - alert: HighlanderWorkStopped
+        expr: highlander_trouble{code="STOPPED_BY_ERROR"} == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "An error has stopped {{ $labels.key }} on {{ $labels.instance }}."
+          description: "That node keeps the key, so no other node runs it. Fix the error in its log. Then 'highlander step-down {{ $labels.key }}' starts it again."
       # min() takes the node that knows the most. The second line is for nodes of 0.3.0, which do not judge their jobs.
       # A pause may cut a run short, so a job has a new hour after its resume.
       - alert: HighlanderJobNotSucceeded
@@ -122,10 +131,11 @@ groups:
             highlander:transitions:increase15m{reason="crash_loop"}
             or sum by (namespace, job, key) (highlander:transitions:increase15m{reason=~"failed|start_failed", to!="stopping"}) >= 4
             or sum by (namespace, job, key) (highlander:transitions:increase15m{reason="completed", to!="closed"}) >= 15)
+          or highlander_trouble{code="CHILD_KEEPS_FAILING"} == 1
         labels:
           severity: warning
         annotations:
-          summary: "The singleton {{ $labels.key }} keeps ending on {{ $labels.instance }}."
+          summary: "The singleton {{ $labels.key }}, or a child in its tree, keeps ending on {{ $labels.instance }}."
           description: "The log of that node says how it ended. The alert ends within 15 minutes of the last end."
       - alert: HighlanderKeyGone
         expr: max by (namespace, job, key) (

@@ -77,6 +77,9 @@ module dev.highlander.core {
             dev.highlander.postgres;
     exports dev.highlander.internal.log to
             dev.highlander.spring;
+    exports dev.highlander.internal.request to
+            dev.highlander.micrometer,
+            dev.highlander.spring;
     exports dev.highlander.internal.reservation to
             dev.highlander.jdbc,
             dev.highlander.micrometer;

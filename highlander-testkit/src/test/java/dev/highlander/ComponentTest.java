@@ -5,6 +5,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.internal.request.Trouble;
 import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.ManagedComponent;
@@ -195,10 +196,28 @@ class ComponentTest {
         assertStuck(singleton, InterruptedException.class);
     }
 
+    @Test
+    void the_status_says_that_a_check_of_life_has_failed() {
+        OpenSingleton singleton = run(ChildSpec.component("orders", () -> {}, () -> {}, () -> false));
+
+        time.advance(ofSeconds(1));
+
+        time.runUntil(() -> singleton.runner().hints().trouble().isPresent());
+        assertThat(singleton.runner().hints().trouble().orElseThrow().text())
+                .contains("check returned false")
+                .doesNotContain("Exception");
+    }
+
     private void assertStuck(OpenSingleton singleton, Class<?> cause) {
         time.advance(ofMinutes(1));
-        time.runUntil(() -> singleton.runner().hints().trouble().orElse("").contains(cause.getName()));
-        assertThat(singleton.runner().hints().trouble().orElseThrow()).doesNotContain(failure.getMessage());
+        time.runUntil(() -> singleton
+                .runner()
+                .hints()
+                .trouble()
+                .map(Trouble::text)
+                .orElse("")
+                .contains(cause.getName()));
+        assertThat(singleton.runner().hints().trouble().orElseThrow().text()).doesNotContain(failure.getMessage());
         assertThat(singleton.state()).isEqualTo(State.STUCK);
         assertThat(isReleased()).isFalse();
     }

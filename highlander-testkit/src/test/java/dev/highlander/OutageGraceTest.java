@@ -97,6 +97,31 @@ class OutageGraceTest {
     }
 
     @Test
+    void the_line_about_the_loss_names_the_time_until_the_halt() {
+        start(child);
+
+        assertThat(warningsOf(this::cutOff)).singleElement().asString().contains(secondsUntilHalt() + " s", "halts");
+        assertThat(stage.halts.prepared).singleElement().asString().doesNotContain("frozen");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30", "60"})
+    void a_halt_after_a_freeze_does_not_blame_the_stop(int frozenSeconds) {
+        start(child);
+        shelf.isAway = true;
+        locks.cutOff();
+
+        time.leap(ofSeconds(frozenSeconds));
+
+        assertThat(secondsUntilHalt()).isLessThan(40);
+        assertThat(stage.halts.prepared)
+                .singleElement()
+                .asString()
+                .contains("frozen")
+                .doesNotContain("Raise");
+    }
+
+    @Test
     void the_term_ends_at_the_loss_and_the_kill_comes_after_the_grace() {
         Term term = start(child).term().orElseThrow();
         assertThat(term.remaining()).isLessThanOrEqualTo(Stage.LEASE);

@@ -4,6 +4,7 @@ import static dev.highlander.supervisor.Supervisor.oneForOne;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.highlander.internal.request.Trouble;
 import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.internal.singleton.SingletonHints;
 import dev.highlander.lock.Loss;
@@ -48,13 +49,13 @@ class ProgressOfASingletonTest {
         SingletonHints hints = ((OpenSingleton) stage.run(reporting())).runner().hints();
         pass(ALLOWED);
         puppets.last().end(Exit.stopped());
-        assertThat(hints.isBroken()).isFalse();
+        assertThat(hints.trouble().map(Trouble::kind)).contains(Trouble.Kind.FAILED_RECENTLY);
 
         puppets.last().end(Stage.failed("again"));
-        assertThat(hints.isBroken()).isTrue();
+        assertThat(hints.trouble().map(Trouble::kind)).contains(Trouble.Kind.KEEPS_ENDING);
 
         stage.time.advance(Duration.ofMinutes(5));
-        assertThat(hints.isBroken()).isFalse();
+        assertThat(hints.trouble()).isEmpty();
     }
 
     @Test
@@ -65,11 +66,10 @@ class ProgressOfASingletonTest {
                 ((OpenSingleton) plain.start(plain.puppets().spec())).runner().hints();
         plain.locks.grant(Stage.KEY);
         plain.time.advance(Duration.ofSeconds(119));
-        assertThat(hints.isBroken()).isFalse();
+        assertThat(hints.trouble()).isEmpty();
 
         plain.time.advance(Duration.ofSeconds(2));
-        assertThat(hints.isBroken()).isTrue();
-        assertThat(hints.trouble()).isPresent();
+        assertThat(hints.trouble().map(Trouble::kind)).contains(Trouble.Kind.NEVER_READY);
     }
 
     @Test

@@ -12,7 +12,6 @@ import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.placement.Mobility;
 import dev.highlander.internal.placement.PlacementMachine.Stage;
 import dev.highlander.internal.request.ClaimsMessage;
-import dev.highlander.internal.request.Sentences;
 import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.internal.reservation.ReservationStatus.Kind;
@@ -583,10 +582,10 @@ class ReservedRunTest {
 
     @Test
     @ResourceLock("the log of singletons")
-    void the_wait_for_a_crashed_run_names_a_remedy_with_and_one_without_the_command() {
+    void the_wait_for_a_crashed_run_names_its_node_and_its_time_and_demands_nothing() {
         shelf.records.put(ID, "reservation export 7 dead 180000 - true 0 1 w");
 
-        assertThat(loggedIn(this::startLoop)).contains("highlander unreserve export --force", "highlander.locks=local");
+        assertThat(loggedIn(this::startLoop)).contains("dead", "3 min 45 s").doesNotContain("--force");
     }
 
     @ParameterizedTest
@@ -763,18 +762,18 @@ class ReservedRunTest {
     @Test
     @EnabledOnOs(OS.LINUX)
     @ResourceLock("the log of singletons")
-    void a_restart_frees_the_key_after_one_lease_and_both_lines_say_so() {
+    void a_restart_frees_the_key_after_one_lease_and_says_so() {
         crashDuringRun();
 
         String log = loggedIn(() -> {
             OpenSingleton job = start(node, HOURLY);
             time.advance(ofSeconds(7));
-            assertThat(job.runner().reservation().endsByRestart()).isTrue();
+            assertThat(job.isRunning()).isFalse();
             time.advance(ofSeconds(3));
             assertThat(job.isRunning()).isTrue();
         });
 
-        assertThat(log).contains(Sentences.RESTART_ENDS_WAIT, "export: freed the reservation");
+        assertThat(log).contains("export: freed the reservation");
     }
 
     @Test

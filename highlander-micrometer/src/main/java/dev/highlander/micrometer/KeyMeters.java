@@ -4,6 +4,7 @@ import dev.highlander.Singleton;
 import dev.highlander.Standstill.Kind;
 import dev.highlander.State;
 import dev.highlander.internal.health.NodeHealth;
+import dev.highlander.internal.request.Trouble;
 import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.time.Time;
 import java.time.Duration;
@@ -23,6 +24,13 @@ import java.util.stream.Stream;
  * meters.
  */
 final class KeyMeters {
+    /** The other kinds already show in the state, the transitions and the gauge of the label. */
+    private static final Set<Trouble.Kind> TROUBLES = EnumSet.of(
+            Trouble.Kind.STOPPED,
+            Trouble.Kind.STOPPED_BY_ERROR,
+            Trouble.Kind.CHILD_STUCK,
+            Trouble.Kind.CHILD_KEEPS_FAILING);
+
     private final Meters meters;
     private final Set<Singleton> open = new CopyOnWriteArraySet<>();
     private final Map<Singleton, List<JobMeters>> jobs = new HashMap<>();
@@ -47,6 +55,15 @@ final class KeyMeters {
                             "highlander.reservation",
                             "1 for the current state of the key's reservation on this node, and 0 for all other states",
                             any(each -> NodeHealth.reservationOf(each) == kind));
+        }
+        for (Trouble.Kind kind : TROUBLES) {
+            meters.and("code", kind.name())
+                    .flag(
+                            "highlander.trouble",
+                            "1 while the singleton counts as running, but its work has the trouble with this code",
+                            any(each -> NodeHealth.troubleOf(each)
+                                    .filter(it -> it.kind() == kind)
+                                    .isPresent()));
         }
         meters.millis(
                 "highlander.reservation.wait",

@@ -3,6 +3,8 @@ package dev.highlander.cli.alerts;
 import dev.highlander.Highlander;
 import dev.highlander.WhenStuck;
 import dev.highlander.embedded.Scrape;
+import dev.highlander.internal.request.Trouble;
+import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.lock.StuckChildException;
 import dev.highlander.micrometer.HighlanderMetrics;
 import dev.highlander.supervisor.Backoff;
@@ -12,6 +14,7 @@ import dev.highlander.supervisor.Shutdown;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -72,5 +75,10 @@ final class JavaNode implements ScrapedNode {
         stop();
         await(scrape -> !scrape.isIn("stuck"));
         stop();
+    }
+
+    /** As the starter does for a listener or a bean. */
+    void reportStopOfWork(Trouble stop) {
+        ((OpenSingleton) started).runner().hints().reportStopOfWork(Optional.of(stop));
     }
 }

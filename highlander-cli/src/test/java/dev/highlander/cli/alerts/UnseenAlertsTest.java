@@ -17,6 +17,7 @@ import dev.highlander.embedded.AlertTimeline;
 import dev.highlander.embedded.Ports;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.embedded.Scrape;
+import dev.highlander.internal.request.Trouble;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LockSettings;
@@ -220,6 +221,18 @@ class UnseenAlertsTest {
         timeline.then(ofSeconds(90), stuck).fires("HighlanderStuck");
         timeline.then(ofMinutes(10), stuck).fires("HighlanderStuck", "HighlanderNobodyRuns");
         timeline.then(ofMinutes(1), running);
+        timeline.verify(directory);
+    }
+
+    @Test
+    void work_that_has_stopped_under_its_key_wakes_somebody_unless_that_may_be_intended() throws Exception {
+        JavaNode a = (JavaNode) startJava(Highlander::start);
+        timeline.then(ofMinutes(5), a.await("running"));
+
+        a.reportStopOfWork(Trouble.STOPPED);
+        timeline.then(ofMinutes(5), a.scrape());
+        a.reportStopOfWork(new Trouble(Trouble.Kind.STOPPED_BY_ERROR, "it has stopped."));
+        timeline.then(ofMinutes(2), a.scrape()).fires("HighlanderWorkStopped");
         timeline.verify(directory);
     }
 

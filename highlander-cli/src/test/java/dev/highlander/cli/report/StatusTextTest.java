@@ -51,7 +51,8 @@ class StatusTextTest {
 
     static StatusSource.StatusView look(List<Row> rows, List<Standstill> standstills, List<String> gaps) {
         List<Concern> concerns = gaps.stream()
-                .map(gap -> new Concern(Level.WARNING, "This status is incomplete.", gap, List.of(), true))
+                .map(gap -> new Concern(
+                        Level.WARNING, "STATUS_INCOMPLETE", "This status is incomplete.", gap, List.of(), true))
                 .toList();
         return new StatusSource.StatusView(
                 rows, standstills, gaps, List.of(), JobFiles.NONE, Verdict.Overall.UNKNOWN, "", concerns);
@@ -83,8 +84,8 @@ class StatusTextTest {
                 Optional.empty());
         JobStatus job = JobRecord.blank(Key.of("backup"), "a\u200fb").status(0, 0, false, Optional.empty(), Map.of());
         List<Concern> concerns = List.of(
-                new Concern(Level.PROBLEM, "a\u2067b", "", List.of(), false),
-                new Concern(Level.NOTE, "c", "", List.of(), false));
+                new Concern(Level.PROBLEM, "NO_COPY", "a\u2067b", "", List.of(), false),
+                new Concern(Level.NOTE, "PAUSED", "c", "", List.of(), false));
 
         String text = StatusText.table(new StatusSource.StatusView(
                 List.of(turned),

@@ -4,6 +4,7 @@ import dev.highlander.Singleton;
 import dev.highlander.Standstill;
 import dev.highlander.State;
 import dev.highlander.internal.job.record.Stall;
+import dev.highlander.internal.request.Trouble;
 import dev.highlander.internal.reservation.ReservationReport;
 import dev.highlander.internal.reservation.ReservationStatus.Kind;
 import dev.highlander.internal.singleton.OpenSingleton;
@@ -70,6 +71,10 @@ public class NodeHealth implements AutoCloseable {
         return kind == Kind.RESERVED || kind == Kind.WITHOUT_LOCK;
     }
 
+    public static Optional<Trouble> troubleOf(Singleton singleton) {
+        return singleton instanceof OpenSingleton open ? open.runner().hints().trouble() : Optional.empty();
+    }
+
     public static Kind reservationOf(Singleton singleton) {
         return reportOf(singleton).map(ReservationReport::kind).orElse(Kind.NONE);
     }
@@ -103,9 +108,9 @@ public class NodeHealth implements AutoCloseable {
         verdict().problem().ifPresent(problem -> all.add(problem.toString())); // it stays known between two attempts
         locks.problems().forEach(problem -> all.add(problem.toString()));
         for (Singleton singleton : singletons) {
-            if (singleton instanceof OpenSingleton open) {
-                open.runner().hints().trouble().ifPresent(trouble -> all.add(open.key() + ": " + trouble));
-            }
+            troubleOf(singleton)
+                    .filter(trouble -> trouble.kind() != Trouble.Kind.STOPPED)
+                    .ifPresent(trouble -> all.add(singleton.key() + ": " + trouble.text()));
             reportOf(singleton)
                     .filter(report ->
                             report.isDamaged() || report.kind() == Kind.UNKNOWN || report.kind() == Kind.FAILED)

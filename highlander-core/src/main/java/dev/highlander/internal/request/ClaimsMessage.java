@@ -36,19 +36,30 @@ public record ClaimsMessage(String id, String node, boolean isWhole, List<Claim>
     /** Follows a list too, with a code, a finding and a remedy. */
     private static final String PROBLEM = "claims-problem";
 
-    /** {@code trouble} is the text of {@link LocalSingleton#trouble}, or empty. For {@code isGrave}, see {@link LocalSingleton#isBroken}. */
-    public record Claim(Key key, Share share, String trouble, boolean isGrave, boolean isStarting) {
+    /** Follows a list too, with the codes of its first claims, which are those with a trouble. */
+    private static final String CODES = "claims-codes";
+
+    /**
+     * One singleton.
+     *
+     * @param trouble the text of its {@link Trouble}, or empty
+     * @param code the name of that trouble's kind, which a later version may have added. Nodes up to 0.8.0 send none
+     */
+    public record Claim(Key key, Share share, String trouble, String code, boolean isGrave, boolean isStarting) {
         public Claim(Key key, Share share, String trouble, boolean isGrave) {
-            this(key, share, trouble, isGrave, false);
+            this(key, share, trouble, "", isGrave, false);
+        }
+
+        public boolean hasTrouble() {
+            return !trouble.isEmpty() || !code.isEmpty();
         }
     }
 
     /** Writes a node's answer. Troubles come first and plain standbys last, because the end may be cut off. */
     public static String write(String id, String node, Stream<Claim> all, List<Problem> problems) {
-        List<Claim> listed = all.filter(
-                        claim -> claim.share != Share.HAS || claim.isStarting || !claim.trouble.isEmpty())
+        List<Claim> listed = all.filter(claim -> claim.share != Share.HAS || claim.isStarting || claim.hasTrouble())
                 .sorted(Comparator.comparing((Claim claim) -> !claim.isGrave)
-                        .thenComparing(claim -> claim.trouble.isEmpty())
+                        .thenComparing(claim -> !claim.hasTrouble())
                         .thenComparing(claim -> claim.share == Share.WAITS))
                 .toList();
         long grave = listed.stream().filter(Claim::isGrave).count();
@@ -64,18 +75,22 @@ public record ClaimsMessage(String id, String node, boolean isWhole, List<Claim>
                 - MessageCodec.message(ANSWER, id, node, "whole").length();
         StringBuilder words = new StringBuilder();
         StringBuilder starting = new StringBuilder();
+        StringBuilder codes = new StringBuilder();
         for (int i = 0; i < listed.size(); i++) {
             Claim claim = listed.get(i);
             String mark = claim.isStarting ? (starting.isEmpty() ? ";" + STARTING : "") + " " + i : "";
+            String code = claim.code.isEmpty() ? "" : (codes.isEmpty() ? ";" + CODES : "") + " " + claim.code;
             String next = MessageCodec.message(
                     "", claim.key.toString(), MessageCodec.word(claim.share), MessageCodec.fitted(claim.trouble));
-            if (words.length() + next.length() + starting.length() + mark.length() > room) {
-                return MessageCodec.message(ANSWER, id, node, "part") + words + end + starting;
+            room -= next.length() + mark.length() + code.length();
+            if (room < 0) {
+                return MessageCodec.message(ANSWER, id, node, "part") + words + end + starting + codes;
             }
             words.append(next);
             starting.append(mark);
+            codes.append(code);
         }
-        return MessageCodec.message(ANSWER, id, node, "whole") + words + end + starting;
+        return MessageCodec.message(ANSWER, id, node, "whole") + words + end + starting + codes;
     }
 
     /** Returns the latest list of each sender in {@code texts}. */
@@ -86,18 +101,23 @@ public record ClaimsMessage(String id, String node, boolean isWhole, List<Claim>
                     MessageCodec.read(text, words -> words[0].equals(GRAVE) ? Integer.valueOf(words[1]) : null);
             List<Problem> problems = MessageCodec.read(
                     text, words -> words[0].equals(PROBLEM) ? new Problem(words[1], words[2], words[3]) : null);
-            List<String> starting =
-                    MessageCodec.read(text, words -> words[0].equals(STARTING) ? List.of(words) : null).stream()
-                            .flatMap(List::stream)
-                            .toList();
-            MessageCodec.read(text, words -> parse(words, grave.isEmpty() ? 0 : grave.get(0), starting, problems))
+            List<String> starting = wordsAfter(STARTING, text);
+            List<String> codes = wordsAfter(CODES, text);
+            MessageCodec.read(
+                            text, words -> parse(words, grave.isEmpty() ? 0 : grave.get(0), starting, codes, problems))
                     .forEach(list -> latest.put(list.id, list));
         }
         return List.copyOf(latest.values());
     }
 
+    private static List<String> wordsAfter(String name, String text) {
+        return MessageCodec.read(text, words -> words[0].equals(name) ? List.of(words) : null).stream()
+                .flatMap(words -> words.stream().skip(1))
+                .toList();
+    }
+
     private static @Nullable ClaimsMessage parse(
-            String[] words, int grave, List<String> starting, List<Problem> problems) {
+            String[] words, int grave, List<String> starting, List<String> codes, List<Problem> problems) {
         if (!words[0].equals(ANSWER)) {
             return null;
         }
@@ -108,6 +128,7 @@ public record ClaimsMessage(String id, String node, boolean isWhole, List<Claim>
                     Key.parse(words[i]),
                     share,
                     words[i + 2],
+                    claims.size() < codes.size() ? codes.get(claims.size()) : "",
                     claims.size() < grave,
                     starting.contains(Integer.toString(claims.size()))));
         }

@@ -32,11 +32,8 @@ public interface LocalSingleton {
     /** A sentence that says why this standby does not claim its key now; empty if it does. */
     Optional<String> hindrance();
 
-    /** Says what is wrong with the child, in words that can follow "On this node,". Other nodes hear it, so it has no secrets. */
-    Optional<String> trouble();
-
-    /** Whether the {@link #trouble} keeps the child from its work: it crashes in a loop, never gets ready, or ignores its stop. */
-    boolean isBroken();
+    /** The most urgent trouble of the child. */
+    Optional<Trouble> trouble();
 
     /** Empty if no reservation matters to this singleton now. */
     Optional<ReservationReport> reservationReport();

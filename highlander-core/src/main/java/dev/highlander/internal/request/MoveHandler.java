@@ -111,12 +111,14 @@ public final class MoveHandler {
     }
 
     private static Stream<Claim> claim(LocalSingleton singleton) {
+        Optional<Trouble> trouble = singleton.trouble();
         return Stream.ofNullable(singleton.share())
                 .map(share -> new Claim(
                         singleton.key(),
                         share,
-                        singleton.trouble().orElse(""),
-                        singleton.isBroken(),
+                        trouble.map(Trouble::text).orElse(""),
+                        trouble.map(it -> it.kind().name()).orElse(""),
+                        trouble.isPresent() && trouble.get().kind().isGrave(),
                         singleton.state() == State.STARTING));
     }
 

@@ -23,10 +23,6 @@ public final class Sentences {
     static final String HOW_TO_STOP =
             " \"highlander status\" names what still runs. If that is the run of a job, \"highlander stop\" with its key ends it.";
 
-    public static final String RESTART_ENDS_WAIT =
-            " If that process has died, the wait ends shortly after its restart on the same machine or in the same pod."
-                    + " Its work is not dead while the database still runs its statement, which the restarted node's log would name.";
-
     private Sentences() {}
 
     static String reserved(Reservation run) {

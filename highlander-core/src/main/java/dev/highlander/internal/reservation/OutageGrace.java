@@ -97,6 +97,16 @@ public final class OutageGrace {
         return hold instanceof ReservedHold term && term.isReserved() ? grace.toNanos() : 0;
     }
 
+    public Duration reservationLength() {
+        return reservationLength;
+    }
+
+    /** Whether a stop that has run for {@code stopNanos} is out of time although its reservation, which is intact, promised more. */
+    public boolean hasExpiredEarly(ReservedHold hold, long stopNanos) {
+        return hold.shortfall(outlast, whyNoRecords.isEmpty()) == UnreservedReason.TOO_SHORT
+                && stopNanos < Math.min(grace.toNanos(), reservationLength.toNanos());
+    }
+
     /** Says what would have given a child that is stuck under {@code hold} more time. */
     public String adviceWhenStuck(ReservedHold hold) {
         return hold.shortfall(outlast, whyNoRecords.isEmpty()) == UnreservedReason.TOO_SHORT

@@ -2,12 +2,8 @@ package dev.highlander.internal.reservation;
 
 import java.util.List;
 
-/**
- * The present effect of reservations on one hold. The kind says what {@code detail} contains.
- *
- * @param endsByRestart whether the hold waits, and a restart of the run's process would end that wait
- */
-public record ReservationStatus(Kind kind, String detail, boolean endsByRestart) {
+/** The present effect of reservations on one hold. The kind says what {@code detail} contains. */
+public record ReservationStatus(Kind kind, String detail) {
     public static final ReservationStatus NONE = new ReservationStatus(Kind.NONE, "");
 
     /** The remedy for {@link Kind#PREVENTED}. A look does not show why a node lacks its mark. */
@@ -40,10 +36,6 @@ public record ReservationStatus(Kind kind, String detail, boolean endsByRestart)
         PREVENTED,
         /** A run has no reservation, because storing it has failed for the reason {@code detail}. */
         FAILED
-    }
-
-    public ReservationStatus(Kind kind, String detail) {
-        this(kind, detail, false);
     }
 
     /** Whether a run wants a reservation, and has none. */

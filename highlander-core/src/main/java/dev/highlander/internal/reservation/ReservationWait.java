@@ -211,6 +211,6 @@ class ReservationWait implements ReservationAction.Answers {
         // The log names the rest of the wait only once, so the stored tally has to be known by then.
         return seen == null || seen.isFree() || hasEnded(seen) || (isTallied && !tally.hasAnswer())
                 ? ReservationStatus.NONE
-                : new ReservationStatus(Kind.WAITS, seen.node(), seen.endsByRestart());
+                : new ReservationStatus(Kind.WAITS, seen.node());
     }
 }

@@ -161,6 +161,14 @@ public final class ReservedHold implements Hold, Reserver {
         return status;
     }
 
+    /** The rest of the wait for an earlier reservation. Without the lock, it is the time until the child must have ended instead. */
+    public Duration timeLeft() {
+        long end = status.kind() == ReservationStatus.Kind.WITHOUT_LOCK
+                ? deadBy() - node.lease.margin()
+                : startNotBefore();
+        return Duration.ofNanos(Math.max(0, end - time.nanos()));
+    }
+
     /** Whether the settle is over, but the key is not yet known to be free. */
     public boolean awaitsReservation() {
         return awaitsReservation;

@@ -4,9 +4,9 @@ import dev.highlander.NotHeldException;
 import dev.highlander.Reason;
 import dev.highlander.Transition;
 import dev.highlander.internal.request.Sentences;
+import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.lock.Holder;
-import dev.highlander.lock.Key;
 import dev.highlander.time.DurationText;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -22,6 +22,9 @@ final class LogLines {
             return new Line(Level.INFO, text, null);
         }
     }
+
+    static final String FROZEN =
+            "The stop did not get its whole outageGrace, because this process was frozen or its clock jumped. Look for a paused machine or a long garbage collection.";
 
     private LogLines() {}
 
@@ -146,9 +149,13 @@ final class LogLines {
                 : "The key is lost, so another node may start a second copy.";
     }
 
-    /** {@code isForStop} tells whether the singleton has an outage grace instead of runs. */
-    static Optional<Line> reservation(
-            Key key, String node, ReservationStatus status, Duration wait, boolean isForStop) {
+    /**
+     * Returns the line for the status of a reservation, if it needs one.
+     *
+     * @param wait how long a successor still waits, or how long a child without its lock may still run
+     * @param isForStop whether the singleton has an outage grace instead of runs
+     */
+    static Optional<Line> reservation(String node, ReservationStatus status, Duration wait, boolean isForStop) {
         String detail = status.detail();
         String work = isForStop ? "copy" : "run";
         String unreserved = (isForStop
@@ -164,17 +171,15 @@ final class LogLines {
                         : "waiting for a " + work + " on " + detail
                                 + ", which has reserved the key. Starting when that " + work + " ends, or in "
                                 + DurationText.of(wait) + " if " + detail
-                                + " stays silent." + (status.endsByRestart() ? Sentences.RESTART_ENDS_WAIT : "")
-                                + " A lower value of the setting " + (isForStop ? "outageGrace" : "outlast")
-                                + " shortens such waits. If you develop on a database of your own,"
-                                + " restart with lock files (highlander.locks=local in Spring Boot). Elsewhere, if you know that"
-                                + " the node is dead, use "
-                                + Sentences.command("unreserve " + Sentences.word(key.toString()) + " --force") + ".";
+                                + " stays silent. No action is needed.";
             case UNKNOWN -> "not starting yet, because it is unknown whether a run has reserved the key. " + detail;
             case WITHOUT_LOCK ->
                 isForStop
-                        ? "lost the lock, and has its outageGrace to stop. Other nodes wait for it."
-                        : "lost the lock, but the run goes on, because it has reserved the key. Other nodes wait for it, and this node gives the key up when no run is left.";
+                        ? "lost the lock, so it must stop within " + DurationText.of(wait)
+                                + ", or this JVM halts by default. Other nodes wait for it, and no action is needed."
+                        : "lost the lock, but the run goes on, because it has reserved the key. It is stopped within "
+                                + DurationText.of(wait)
+                                + " unless the lock service answers again. Other nodes wait for it, and no action is needed.";
             case PREVENTED ->
                 unreserved + "These nodes would ignore a reservation: " + detail + ". "
                         + ReservationStatus.remedy(node, detail);
@@ -183,11 +188,16 @@ final class LogLines {
         return text == null ? Optional.empty() : Optional.of(new Line(Level.WARNING, text, null));
     }
 
-    static String settling(Duration left) {
-        return left.toMillis() == 0
+    /** The record of a reservation is read only after this wait, so the line can only say what it may add. */
+    static String settling(Duration left, Duration reserved) {
+        String text = left.toMillis() == 0
                 ? "starting when the lock service has confirmed the key"
                 : "starting in " + DurationText.of(left)
                         + ", because an earlier copy might still be running until then";
+        return reserved.isZero()
+                ? text
+                : text + ", or about " + DurationText.of(Reservation.waitingTime(reserved))
+                        + " later if that copy has left the key reserved. No action is needed.";
     }
 
     /** {@code node} is the name of the node that stands by. */

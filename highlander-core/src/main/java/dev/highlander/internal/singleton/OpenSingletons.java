@@ -1,9 +1,11 @@
 package dev.highlander.internal.singleton;
 
 import dev.highlander.Singleton;
+import dev.highlander.internal.log.LastingLog;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
+import dev.highlander.lock.StuckChildException;
 import dev.highlander.supervisor.Supervisor;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -20,7 +22,7 @@ import java.util.Set;
  * is closed by its supervisor instead.
  */
 public final class OpenSingletons {
-    private static final System.Logger LOG = System.getLogger("dev.highlander");
+    private static final System.Logger LOG = LastingLog.named("dev.highlander");
     private static final Map<OpenSingleton, Closer> OPEN = new LinkedHashMap<>();
     /**
      * Registered only while there is something to close. Otherwise an undeployed application could never be garbage
@@ -130,8 +132,15 @@ public final class OpenSingletons {
             closeable.close();
         } catch (Exception e) {
             String text = "Closing has failed during the shutdown of the JVM: " + e.getMessage();
-            LOG.log(Level.ERROR, text);
-            System.err.println("highlander: " + text); // The logging framework's own hook may have run already.
+            boolean isLogged = e instanceof StuckChildException
+                    && closeable instanceof OpenSingleton stuck
+                    && stuck.runner().reporter().flush();
+            if (!isLogged) {
+                LOG.log(Level.ERROR, text);
+            }
+            if (!(LOG instanceof LastingLog)) {
+                System.err.println("highlander: " + text); // The logging framework's own hook may have run already.
+            }
         }
     }
 }

@@ -14,6 +14,8 @@ import dev.highlander.internal.placement.PlacementMachine;
 import dev.highlander.internal.placement.PlacementRunner;
 import dev.highlander.internal.request.LocalSingleton;
 import dev.highlander.internal.request.MoveMessage;
+import dev.highlander.internal.request.Trouble;
+import dev.highlander.internal.request.Trouble.Kind;
 import dev.highlander.internal.reservation.ReservationReport;
 import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.internal.reservation.ReservedHold;
@@ -86,6 +88,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     private volatile boolean isTargetOfMove;
     private volatile long makesWayUntil = Long.MIN_VALUE;
     private volatile boolean opened;
+    private volatile Optional<Trouble> stopOfWork = Optional.empty();
 
     SingletonHints(SingletonRunner runner, Settings settings, NodeRuntime runtime, NodeRuntime.Threads threads) {
         this.runner = runner;
@@ -138,6 +141,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
 
     /** Called on the decisions thread, while the runner still shows its old state and child. */
     void beforeChange(Action.Changed changed) {
+        stopOfWork = Optional.empty();
         endOpening();
         if (!changed.to().hasChild()) {
             isMovedByHand &= !runner.hasChild();
@@ -311,26 +315,39 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     }
 
     @Override
-    public Optional<String> trouble() {
+    public Optional<Trouble> trouble() {
+        SingletonReporter reporter = runner.reporter();
         if (state() == State.STUCK) {
-            return Optional.of("it does not stop although it was told to. "
-                    + runner.whyStuck().orElse("Restart that node."));
+            return troubleOf(
+                    Kind.STUCK,
+                    "it does not stop although it was told to. "
+                            + runner.whyStuck().orElse("Restart that node."));
         }
-        if (runner.reporter().isNeverReady()) {
-            return Optional.of("it has started, but does not get ready.");
+        if (reporter.isNeverReady()) {
+            return troubleOf(Kind.NEVER_READY, "it has started, but does not get ready.");
         }
-        return runner.reporter()
-                .recentFailure()
-                .or(() -> Optional.of("it keeps ending without an error.")
-                        .filter(any -> runner.reporter().keepsEnding()))
-                .or(() -> labelProblem().map(problem -> "its label is wrong. " + problem));
+        Optional<Trouble> stop = state() == State.RUNNING ? stopOfWork : Optional.empty();
+        if (stop.isPresent() && stop.get().kind().isGrave()) {
+            return stop;
+        }
+        Optional<String> failure = reporter.recentFailure();
+        if (reporter.keepsEnding()) {
+            return troubleOf(Kind.KEEPS_ENDING, failure.orElse("it keeps ending without an error."));
+        }
+        if (failure.isPresent()) {
+            return troubleOf(Kind.FAILED_RECENTLY, failure.get());
+        }
+        Optional<Problem> ofLabel = labelProblem();
+        return ofLabel.isPresent() ? troubleOf(Kind.WRONG_LABEL, "its label is wrong. " + ofLabel.get()) : stop;
     }
 
-    @Override
-    public boolean isBroken() {
-        return state() == State.STUCK
-                || runner.reporter().isNeverReady()
-                || runner.reporter().keepsEnding();
+    private static Optional<Trouble> troubleOf(Kind kind, String text) {
+        return Optional.of(new Trouble(kind, text));
+    }
+
+    /** Shows that the work has stopped although its child has not ended, or with an empty {@code stop} that it runs. */
+    public void reportStopOfWork(Optional<Trouble> stop) {
+        stopOfWork = stop;
     }
 
     @Override
@@ -372,10 +389,9 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     public Optional<String> reservationText() {
         return reservationReport()
                 .flatMap(report -> LogLines.reservation(
-                        key(),
                         report.node(),
                         new ReservationStatus(report.kind(), report.detail()),
-                        report.remaining(),
+                        runner.reservedHold().map(ReservedHold::timeLeft).orElse(Duration.ZERO),
                         runner.outageGrace.isPresent()))
                 .map(LogLines.Line::text);
     }

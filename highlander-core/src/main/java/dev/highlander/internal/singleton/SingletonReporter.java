@@ -8,6 +8,7 @@ import dev.highlander.Transition;
 import dev.highlander.internal.log.LastingLog;
 import dev.highlander.internal.log.TypedLog;
 import dev.highlander.internal.reservation.ReservationStatus;
+import dev.highlander.internal.supervisor.DeadComponentException;
 import dev.highlander.lock.Condition.Phase;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Holder;
@@ -28,7 +29,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Reports the changes of a singleton to the log and to listeners. Both may block, so they run on the listener thread. */
@@ -120,8 +123,14 @@ final class SingletonReporter {
         });
     }
 
-    /** {@code wait} is how long this node settles or stands aside from now on, if it does. */
-    void changed(SingletonMachine.Action.Changed change, OptionalLong token, Optional<Duration> wait) {
+    /**
+     * Reports a change of state.
+     *
+     * @param wait how long this node settles or stands aside from now on, if it does
+     * @param reserved how long an earlier copy with this node's settings would have reserved the key
+     */
+    void changed(
+            SingletonMachine.Action.Changed change, OptionalLong token, Optional<Duration> wait, Duration reserved) {
         Transition transition = new Transition(
                 key,
                 spec.id(),
@@ -141,18 +150,24 @@ final class SingletonReporter {
             lastEnd = transition.at();
         }
         readyBy = change.to() == State.STARTING ? transition.at().plus(MAX_START) : Instant.MAX;
-        events.execute(() -> publishTransition(transition, wait));
+        events.execute(() -> publishTransition(transition, wait, reserved));
     }
 
-    /** Leaves out the message of the exception, which may hold secrets. */
     Optional<String> recentFailure() {
         return lastFailure()
                 .filter(last -> last.at().plus(RECENT).isAfter(locks.time().instant()))
                 .flatMap(Transition::cause)
-                .map(cause -> cause instanceof CommandFailedException command
-                        ? "exit status " + command.status()
-                        : cause.getClass().getName())
-                .map(cause -> "it has failed in the last " + RECENT.toMinutes() + " minutes: " + cause + ".");
+                .map(cause -> "it has failed in the last " + RECENT.toMinutes() + " minutes: " + describe(cause));
+    }
+
+    /** Ends a sentence with a failure. It leaves out the message of the application's exceptions, which may hold secrets. */
+    static String describe(Throwable cause) {
+        if (cause instanceof CommandFailedException command) {
+            return "exit status " + command.status() + ".";
+        }
+        return cause instanceof DeadComponentException
+                ? String.valueOf(cause.getMessage())
+                : cause.getClass().getName() + ".";
     }
 
     /** Whether the child has ended by itself twice within the {@link #RECENT} time. */
@@ -198,7 +213,7 @@ final class SingletonReporter {
                 null);
     }
 
-    /** {@code wait} is the remaining wait of a successor. */
+    /** See {@link LogLines#reservation}. */
     void reservation(ReservationStatus status, Duration wait, boolean isForStop) {
         events.execute(() -> {
             boolean isRepeated = status.lacksReservation() && status.detail().equals(unreserved);
@@ -206,7 +221,7 @@ final class SingletonReporter {
                 unreserved = status.detail();
             }
             if (!isRepeated) {
-                LogLines.reservation(key, locks.node().name(), status, wait, isForStop)
+                LogLines.reservation(locks.node().name(), status, wait, isForStop)
                         .ifPresent(line -> write(OUTAGES, line.level(), line.text(), null));
             }
         });
@@ -241,7 +256,7 @@ final class SingletonReporter {
     /**
      * Listeners get the transition even if logging fails, as it does for an exception whose {@code getMessage} throws.
      */
-    private void publishTransition(Transition transition, Optional<Duration> wait) {
+    private void publishTransition(Transition transition, Optional<Duration> wait, Duration reserved) {
         changes++;
         try {
             log.log(
@@ -254,7 +269,7 @@ final class SingletonReporter {
                     node);
             LogLines.changed(transition, wait).ifPresent(line -> write(log, line.level(), line.text(), line.cause()));
             if (transition.to() == State.SETTLING) {
-                wait.ifPresent(settle -> later(BRIEF_NANOS, () -> logInfo(LogLines.settling(settle))));
+                wait.ifPresent(settle -> later(BRIEF_NANOS, () -> logInfo(LogLines.settling(settle, reserved))));
             } else if (transition.to() == State.STANDBY) {
                 standBy(wait.map(Duration::toNanos).orElse(0L));
             }
@@ -274,6 +289,13 @@ final class SingletonReporter {
         if (!isCurrent()) {
             endReported.await();
         }
+    }
+
+    /** Waits until the log has the lines of all decisions so far. Returns false if a listener blocks that for a second. */
+    boolean flush() {
+        CompletableFuture<Boolean> logged = new CompletableFuture<>();
+        decisions.execute(() -> events.execute(() -> logged.complete(true)));
+        return logged.completeOnTimeout(false, 1, TimeUnit.SECONDS).join();
     }
 
     private void logInfo(String what) {

@@ -90,6 +90,7 @@ public final class SingletonRunner implements Child {
     private long wakeAt = Long.MAX_VALUE;
     private long killCommandsAt = Long.MAX_VALUE;
     private final Runnable wake; // made beforehand, since there may be no memory for it later
+    private long stopBeganAt;
     private boolean closing;
     private boolean shutsDown;
     private boolean hasOutrunItsGrace;
@@ -216,6 +217,17 @@ public final class SingletonRunner implements Child {
 
     Optional<ReservedHold> reservedHold() {
         return currentClaim.hold instanceof ReservedHold hold ? Optional.of(hold) : Optional.empty();
+    }
+
+    /** For how long this singleton reserves its key by its settings. */
+    private Duration reservationLength() {
+        if (reservedHold().isEmpty()) {
+            return Duration.ZERO;
+        }
+        if (outageGrace.isPresent()) {
+            return outageGrace.get().reservationLength();
+        }
+        return jobs().isEmpty() ? Duration.ZERO : jobs().get(0).outlast().length();
     }
 
     Optional<Duration> standingAside() {
@@ -625,10 +637,12 @@ public final class SingletonRunner implements Child {
                 .map(Throwable::getMessage)
                 .or(() -> Optional.ofNullable(child).flatMap(ChildUnderTerm::lackOfCarrier))
                 .map(" "::concat);
+        boolean wasFrozen = lost && failure.isEmpty() && hasFreezeCutOutageGrace();
+        String advice = wasFrozen ? LogLines.FROZEN : advice();
         String cause =
-                lost && failure.isEmpty() ? LogLines.disturbed(disturbances) + breakpoint + " " + advice() : breakpoint;
-        reporter.stuck(
-                LogLines.stuck(spec.id(), whyStuck(), LogLines.fateOfKey(machine.isLost(), lost, halting) + cause));
+                lost && failure.isEmpty() ? LogLines.disturbed(disturbances) + breakpoint + " " + advice : breakpoint;
+        String consequence = LogLines.fateOfKey(machine.isLost(), lost, halting) + cause;
+        reporter.stuck(wasFrozen ? consequence : LogLines.stuck(spec.id(), whyStuck(), consequence));
         if (halting) {
             ChildUnderTerm present = child;
             halt.prepare(
@@ -636,6 +650,13 @@ public final class SingletonRunner implements Child {
                             + failure.orElse(cause),
                     thread -> present != null && present.owns(thread));
         }
+    }
+
+    private boolean hasFreezeCutOutageGrace() {
+        long awakeNanos = locks.time().nanos() - stopBeganAt - disturbances.late();
+        return outageGrace.isPresent()
+                && currentClaim.hold instanceof ReservedHold hold
+                && outageGrace.get().hasExpiredEarly(hold, awakeNanos);
     }
 
     private Optional<StopFailedException> stopFailure() {
@@ -671,6 +692,7 @@ public final class SingletonRunner implements Child {
         }
         if (changed.to() == State.STOPPING) {
             nesting.childStops();
+            stopBeganAt = locks.time().nanos();
         } else if (changed.to() == State.CLOSED) {
             unlist();
             if (reclaim != null) {
@@ -687,7 +709,8 @@ public final class SingletonRunner implements Child {
             }
         }
         hints.afterChange(changed);
-        reporter.changed(changed, token, changed.to() == State.SETTLING ? settling() : standingAside());
+        reporter.changed(
+                changed, token, changed.to() == State.SETTLING ? settling() : standingAside(), reservationLength());
     }
 
     /** Takes this singleton and its jobs off all lists. Call this before the state changes, because {@code close()} may return at once. */
@@ -796,7 +819,7 @@ public final class SingletonRunner implements Child {
 
         @Override
         public void statusChanged(ReservedHold about) {
-            reporter.reservation(about.status(), until(about.startNotBefore()), outageGrace.isPresent());
+            reporter.reservation(about.status(), about.timeLeft(), outageGrace.isPresent());
             hints.reservationChanged();
             if (state == State.SETTLING) {
                 hints.locationChanged();

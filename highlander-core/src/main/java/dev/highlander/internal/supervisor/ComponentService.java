@@ -88,8 +88,8 @@ final class ComponentService implements Service<ManagedComponent> {
     }
 
     private void reportDeath(String why) {
-        deathFuture.completeExceptionally(
-                new IllegalStateException("The component " + id + " counts as dead, because its check " + why + "."));
+        deathFuture.completeExceptionally(new DeadComponentException(
+                "The component " + id + " counts as dead, because its check " + why + ".", null));
     }
 
     @Override

@@ -8,10 +8,11 @@ import java.util.Optional;
 /**
  * Something that a person should know. The components are the fields of the JSON output.
  *
+ * @param code the name of a {@link Code} or of a {@code Trouble.Kind}, or the code of a node's problem with its lock service
  * @param what names neither keys nor times, so that keys with the same finding share one concern
  * @param unknown whether this is a part that could not be read. Its level is a warning, because scripts for 0.3.0 know no other
  */
-public record Concern(Level level, String what, String remedy, List<String> keys, boolean unknown) {
+public record Concern(Level level, String code, String what, String remedy, List<String> keys, boolean unknown) {
     /** Stands for the key in a remedy, until {@link #about} knows which keys share the concern. */
     private static final String KEY = "\0";
 
@@ -21,17 +22,74 @@ public record Concern(Level level, String what, String remedy, List<String> keys
         WARNING,
         NOTE;
 
-        Concern of(String what, String remedy) {
-            return new Concern(this, what, remedy, List.of(), false);
+        Concern of(Code code, String what, String remedy) {
+            return of(code.name(), what, remedy);
+        }
+
+        Concern of(String code, String what, String remedy) {
+            return new Concern(this, code, what, remedy, List.of(), false);
         }
     }
 
-    static Concern unread(String what, String remedy) {
-        return new Concern(Level.WARNING, what, remedy, List.of(), true);
+    /** Scripts select concerns by these names, so never change one. docs/reference/status.md explains them. */
+    public enum Code {
+        GROUP_LACKS_JOB,
+        NO_COPY,
+        PAUSED_BUT_HELD,
+        TAKEOVER,
+        HOLDER_SILENT,
+        PAUSED,
+        HOLDER_DIED,
+        STARTING,
+        SETTLING,
+        TERM_FAILED,
+        NO_NODE,
+        SEVERAL_HOLDERS,
+        STANDBY_DIED,
+        KEY_OFTEN_LOST,
+        TROUBLE,
+        JOB_UNFIT,
+        DAEMON_ENDED,
+        AWAITS_RESTART,
+        NOT_IN_ALL_FILES,
+        FILES_DIFFER,
+        JOB_RECORD,
+        JOB_WITHOUT_NODE,
+        RUN_STUCK,
+        RUN_HANGS,
+        RUN_OVERDUE,
+        NO_SUCCESS,
+        RUN_FAILED,
+        RUN_TIMED_OUT,
+        RUN_MISSED,
+        RUN_LOST,
+        RUN_UNKNOWN,
+        RESERVATION_PREVENTED,
+        RESERVATION_UNAVAILABLE,
+        RESERVATION_UNKNOWN,
+        RESERVATION_FAILED,
+        WITHOUT_LOCK,
+        RESERVATION_DAMAGED,
+        RESERVATION_AWAITED,
+        NODE_REFUSED,
+        FILE_REFUSED,
+        NOTICES_FAILING,
+        REQUEST_PENDING,
+        DRAINED,
+        STATUS_UNREADABLE,
+        STATUS_INCOMPLETE
+    }
+
+    static Concern unread(Code code, String what, String remedy) {
+        return new Concern(Level.WARNING, code.name(), what, remedy, List.of(), true);
     }
 
     static Concern incomplete(String why) {
-        return unread("This status is incomplete.", why);
+        return unread(Code.STATUS_INCOMPLETE, "This status is incomplete.", why);
+    }
+
+    Concern with(Level otherLevel, String otherRemedy) {
+        return otherLevel.of(code, what, otherRemedy);
     }
 
     /** Shows a command for the key of a concern. {@code options} is empty, or begins with a blank. */
@@ -44,7 +102,7 @@ public record Concern(Level level, String what, String remedy, List<String> keys
                 ? remedy
                 : remedy.replace(KEY, Sentences.word(others.get(0)))
                         + (others.size() > 1 ? " Do the same for the other keys." : "");
-        return new Concern(level, what, named, others, unknown);
+        return new Concern(level, code, what, named, others, unknown);
     }
 
     public static Optional<Level> worst(List<Concern> all) {

@@ -12,6 +12,7 @@ import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.Stall;
 import dev.highlander.internal.job.request.History;
 import dev.highlander.internal.request.Sentences;
+import dev.highlander.internal.verdict.Concern.Code;
 import dev.highlander.internal.verdict.Reading.Gap;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord;
@@ -52,7 +53,9 @@ final class JobRules {
     KeyVerdict.Job verdict(List<Concern> shared, ReservationRules reservation) {
         List<Concern> concerns = new ArrayList<>();
         if (!reading.lacks(Gap.Part.JOBS)) { // or each job would repeat that gap
-            job.problem().ifPresent(why -> concerns.add(WARNING.of("The record of a job has a problem.", why)));
+            job.problem()
+                    .ifPresent(why ->
+                            concerns.add(WARNING.of(Code.JOB_RECORD, "The record of a job has a problem.", why)));
         }
         Optional<RunRecord> last = Entries.lastResult(job.history());
         boolean hasNode = ofKey != KeyState.GONE;
@@ -63,7 +66,7 @@ final class JobRules {
                 .or(() -> Optional.of(AT_REST).filter(any -> rests))
                 .or(() -> Optional.of("A retry is pending or running.").filter(any -> isRetried));
         last.flatMap(this::ofRun)
-                .map(found -> excuse.map(why -> NOTE.of(found.what(), why)).orElse(found))
+                .map(found -> excuse.map(why -> found.with(NOTE, why)).orElse(found))
                 .ifPresent(concerns::add);
         boolean hasFailed = last.filter(FailedRuns::hasFailed).isPresent();
         if (!rests) {
@@ -75,7 +78,7 @@ final class JobRules {
         if (!facts.holders().isEmpty() && facts.file.isEmpty() && reading.isOnNoNode(job)) {
             String remedy = "No node has this job any more. If it was renamed or removed, use " + command("forget")
                     + ". Otherwise deploy it again.";
-            concerns.replaceAll(found -> NOTE.of(found.what(), remedy));
+            concerns.replaceAll(found -> found.with(NOTE, remedy));
         }
         concerns.addAll(0, shared);
         KeyState own = job.running().isPresent() ? KeyState.RUNNING : hasFailed ? KeyState.FAILED : KeyState.IDLE;
@@ -112,6 +115,7 @@ final class JobRules {
         return job.next()
                 .filter(tick -> job.overdue() || tick.plus(History.SLACK).isBefore(reading.at()))
                 .map(tick -> PROBLEM.of(
+                        Code.JOB_WITHOUT_NODE,
                         "The next run" + of + " is overdue, and no node has the job.",
                         "Start a node that has it, or read in its log why it does not start. If the job should not run, use "
                                 + Concern.command("pause", "") + " or " + command("forget") + "."));
@@ -133,6 +137,7 @@ final class JobRules {
         Optional<RunRecord> toldToEnd = job.running().filter(Entries::isToldToEnd);
         if (toldToEnd.isPresent()) {
             return toldToEnd.map(run -> PROBLEM.of(
+                    Code.RUN_STUCK,
                     "A run" + of + " goes on after its " + (Entries.isStopped(run) ? "stop" : "time limit")
                             + ". No later run of the job can begin until this one ends.",
                     "If the run does not end soon, restart " + run.node()
@@ -150,12 +155,13 @@ final class JobRules {
         // No tick begins until it is recorded, and a run whose end can't be recorded seems to hang.
         String remedy = job.problem().filter(why -> job.stored()).orElse(usual);
         if (stall.equals(Optional.of(Stall.HANGS))) {
-            return Optional.of(PROBLEM.of("A run" + of + " hangs.", remedy));
+            return Optional.of(PROBLEM.of(Code.RUN_HANGS, "A run" + of + " hangs.", remedy));
         } else if (job.overdue()) {
-            return Optional.of(PROBLEM.of("The next run" + of + " is overdue.", remedy));
+            return Optional.of(PROBLEM.of(Code.RUN_OVERDUE, "The next run" + of + " is overdue.", remedy));
         }
         return stall.filter(any -> !hasFailed)
-                .map(any -> PROBLEM.of("No run" + of + " has succeeded for over an hour.", ifNeeded()));
+                .map(any ->
+                        PROBLEM.of(Code.NO_SUCCESS, "No run" + of + " has succeeded for over an hour.", ifNeeded()));
     }
 
     /** A tick in the wait of a very first start is unknown, because the node can't tell that it is the first. */
@@ -173,22 +179,29 @@ final class JobRules {
         return Optional.ofNullable(
                 switch (run.outcome()) {
                     case RUNNING, SUCCEEDED, SKIPPED -> null;
-                    case FAILED -> PROBLEM.of(last + " failed" + detail, KeyRules.readFailure(facts) + ". " + fix);
+                    case FAILED ->
+                        PROBLEM.of(
+                                Code.RUN_FAILED, last + " failed" + detail, KeyRules.readFailure(facts) + ". " + fix);
                     case TIMED_OUT ->
                         PROBLEM.of(
+                                Code.RUN_TIMED_OUT,
                                 last + " timed out.",
                                 KeyRules.readFailure(facts) + ". If this duration is normal, raise its time limit. "
                                         + fix);
-                    case MISSED -> PROBLEM.of("The last scheduled run" + of + " was missed" + detail, ifNeeded);
-                    case LOST -> WARNING.of(last + " was lost" + detail, ifNeeded);
+                    case MISSED ->
+                        PROBLEM.of(Code.RUN_MISSED, "The last scheduled run" + of + " was missed" + detail, ifNeeded);
+                    case LOST -> WARNING.of(Code.RUN_LOST, last + " was lost" + detail, ifNeeded);
                     case UNKNOWN ->
                         isNew()
                                 ? NOTE.of(
+                                        Code.RUN_UNKNOWN,
                                         "A scheduled run" + of
                                                 + " was due before the job's first start, and may not have run.",
                                         ifNeeded)
                                 : WARNING.of(
-                                        "It is unknown whether the last scheduled run" + of + " took place.", ifNeeded);
+                                        Code.RUN_UNKNOWN,
+                                        "It is unknown whether the last scheduled run" + of + " took place.",
+                                        ifNeeded);
                 });
     }
 }

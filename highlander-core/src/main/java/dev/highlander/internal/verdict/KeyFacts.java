@@ -5,6 +5,7 @@ import dev.highlander.internal.access.LastTerm;
 import dev.highlander.internal.job.request.History;
 import dev.highlander.internal.request.ClaimsMessage;
 import dev.highlander.internal.request.MoveMessage.Share;
+import dev.highlander.internal.request.Trouble;
 import dev.highlander.internal.reservation.ReservationReport;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord;
@@ -103,7 +104,7 @@ final class KeyFacts {
 
     /** Two processes may have one node name. */
     private static ClaimsMessage.Claim troubled(ClaimsMessage.Claim one, ClaimsMessage.Claim other) {
-        return one.trouble().isEmpty() ? other : one;
+        return one.hasTrouble() ? one : other;
     }
 
     private void add(JobFiles.Job job) {
@@ -147,17 +148,16 @@ final class KeyFacts {
         return file.map(JobFiles.Job::troubles).orElse(List.of());
     }
 
-    /** Returns a new map of what the singletons report, sorted by node. */
-    Map<String, String> troublesOfCopies() {
-        Map<String, String> all = new TreeMap<>();
-        claims.forEach((node, claim) -> all.put(node, claim.trouble()));
-        all.values().removeIf(String::isEmpty);
+    /** The claims that describe a fault, by node. */
+    Map<String, ClaimsMessage.Claim> troubledClaims() {
+        Map<String, ClaimsMessage.Claim> all = new TreeMap<>(claims);
+        all.values().removeIf(claim -> claim.trouble().isEmpty());
         return all;
     }
 
     /** A crash loop may move on after each end, so that no node sees two. The troubles of other nodes therefore count too. */
     boolean hasBrokenHolder() {
-        boolean hasSpread = troublesOfCopies().size() > 1;
+        boolean hasSpread = troubledClaims().size() > 1;
         return claims.entrySet().stream()
                 .filter(each ->
                         each.getValue().share() == Share.HAS || holders().contains(each.getKey()))
@@ -210,9 +210,21 @@ final class KeyFacts {
 
     /** Whether the holder says that its child has started and is not ready yet. */
     boolean isStarting() {
-        return holders().stream()
-                .flatMap(node -> Stream.ofNullable(claims.get(node)))
-                .anyMatch(ClaimsMessage.Claim::isStarting);
+        return claimsOfHolders().anyMatch(ClaimsMessage.Claim::isStarting);
+    }
+
+    /** A holder that wants to leave is still at work while it waits for runs. */
+    boolean isStopping() {
+        return claimsOfHolders().anyMatch(claim -> claim.share() == Share.LEAVES)
+                && awaitedRuns().isEmpty();
+    }
+
+    boolean hasStoppedWork() {
+        return claimsOfHolders().anyMatch(claim -> claim.code().equals(Trouble.Kind.STOPPED.name()));
+    }
+
+    private Stream<ClaimsMessage.Claim> claimsOfHolders() {
+        return holders().stream().flatMap(node -> Stream.ofNullable(claims.get(node)));
     }
 
     LastTerm.End end() {

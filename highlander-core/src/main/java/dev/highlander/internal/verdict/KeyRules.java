@@ -11,7 +11,9 @@ import dev.highlander.internal.job.record.CommandRuns;
 import dev.highlander.internal.job.request.Departures;
 import dev.highlander.internal.request.ClaimsMessage;
 import dev.highlander.internal.request.Sentences;
+import dev.highlander.internal.request.Trouble;
 import dev.highlander.internal.singleton.Endings;
+import dev.highlander.internal.verdict.Concern.Code;
 import dev.highlander.internal.verdict.Concern.Level;
 import dev.highlander.internal.verdict.Listing.Kind;
 import dev.highlander.internal.verdict.Reading.Gap;
@@ -41,6 +43,10 @@ final class KeyRules {
 
     private static final String START_OR_FORGET =
             "Start a node that has the key, or retire it with " + Concern.command("forget", "") + ".";
+
+    private static final String START_AGAIN = " To start it again, use " + Concern.command("step-down", "") + ".";
+
+    private record Finding(String code, String text) {}
 
     private final KeyFacts facts;
     private final Reading reading;
@@ -90,7 +96,7 @@ final class KeyRules {
         List<Kind> kinds = facts.troubles().stream().map(JobFiles.Trouble::kind).toList();
         if (facts.isPaused()) {
             return KeyState.PAUSED;
-        } else if (kinds.contains(Kind.FAILING) || !facts.troublesOfCopies().isEmpty()) {
+        } else if (kinds.contains(Kind.FAILING) || !facts.troubledClaims().isEmpty()) {
             return KeyState.FAILING;
         } else if (!facts.entries.isEmpty() || !facts.candidates().isEmpty()) {
             return KeyState.WANTED;
@@ -134,6 +140,7 @@ final class KeyRules {
         return Optional.of(new KeyVerdict(
                 facts.key,
                 state,
+                isWorking(),
                 facts.entries,
                 standbys,
                 facts.pause,
@@ -144,6 +151,14 @@ final class KeyRules {
                 takeover.filter(any -> isTakingOver),
                 seen,
                 facts.end()));
+    }
+
+    private boolean isWorking() {
+        return (state == KeyState.RUNNING || state == KeyState.IDLE)
+                && !facts.hasBrokenHolder()
+                && !facts.hasStoppedWork()
+                && !facts.isStopping()
+                && !reservation.isOfEarlierTerm(facts.entries);
     }
 
     private Instant lastSeen() {
@@ -166,6 +181,7 @@ final class KeyRules {
         if (isLeftOut()) {
             add(
                     PROBLEM,
+                    Code.GROUP_LACKS_JOB,
                     "It runs nowhere, because its same-machine group is on "
                             + facts.holderWithoutJob().orElseThrow() + ", which lacks the job.",
                     "Give that agent the same job file, and reload it. If the files come from different crontabs, import"
@@ -173,7 +189,8 @@ final class KeyRules {
             return;
         }
         String holder = Sentences.list(facts.holders());
-        Concern noCopy = PROBLEM.of("No copy is running.", "Read the logs of the nodes that have the key.");
+        Concern noCopy =
+                PROBLEM.of(Code.NO_COPY, "No copy is running.", "Read the logs of the nodes that have the key.");
         switch (state) {
             case RUNNING, IDLE, HELD -> {
                 if (facts.isPaused()) {
@@ -182,7 +199,7 @@ final class KeyRules {
                     String remedy = runs.isEmpty()
                             ? "A stop may take a while. If this lasts, read the log of that node."
                             : Sentences.awaits(holder, Sentences.list(runs));
-                    add(runs.isEmpty() && isLate() ? WARNING : NOTE, what, remedy);
+                    add(runs.isEmpty() && isLate() ? WARNING : NOTE, Code.PAUSED_BUT_HELD, what, remedy);
                 } else if (state == KeyState.HELD && !facts.hasBrokenHolder() && !isUnlisted()) {
                     judgeStart(true, noCopy);
                 }
@@ -195,6 +212,7 @@ final class KeyRules {
                 isTakingOver = expires && !successors.isEmpty() && !isLate();
                 add(
                         isTakingOver ? NOTE : PROBLEM,
+                        isTakingOver ? Code.TAKEOVER : Code.HOLDER_SILENT,
                         takeover.filter(any -> isTakingOver)
                                 .map(it -> it.describe(successors, reading, true))
                                 .orElse(what),
@@ -213,14 +231,19 @@ final class KeyRules {
                         drained.isEmpty()
                                 ? noCopy
                                 : PROBLEM.of(
+                                        Code.NO_COPY,
                                         noCopy.what(),
                                         "Start a node that has the key, or use "
                                                 + Sentences.command("undrain " + Sentences.word(drained.get(0)))
                                                 + "."));
             }
-            case PAUSED -> add(NOTE, "Paused on all nodes.", "To start it again, use " + resume() + ".");
+            case PAUSED -> add(NOTE, Code.PAUSED, "Paused on all nodes.", "To start it again, use " + resume() + ".");
             case MISSING ->
-                add(PROBLEM, "Its last holder has died, and no node has taken over.", lastSign() + START_OR_FORGET);
+                add(
+                        PROBLEM,
+                        Code.HOLDER_DIED,
+                        "Its last holder has died, and no node has taken over.",
+                        lastSign() + START_OR_FORGET);
             case GONE -> judgeGone();
             case FAILING, ENDED, UNFIT, FAILED -> {} // the troubles say why
         }
@@ -272,17 +295,20 @@ final class KeyRules {
         } else if (facts.isStarting()) {
             add(
                     NOTE,
+                    Code.STARTING,
                     "It has started, and is not ready yet.",
                     "If this lasts, read its output or the log of its node.");
         } else if (takeover.isPresent()) {
             isTakingOver = true;
             add(
                     NOTE,
+                    Code.TAKEOVER,
                     takeover.get().describe(state == KeyState.HELD ? facts.holders() : successors, reading, false),
                     "The new node waits until the old copy is certain to have stopped. The takeover is automatic.");
         } else {
             add(
                     NOTE,
+                    Code.SETTLING,
                     "A node is about to start it.",
                     "The node first waits until any earlier copy must have stopped. It does so even at the very first start."
                             + (facts.shared.isPresent()
@@ -305,12 +331,14 @@ final class KeyRules {
         if (Endings.isFailure(reason) && !isAcknowledged(facts.terms.get(0))) {
             add(
                     PROBLEM,
+                    Code.TERM_FAILED,
                     "It last ended with: " + reason + ". No node restarts it.",
                     readFailure(facts) + ", and fix the cause.");
         } else if (!Endings.isDone(reason)) {
             boolean isOrderly = facts.end() == LastTerm.End.STOPPED;
             add(
                     NOTE,
+                    Code.NO_NODE,
                     isOrderly ? "Its last node has shut down cleanly." : "No node holds or wants the key any more.",
                     "If it should run, start a node that has it.");
         }
@@ -327,6 +355,7 @@ final class KeyRules {
         if (facts.holders().size() > 1) {
             add(
                     PROBLEM,
+                    Code.SEVERAL_HOLDERS,
                     "Several nodes hold the key: " + Sentences.list(facts.holders()) + ".",
                     "One of these nodes may have just woken from a freeze. If this lasts, the cluster is split: repair the network.");
         }
@@ -335,6 +364,7 @@ final class KeyRules {
             boolean isLast = facts.candidates().isEmpty();
             add(
                     isLast ? WARNING : NOTE,
+                    Code.STANDBY_DIED,
                     Sentences.list(dead) + (dead.size() == 1 ? " is" : " are") + " unreachable, "
                             + (isLast
                                     ? "so no standby is left."
@@ -349,6 +379,7 @@ final class KeyRules {
         if (losses > MAX_LOSSES && !facts.isPaused()) { // such a key is running in most readings
             add(
                     WARNING,
+                    Code.KEY_OFTEN_LOST,
                     "Nodes keep losing the key.",
                     "These nodes crash, hang or lose their connections. Read their logs.");
         }
@@ -367,30 +398,53 @@ final class KeyRules {
 
     /** A trouble on one node is a problem only if no other node runs the key well. */
     private void judgeTroubles() {
-        Map<String, String> troubles = facts.troublesOfCopies();
+        Map<String, Finding> troubles = new TreeMap<>();
+        facts.troubledClaims()
+                .forEach((node, claim) -> troubles.put(
+                        node,
+                        new Finding(claim.code().isEmpty() ? Code.TROUBLE.name() : claim.code(), claim.trouble())));
         for (JobFiles.Trouble trouble : facts.troubles()) {
+            String why = trouble.why();
             switch (trouble.kind()) {
-                case UNFIT -> troubles.put(trouble.node(), "it can't run, because " + trouble.why() + ".");
-                case ENDED -> troubles.put(trouble.node(), "it " + trouble.why() + ", and will not be restarted.");
+                case UNFIT ->
+                    troubles.put(
+                            trouble.node(), new Finding(Code.JOB_UNFIT.name(), "it can't run, because " + why + "."));
+                case ENDED ->
+                    troubles.put(
+                            trouble.node(),
+                            new Finding(Code.DAEMON_ENDED.name(), "it " + why + ", and will not be restarted."));
                 // The singleton's words come first, because they stay the same throughout a crash loop.
                 case FAILING, READY ->
-                    troubles.putIfAbsent(trouble.node(), "it " + trouble.why() + ", and waits for its restart.");
+                    troubles.putIfAbsent(
+                            trouble.node(),
+                            new Finding(Code.AWAITS_RESTART.name(), "it " + why + ", and waits for its restart."));
             }
         }
         boolean isProblem = state == KeyState.FAILING || state == KeyState.UNFIT || facts.hasBrokenHolder();
         Level level = isProblem ? PROBLEM : state == KeyState.PAUSED ? NOTE : WARNING;
-        Map<String, List<String>> nodesByTrouble = new TreeMap<>();
+        Map<Finding, List<String>> nodesByTrouble =
+                new TreeMap<>(Comparator.comparing(Finding::text).thenComparing(Finding::code));
         troubles.forEach((node, what) ->
                 nodesByTrouble.computeIfAbsent(what, any -> new ArrayList<>()).add(node));
         boolean hasRun = facts.troubles().stream().noneMatch(trouble -> trouble.kind() == Kind.UNFIT);
         String remedy = (hasRun ? readFailure(facts) : "Read the log of that node") + ", and fix the cause.";
-        nodesByTrouble.forEach((what, nodes) -> add(level, "On " + Sentences.list(nodes) + ", " + what, remedy));
+        nodesByTrouble.forEach((what, nodes) -> concerns.add(level.of(
+                what.code,
+                "On " + Sentences.list(nodes) + ", " + what.text,
+                what.code.equals(Trouble.Kind.STOPPED_BY_ERROR.name()) ? remedy + START_AGAIN : remedy)));
+        if (facts.hasStoppedWork()) {
+            concerns.add(NOTE.of(
+                    Trouble.Kind.STOPPED.name(),
+                    "It has stopped, and " + Sentences.list(facts.holders()) + " keeps its key.",
+                    "The application may intend that." + START_AGAIN));
+        }
     }
 
     private void judgeFiles(JobFiles.Job job) {
         if (!job.missingOn().isEmpty() && !isLeftOut()) {
             add(
                     NOTE,
+                    Code.NOT_IN_ALL_FILES,
                     "It is missing from the job file of " + Sentences.list(job.missingOn()) + ".",
                     "Only the other agents can run it.");
         }
@@ -398,11 +452,15 @@ final class KeyRules {
             String what = job.versions().stream()
                     .map(version -> Sentences.list(version.nodes()))
                     .collect(Collectors.joining("; another on ", "The job files differ: it has one version on ", "."));
-            add(WARNING, what, "Unless a deployment is under way, make the job files equal, and reload the agents.");
+            add(
+                    WARNING,
+                    Code.FILES_DIFFER,
+                    what,
+                    "Unless a deployment is under way, make the job files equal, and reload the agents.");
         }
     }
 
-    private void add(Level level, String what, String remedy) {
-        concerns.add(level.of(what, remedy));
+    private void add(Level level, Code code, String what, String remedy) {
+        concerns.add(level.of(code, what, remedy));
     }
 }

@@ -7,6 +7,7 @@ import static dev.highlander.internal.verdict.Concern.Level.WARNING;
 import dev.highlander.Standstill;
 import dev.highlander.internal.request.ClaimsMessage;
 import dev.highlander.internal.request.Sentences;
+import dev.highlander.internal.verdict.Concern.Code;
 import dev.highlander.internal.verdict.Concern.Level;
 import dev.highlander.internal.verdict.NodeVerdict.Presence;
 import dev.highlander.internal.verdict.Reading.Gap;
@@ -66,17 +67,19 @@ final class NodeRules {
         reading.own().filter(own -> !own.condition().isReached()).ifPresent(own -> all.addAll(ofOwn(own)));
         reading.nodes().hindered().forEach((node, why) -> {
             if (reading.own().filter(own -> own.node().equals(node)).isEmpty()) {
-                all.add(PROBLEM.of(node + " can't take any key.", why));
+                all.add(PROBLEM.of(Code.NODE_REFUSED, node + " can't take any key.", why));
             }
         });
         reading.files().agents().stream()
                 .filter(JobFiles.Agent::refused)
                 .forEach(agent -> all.add(PROBLEM.of(
+                        Code.FILE_REFUSED,
                         agent.node() + " has refused its job file, and still runs the jobs of the previous one.",
                         "Its log has the errors. Fix them, and reload the agent.")));
         reading.files().agents().stream()
                 .filter(JobFiles.Agent::noticesFail)
                 .forEach(agent -> all.add(WARNING.of(
+                        Code.NOTICES_FAILING,
                         agent.node() + " can't send a notice of mail-to or on-failure, so a failure may go unreported.",
                         "Its log names the job and the cause. Fix that, and reload the agent.")));
         List<String> silent = new ArrayList<>(reading.nodes().silent());
@@ -85,7 +88,7 @@ final class NodeRules {
         for (Gap gap : reading.gaps()) {
             all.add(
                     gap.part() == Gap.Part.OBEDIENCE
-                            ? NOTE.of("A drain or pause has not taken effect yet.", gap.why())
+                            ? NOTE.of(Code.REQUEST_PENDING, "A drain or pause has not taken effect yet.", gap.why())
                             : Concern.incomplete(gap.why()));
         }
         all.addAll(ReservationRules.ofNamespace(reading));
@@ -93,6 +96,7 @@ final class NodeRules {
         if (!drained.isEmpty()) {
             String first = Sentences.word(drained.get(0));
             all.add(NOTE.of(
+                    Code.DRAINED,
                     "Drained: " + Sentences.list(drained) + ".",
                     "A drained node takes no keys. Use " + Sentences.command("undrain " + first)
                             + " when it should work again, or " + Sentences.command("forget --node " + first)
@@ -110,7 +114,10 @@ final class NodeRules {
         return reading.drainOf(holder)
                 .map(any -> Reading.runsOn(holder, reading.jobs()))
                 .filter(runs -> !runs.isEmpty())
-                .map(runs -> NOTE.of("A drain is not complete yet.", Sentences.awaits(holder, Sentences.list(runs))));
+                .map(runs -> NOTE.of(
+                        Code.REQUEST_PENDING,
+                        "A drain is not complete yet.",
+                        Sentences.awaits(holder, Sentences.list(runs))));
     }
 
     static List<Concern> ofOwn(Reading.Own own) {
@@ -141,6 +148,6 @@ final class NodeRules {
 
     private static Concern concern(Level level, String who, Problem problem) {
         return (HARMLESS.contains(problem.code()) ? NOTE : level)
-                .of(who + problem.what(), problem.remedy() + " [" + problem.code() + "]");
+                .of(problem.code(), who + problem.what(), problem.remedy() + " [" + problem.code() + "]");
     }
 }

@@ -9,8 +9,10 @@ import dev.highlander.internal.reservation.ReservationReport;
 import dev.highlander.internal.reservation.ReservationStatus.Kind;
 import dev.highlander.internal.reservation.UnreservedWarning;
 import dev.highlander.internal.status.Reservations;
+import dev.highlander.internal.verdict.Concern.Code;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Holder;
+import dev.highlander.lock.KeyDirectory.Entry;
 import dev.highlander.time.DurationText;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,6 +60,7 @@ final class ReservationRules {
                 && (reading.reservations().isPrevented()
                         || reading.jobs().stream().anyMatch(JobStatus::stored))) {
             all.add(NOTE.of(
+                    Code.RESERVATION_PREVENTED,
                     "These nodes prevent reservations: " + Sentences.list(preventers) + ".",
                     UnreservedWarning.RISK + " " + reading.reservations().remedyForPreventers()));
         }
@@ -66,6 +69,7 @@ final class ReservationRules {
             nodesByRemedy.computeIfAbsent(each.remedy(), any -> new TreeSet<>()).add(each.node());
         }
         nodesByRemedy.forEach((remedy, nodes) -> all.add(NOTE.of(
+                Code.RESERVATION_UNAVAILABLE,
                 "The singletons on " + Sentences.list(List.copyOf(nodes)) + " can't reserve their keys.",
                 UnreservedWarning.RISK + " " + remedy)));
         return all;
@@ -86,16 +90,24 @@ final class ReservationRules {
         return !hasTerm && (!record.isFree() || reports.stream().anyMatch(ReservationReport::isHeldUp));
     }
 
+    /** Whether a holder has yet to wait for the record. It looks as if it ran until it has read that record. */
+    boolean isOfEarlierTerm(List<Entry> entries) {
+        return !record.isFree()
+                && entries.stream()
+                        .flatMap(entry -> entry.holder().stream())
+                        .anyMatch(holder -> holder.token().orElse(0) > record.token());
+    }
+
     /** Replaces the remedy for a job that is {@code late} only because its key waits for a run that may be dead. */
     Concern explain(Concern late) {
         return withoutLock.isEmpty() && (isAwaited() || (!hasTerm && !record.isFree()))
-                ? late.level().of(late.what(), "The job waits, because an earlier run has reserved its key." + ifDead())
+                ? late.with(late.level(), "The job waits, because an earlier run has reserved its key." + ifDead())
                 : late;
     }
 
     private String ifDead() {
-        return (record.endsByRestart() ? Sentences.RESTART_ENDS_WAIT : "") + " If you know that the " + work
-                + " is dead, use " + unreserve + ".";
+        return " To start sooner, " + (record.endsByRestart() ? "restart that process on its machine, or " : "")
+                + "use " + unreserve + " if you know that the " + work + " is dead.";
     }
 
     List<Concern> concerns() {
@@ -104,10 +116,12 @@ final class ReservationRules {
         for (ReservationReport report : reports) {
             if (report.kind() == Kind.UNKNOWN) {
                 all.add(WARNING.of(
+                        Code.RESERVATION_UNKNOWN,
                         report.node() + " can't start it, because it can't tell whether the key is reserved.",
                         report.detail()));
             } else if (report.kind() == Kind.FAILED) {
                 all.add(WARNING.of(
+                        Code.RESERVATION_FAILED,
                         report.node() + " can't reserve the key, so an outage of the lock service would leave its "
                                 + work + " only seconds to stop.",
                         report.detail()));
@@ -119,6 +133,7 @@ final class ReservationRules {
     private Optional<Concern> ofRecord() {
         if (withoutLock.isPresent()) {
             return Optional.of(NOTE.of(
+                    Code.WITHOUT_LOCK,
                     "A " + work + " on " + withoutLock.get().node() + " has lost its lock, and has not ended yet.",
                     "It has reserved the key, so "
                             + successor.map(next -> next.node() + " waits").orElse("other nodes wait")
@@ -129,6 +144,7 @@ final class ReservationRules {
                 + roughly(remaining);
         if (record.isDamaged() || successor.filter(ReservationReport::isDamaged).isPresent()) {
             return Optional.of(WARNING.of(
+                    Code.RESERVATION_DAMAGED,
                     "The record of its reservation is damaged.",
                     wait + ", and then replaces it. If it is not running anywhere, use " + unreserve + "."));
         }
@@ -138,8 +154,9 @@ final class ReservationRules {
         String node = successor.map(ReservationReport::detail).orElse(record.node());
         Concern.Level level = isAwaited() && remaining.compareTo(USUAL_WAIT) > 0 ? WARNING : NOTE;
         return Optional.of(level.of(
+                Code.RESERVATION_AWAITED,
                 "A " + work + " on " + node + " has reserved the key, and its process has died or is cut off.",
-                wait + "." + ifDead()));
+                wait + ", and then starts by itself." + ifDead()));
     }
 
     /** Rounds up to 15 s, so that the keys of one dead node share a concern, and a watch does not print it at each reading. */

@@ -1,6 +1,7 @@
 package dev.highlander.internal.verdict;
 
 import dev.highlander.internal.job.request.Departures;
+import dev.highlander.internal.verdict.Concern.Code;
 import dev.highlander.internal.verdict.Concern.Level;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Condition;
@@ -108,7 +109,8 @@ public record Verdict(
     public List<Concern> concerns() {
         Map<Concern, Set<String>> found = new LinkedHashMap<>();
         general.forEach(concern -> found.put(concern, new TreeSet<>()));
-        error.ifPresent(why -> found.put(Concern.unread("The lock service can't be read.", why), Set.of()));
+        error.ifPresent(why ->
+                found.put(Concern.unread(Code.STATUS_UNREADABLE, "The lock service can't be read.", why), Set.of()));
         for (KeyVerdict key : keys.stream()
                 .sorted(Comparator.comparing(each -> each.takeover().isEmpty()))
                 .toList()) {

@@ -30,7 +30,7 @@ class ClaimsMessageTest {
 
     @Test
     void a_child_that_is_not_ready_is_marked_after_the_list() {
-        Claim starting = new Claim(Key.of("search"), Share.HAS, "", false, true);
+        Claim starting = new Claim(Key.of("search"), Share.HAS, "", "", false, true);
         String text = ClaimsMessage.write("7", "a", Stream.of(starting, FAILED), List.of());
 
         assertThat(text)
@@ -69,5 +69,20 @@ class ClaimsMessageTest {
         assertThat(read.problems()).isEqualTo(problems);
         assertThat(read.isWhole()).isFalse();
         assertThat(read.claims()).startsWith(FAILED, DRAINED);
+    }
+
+    @Test
+    void codes_follow_the_list_so_that_an_older_reader_sees_a_fault_but_no_intended_stop() {
+        Claim stopped = new Claim(Key.of("a"), Share.HAS, Trouble.STOPPED.text(), "STOPPED", false, false);
+        Claim failed = new Claim(Key.of("b"), Share.HAS, "Failed.", "OF_A_LATER_VERSION", true, false);
+
+        String text = ClaimsMessage.write("7", "n", Stream.of(DRAINED, stopped, failed), List.of());
+
+        assertThat(text)
+                .isEqualTo(
+                        "claims 7 n whole b has Failed. a has  poller leaves ;claims-grave 1;claims-codes OF_A_LATER_VERSION STOPPED");
+        assertThat(ClaimsMessage.in(List.of(text)).get(0).claims()).containsExactly(failed, stopped, DRAINED);
+        assertThat(ClaimsMessage.write("7", "n", Stream.generate(() -> stopped).limit(1000), List.of()))
+                .hasSizeLessThanOrEqualTo(Messages.MAX_LENGTH);
     }
 }

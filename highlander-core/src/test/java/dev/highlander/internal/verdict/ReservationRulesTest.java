@@ -55,21 +55,27 @@ class ReservationRulesTest {
                 row(
                         "the only node has no lock",
                         ended(End.OPEN, 0).reserved(RELAY, false, 1).job(RUNNING),
-                        "well running note"),
+                        "well running note WITHOUT_LOCK"),
                 row(
                         "it has stopped renewing",
                         ended(End.OPEN, 0).reserved(RELAY, false, 60),
-                        "problem missing problem"),
-                row("a successor waits", crashed("b", RELAY, 40).lasting(200), "well held note"),
-                row("a restarted node waits", crashed("a", RELAY, 40).job(RUNNING), "well held note"),
-                row("a long outlast", crashed("b", RELAY, 3600), "warning held warning"),
+                        "problem missing problem HOLDER_DIED RESERVATION_AWAITED"),
+                row("a successor waits", crashed("b", RELAY, 40).lasting(200), "well held note RESERVATION_AWAITED"),
+                row(
+                        "a restarted node waits",
+                        crashed("a", RELAY, 40).job(RUNNING),
+                        "well held note RESERVATION_AWAITED"),
+                row("a long outlast", crashed("b", RELAY, 3600), "warning held warning RESERVATION_AWAITED"),
                 row(
                         "the shared key waits",
                         crashed("b", SHARED, 40)
                                 .agent("b", "1", Listing.Kind.READY)
                                 .lasting(200),
-                        "well wanted note"),
-                row("no node was asked", lockedBy("b", RELAY).reserved(RELAY, true, 60), "well held note"),
+                        "well wanted note RESERVATION_AWAITED"),
+                row(
+                        "no node was asked",
+                        lockedBy("b", RELAY).reserved(RELAY, true, 60),
+                        "well held note SETTLING RESERVATION_AWAITED"),
                 row(
                         "an older node ignores it",
                         lockedBy("b", RELAY).reserved(RELAY, true, 60).older("b"),
@@ -77,19 +83,22 @@ class ReservationRulesTest {
                 row(
                         "a locked table",
                         lockedBy("b", RELAY).answers("b", RELAY, UNKNOWN, "why", 0),
-                        "warning held warning"),
+                        "warning held warning RESERVATION_UNKNOWN SETTLING"),
                 row(
                         "it stays locked",
                         lockedBy("b", RELAY)
                                 .answers("b", RELAY, UNKNOWN, "why", 0)
                                 .lasting(121),
-                        "problem held problem"),
-                row("a damaged record", running().record(RELAY, "?"), "warning running warning"),
+                        "problem held problem NO_COPY RESERVATION_UNKNOWN"),
+                row("a damaged record", running().record(RELAY, "?"), "warning running warning RESERVATION_DAMAGED"),
                 row(
                         "it holds up a start",
                         lockedBy("b", RELAY).answers("b", RELAY, WAITS, "", 9),
-                        "warning held warning"),
-                row("a failed write", running().answers("a", RELAY, FAILED, "why", 0), "warning running warning"));
+                        "warning held warning RESERVATION_DAMAGED"),
+                row(
+                        "a failed write",
+                        running().answers("a", RELAY, FAILED, "why", 0),
+                        "warning running warning RESERVATION_FAILED"));
     }
 
     @Test

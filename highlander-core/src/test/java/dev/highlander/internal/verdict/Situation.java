@@ -10,6 +10,7 @@ import dev.highlander.internal.request.ClaimsMessage;
 import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.LivingNodes;
 import dev.highlander.internal.request.MoveMessage.Share;
+import dev.highlander.internal.request.Trouble;
 import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.reservation.ReservationReport;
 import dev.highlander.internal.reservation.ReservationStatus;
@@ -267,7 +268,11 @@ final class Situation {
     }
 
     Situation starting(String trouble) {
-        return says("a", true, new ClaimsMessage.Claim(RELAY, Share.HAS, trouble, !trouble.isEmpty(), true));
+        return says(
+                "a",
+                true,
+                new ClaimsMessage.Claim(
+                        RELAY, Share.HAS, trouble, trouble.isEmpty() ? "" : "NEVER_READY", !trouble.isEmpty(), true));
     }
 
     Situation renamed() {
@@ -361,5 +366,18 @@ final class Situation {
         Verdict first = Verdict.of(reading(NOW, stored), Verdict.NONE);
         Verdict last = lasted.isZero() ? first : Verdict.of(reading(NOW.plus(lasted), stored), first);
         return outage.map(why -> last.failed(why, Optional.empty())).orElse(last);
+    }
+
+    Situation says(Trouble trouble) {
+        return says(
+                "a",
+                true,
+                new ClaimsMessage.Claim(
+                        RELAY,
+                        Share.HAS,
+                        trouble.text(),
+                        trouble.kind().name(),
+                        trouble.kind().isGrave(),
+                        false));
     }
 }

@@ -30,6 +30,7 @@ import dev.highlander.internal.access.LastTerm.End;
 import dev.highlander.internal.job.request.Departures;
 import dev.highlander.internal.request.ClaimsMessage;
 import dev.highlander.internal.request.MoveMessage.Share;
+import dev.highlander.internal.request.Trouble;
 import dev.highlander.internal.verdict.Reading.Gap;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
@@ -50,108 +51,179 @@ class VerdictTest {
         return Stream.of(
                 row("all is well", running().standby("b"), "well running"),
                 row("a job has recovered", running().job(SUCCEEDED, FAILED), "well idle"),
-                row("paused", nothing().paused("relay").overdueJob(), "well paused note"),
-                row("paused after a failure", nothing().paused("relay").job(FAILED), "well paused note"),
-                row("its shared key is paused", nothing().agent("a", "1", READY).paused("shared"), "well paused note"),
+                row("paused", nothing().paused("relay").overdueJob(), "well paused note PAUSED"),
+                row(
+                        "paused after a failure",
+                        nothing().paused("relay").job(FAILED),
+                        "well paused note PAUSED RUN_FAILED"),
+                row(
+                        "its shared key is paused",
+                        nothing().agent("a", "1", READY).paused("shared"),
+                        "well paused note PAUSED"),
                 row(
                         "a pause waits for a run",
                         running().paused("relay").job(RUNNING).lasting(600),
-                        "well running note"),
-                row("a pause is ignored", running().paused("relay").lasting(600), "warning running warning"),
-                row("just resumed", ended(STOPPED, 30).standby("a").job(SKIPPED), "well wanted note"),
-                row("a node is drained", running().drained("b").gap(Gap.Part.OBEDIENCE), "well running"),
+                        "well running note PAUSED_BUT_HELD"),
+                row(
+                        "a pause is ignored",
+                        running().paused("relay").lasting(600),
+                        "warning running warning PAUSED_BUT_HELD"),
+                row("just resumed", ended(STOPPED, 30).standby("a").job(SKIPPED), "well wanted note SETTLING"),
+                row(
+                        "a node is drained",
+                        running().drained("b").gap(Gap.Part.OBEDIENCE),
+                        "well running REQUEST_PENDING DRAINED"),
                 row(
                         "a job was removed",
                         ended(STOPPED, 0).job("removed", false, 5, FAILED).paused("spare"),
-                        "well"),
-                row("a daemon was retired", ended(REMOVED, 0).paused("spare"), "well"),
-                row("stopped before a tick", ended(STOPPED, 0).job(SUCCEEDED), "well gone note"),
-                row("stopped, and a tick is overdue", ended(STOPPED, 5).overdueJob(), "problem gone problem"),
-                row("stopped after a failure", ended(STOPPED, 0).job(FAILED), "problem gone problem"),
-                row("stopped before a retry", ended(STOPPED, 0).job(FAILED).retryPending(), "problem gone problem"),
-                row("stopped in a pause", leftInPause(FAILED).paused("relay"), "well paused note"),
-                row("stopped in a shared key's pause", leftInPause(FAILED).paused("shared"), "well gone note"),
-                row("only the record has the pause", leftInPause(FAILED).withoutNotes(), "well gone note"),
-                row("resumed without a node", leftInPause(FAILED).acknowledged(0), "problem gone problem"),
-                row("cron needs no node", ended(STOPPED, 30).job("", false, 30, SUCCEEDED), "well gone note"),
-                row("acknowledged", running().job("daily", false, 5, FAILED).acknowledged(0), "well idle note"),
+                        "well PAUSED"),
+                row("a daemon was retired", ended(REMOVED, 0).paused("spare"), "well PAUSED"),
+                row("stopped before a tick", ended(STOPPED, 0).job(SUCCEEDED), "well gone note NO_NODE"),
+                row(
+                        "stopped, and a tick is overdue",
+                        ended(STOPPED, 5).overdueJob(),
+                        "problem gone problem JOB_WITHOUT_NODE NO_NODE"),
+                row(
+                        "stopped after a failure",
+                        ended(STOPPED, 0).job(FAILED),
+                        "problem gone problem RUN_FAILED NO_NODE"),
+                row(
+                        "stopped before a retry",
+                        ended(STOPPED, 0).job(FAILED).retryPending(),
+                        "problem gone problem RUN_FAILED NO_NODE"),
+                row("stopped in a pause", leftInPause(FAILED).paused("relay"), "well paused note PAUSED RUN_FAILED"),
+                row(
+                        "stopped in a shared key's pause",
+                        leftInPause(FAILED).paused("shared"),
+                        "well gone note NO_NODE RUN_FAILED PAUSED"),
+                row(
+                        "only the record has the pause",
+                        leftInPause(FAILED).withoutNotes(),
+                        "well gone note NO_NODE RUN_FAILED"),
+                row(
+                        "resumed without a node",
+                        leftInPause(FAILED).acknowledged(0),
+                        "problem gone problem JOB_WITHOUT_NODE NO_NODE RUN_FAILED"),
+                row("cron needs no node", ended(STOPPED, 30).job("", false, 30, SUCCEEDED), "well gone note NO_NODE"),
+                row(
+                        "acknowledged",
+                        running().job("daily", false, 5, FAILED).acknowledged(0),
+                        "well idle note RUN_FAILED"),
                 row(
                         "a missed tick is acknowledged",
                         running().job(SKIPPED, MISSED).acknowledged(1),
-                        "well idle note"),
-                row("the next tick fails", running().job(FAILED, FAILED).acknowledged(1), "problem idle problem"),
+                        "well idle note RUN_MISSED"),
+                row(
+                        "the next tick fails",
+                        running().job(FAILED, FAILED).acknowledged(1),
+                        "problem idle problem RUN_FAILED"),
                 row(
                         "the next try fails",
                         running().retrying(0, FAILED, FAILED).acknowledged(1),
-                        "problem idle problem"),
+                        "problem idle problem RUN_FAILED"),
                 row(
                         "acknowledged, but overdue",
                         running().job("daily", true, 0, FAILED).acknowledged(0),
-                        "problem idle problem"),
+                        "problem idle problem RUN_OVERDUE RUN_FAILED"),
                 row(
                         "acknowledged, but a run hangs",
                         running().job("daily", false, 5, RUNNING, FAILED).acknowledged(1),
-                        "problem running problem"),
+                        "problem running problem RUN_HANGS RUN_FAILED"),
                 row(
                         "a command's failure is acknowledged",
                         ended(STOPPED, 0)
                                 .reason("failed")
                                 .job("", false, 0, FAILED)
                                 .acknowledged(0),
-                        "well gone note"),
-                row("not ready yet", running().starting(""), "well held note"),
-                row("not ready for long", running().starting("").lasting(121), "problem held problem"),
-                row("never ready", running().starting("it does not get ready."), "problem held problem"),
+                        "well gone note NO_NODE RUN_FAILED"),
+                row("not ready yet", running().starting(""), "well held note STARTING"),
+                row("not ready for long", running().starting("").lasting(121), "problem held problem NO_COPY"),
+                row("never ready", running().starting("it does not get ready."), "problem held problem NEVER_READY"),
                 row("cron has run it", ended(STOPPED, 0).reason("completed"), "well gone"),
                 row("between runs from cron", nothing().job("--once-per 1h", false, 0, SUCCEEDED), "well idle"),
                 row(
                         "a run from cron failed",
                         ended(STOPPED, 0).job("--once-per 1h", false, 0, FAILED),
-                        "problem idle problem"),
-                row("a first start", settling().lasting(13), "well held note"),
-                row("a tick during a first start", running().job(UNKNOWN), "well idle note"),
-                row("no run has followed it", running().job("daily", false, 2, UNKNOWN), "problem idle problem"),
-                row("a tick during a takeover", running().job(UNKNOWN, SUCCEEDED), "warning idle warning"),
-                row("a takeover", ended(OPEN, 30).standby("b").lasting(13), "well wanted note"),
-                row("a lease runs out", expiring().standby("b").silent("a"), "well silent note"),
-                row("a late takeover", ended(OPEN, 0).standby("b").lasting(121), "problem wanted problem"),
-                row("a holder never starts", settling().lasting(121), "problem held problem"),
-                row("the last run failed", running().job(RUNNING, SKIPPED, FAILED), "problem running problem"),
-                row("a run hangs", running().job("daily", false, 5, RUNNING), "problem running problem"),
-                row("a tick is overdue", running().job("daily", true, 0), "problem idle problem"),
-                row("the next tick is no retry", running().job(RUNNING, MISSED), "problem running problem"),
-                row("a tick was missed", running().job(MISSED), "problem idle problem"),
-                row("a crash loop in an agent", nothing().agent("a", "1", FAILING), "problem failing problem"),
-                row("a crash loop on 0.3.0", nothing().trouble("a", LEAVES, false), "problem failing problem"),
-                row("looping or never ready", running().trouble("a", HAS, true), "problem running problem"),
-                row("stuck in a pause", running().paused("relay").trouble("a", HAS, true), "problem running problem"),
-                row("two applications", running().reports("a", "SHARED_KEY"), "warning running"),
-                row("a loop across agents, held", looping(running()), "problem running problem"),
-                row("a loop across agents, free", looping(nothing()), "problem failing problem"),
-                row("Redis has failed over", running().reports("b", "RECORDS_MAY_BE_OLD"), "warning running"),
-                row("a cluster of one", running().reports("a", "ALONE").reports("b", "FIRST_WAIT"), "well running"),
-                row("a retry is pending", running().retrying(0, FAILED).retryPending(), "well idle note"),
-                row("a retry runs", running().retrying(0, RUNNING, FAILED), "well running note"),
-                row("no try is left", running().retrying(0, FAILED, FAILED), "problem idle problem"),
-                row("retries for hours", running().retrying(2, FAILED).retryPending(), "problem idle problem"),
-                row("each tick fails", running().job(FAILED, FAILED).retryPending(), "problem idle problem"),
-                row("one crash", running().trouble("a", HAS, false), "warning running warning"),
-                row("a loop that has moved away", running().trouble("b", LEAVES, true), "warning running warning"),
-                row("a failure without a restart", ended(STOPPED, 0).reason("failed"), "problem gone problem"),
-                row("a daemon has ended", nothing().agent("a", "1", ENDED), "warning ended warning"),
-                row("no agent can run it", nothing().agent("a", "1", UNFIT), "problem unfit problem"),
-                row("one agent can't run it", running().agent("b", "1", UNFIT), "warning running warning"),
-                row("a refused file", running().otherAgent(true), "problem running"),
-                row("a notice can't be sent", running().unsentNotice(), "warning running"),
-                row("different files", running().agent("a", "1", READY).otherAgent(false), "well running note"),
+                        "problem idle problem RUN_FAILED"),
+                row("a first start", settling().lasting(13), "well held note SETTLING"),
+                row("a tick during a first start", running().job(UNKNOWN), "well idle note RUN_UNKNOWN"),
+                row(
+                        "no run has followed it",
+                        running().job("daily", false, 2, UNKNOWN),
+                        "problem idle problem NO_SUCCESS RUN_UNKNOWN"),
+                row("a tick during a takeover", running().job(UNKNOWN, SUCCEEDED), "warning idle warning RUN_UNKNOWN"),
+                row("a takeover", ended(OPEN, 30).standby("b").lasting(13), "well wanted note TAKEOVER"),
+                row("a lease runs out", expiring().standby("b").silent("a"), "well silent note TAKEOVER"),
+                row("a late takeover", ended(OPEN, 0).standby("b").lasting(121), "problem wanted problem NO_COPY"),
+                row("a holder never starts", settling().lasting(121), "problem held problem NO_COPY"),
+                row(
+                        "the last run failed",
+                        running().job(RUNNING, SKIPPED, FAILED),
+                        "problem running problem RUN_FAILED"),
+                row("a run hangs", running().job("daily", false, 5, RUNNING), "problem running problem RUN_HANGS"),
+                row("a tick is overdue", running().job("daily", true, 0), "problem idle problem RUN_OVERDUE"),
+                row("the next tick is no retry", running().job(RUNNING, MISSED), "problem running problem RUN_MISSED"),
+                row("a tick was missed", running().job(MISSED), "problem idle problem RUN_MISSED"),
+                row(
+                        "a crash loop in an agent",
+                        nothing().agent("a", "1", FAILING),
+                        "problem failing problem AWAITS_RESTART"),
+                row("a crash loop on 0.3.0", nothing().trouble("a", LEAVES, false), "problem failing problem TROUBLE"),
+                row("looping or never ready", running().trouble("a", HAS, true), "problem running problem TROUBLE"),
+                row(
+                        "stuck in a pause",
+                        running().paused("relay").trouble("a", HAS, true),
+                        "problem running problem TROUBLE PAUSED_BUT_HELD"),
+                row("stopped on purpose", running().says(Trouble.STOPPED), "well running note STOPPED"),
+                row(
+                        "stopped by an error",
+                        running().says(new Trouble(Trouble.Kind.STOPPED_BY_ERROR, "why")),
+                        "problem running problem STOPPED_BY_ERROR"),
+                row("two applications", running().reports("a", "SHARED_KEY"), "warning running SHARED_KEY"),
+                row("a loop across agents, held", looping(running()), "problem running problem TROUBLE"),
+                row("a loop across agents, free", looping(nothing()), "problem failing problem TROUBLE"),
+                row(
+                        "Redis has failed over",
+                        running().reports("b", "RECORDS_MAY_BE_OLD"),
+                        "warning running RECORDS_MAY_BE_OLD"),
+                row(
+                        "a cluster of one",
+                        running().reports("a", "ALONE").reports("b", "FIRST_WAIT"),
+                        "well running ALONE FIRST_WAIT"),
+                row("a retry is pending", running().retrying(0, FAILED).retryPending(), "well idle note RUN_FAILED"),
+                row("a retry runs", running().retrying(0, RUNNING, FAILED), "well running note RUN_FAILED"),
+                row("no try is left", running().retrying(0, FAILED, FAILED), "problem idle problem RUN_FAILED"),
+                row(
+                        "retries for hours",
+                        running().retrying(2, FAILED).retryPending(),
+                        "problem idle problem NO_SUCCESS RUN_FAILED"),
+                row("each tick fails", running().job(FAILED, FAILED).retryPending(), "problem idle problem RUN_FAILED"),
+                row("one crash", running().trouble("a", HAS, false), "warning running warning TROUBLE"),
+                row(
+                        "a loop that has moved away",
+                        running().trouble("b", LEAVES, true),
+                        "warning running warning TROUBLE"),
+                row(
+                        "a failure without a restart",
+                        ended(STOPPED, 0).reason("failed"),
+                        "problem gone problem TERM_FAILED"),
+                row("a daemon has ended", nothing().agent("a", "1", ENDED), "warning ended warning DAEMON_ENDED"),
+                row("no agent can run it", nothing().agent("a", "1", UNFIT), "problem unfit problem JOB_UNFIT"),
+                row("one agent can't run it", running().agent("b", "1", UNFIT), "warning running warning JOB_UNFIT"),
+                row("a refused file", running().otherAgent(true), "problem running FILE_REFUSED"),
+                row("a notice can't be sent", running().unsentNotice(), "warning running NOTICES_FAILING"),
+                row(
+                        "different files",
+                        running().agent("a", "1", READY).otherAgent(false),
+                        "well running note NOT_IN_ALL_FILES"),
                 row(
                         "the holder of its shared key lacks it",
                         nothing().agent("a", "1", READY).otherAgent(false).sharedKeyOn("z"),
-                        "problem wanted problem"),
+                        "problem wanted problem GROUP_LACKS_JOB"),
                 row(
                         "a standby of its shared key lacks it",
                         nothing().agent("a", "1", READY).otherAgent(false).sharedKeyOn("a"),
-                        "well wanted note"),
+                        "well wanted note SETTLING NOT_IN_ALL_FILES"),
                 row(
                         "the holder lacks a paused job",
                         nothing()
@@ -159,39 +231,57 @@ class VerdictTest {
                                 .otherAgent(false)
                                 .sharedKeyOn("z")
                                 .paused("relay"),
-                        "well paused note"),
-                row("two versions", running().agent("a", "1", READY).agent("a", "2", READY), "warning running warning"),
-                row("killed just after a heartbeat", running().standby("b").silent("a"), "well silent note"),
-                row("silent for long", running().standby("b").silent("a").lasting(121), "problem silent problem"),
-                row("frozen on lock files", running().onFiles().standby("b").silent("a"), "problem silent problem"),
-                row("frozen without a standby", expiring(), "problem silent problem"),
-                row("all nodes died yesterday", ended(OPEN, 30), "problem missing problem"),
-                row("all nodes are drained", nothing().drained("a"), "problem wanted problem"),
-                row("two holders", running().listed("b", State.RUNNING, OptionalLong.of(2)), "problem running problem"),
-                row("the last standby has died", running().deadAgent(), "warning running warning"),
-                row("a new agent replaces a dead one", settling().deadAgent().lasting(16), "well held note"),
-                row("the new agent never starts", settling().deadAgent().lasting(121), "problem held problem"),
-                row("another standby is left", running().deadAgent().standby("c"), "well running note"),
-                row("a job was renamed", running().overdueJob().renamed(), "well idle note"),
-                row("renamed after a failure", running().job(FAILED).renamed(), "well idle note"),
+                        "well paused note PAUSED NOT_IN_ALL_FILES"),
+                row(
+                        "two versions",
+                        running().agent("a", "1", READY).agent("a", "2", READY),
+                        "warning running warning FILES_DIFFER"),
+                row("killed just after a heartbeat", running().standby("b").silent("a"), "well silent note TAKEOVER"),
+                row(
+                        "silent for long",
+                        running().standby("b").silent("a").lasting(121),
+                        "problem silent problem HOLDER_SILENT"),
+                row(
+                        "frozen on lock files",
+                        running().onFiles().standby("b").silent("a"),
+                        "problem silent problem HOLDER_SILENT"),
+                row("frozen without a standby", expiring(), "problem silent problem HOLDER_SILENT"),
+                row("all nodes died yesterday", ended(OPEN, 30), "problem missing problem HOLDER_DIED"),
+                row("all nodes are drained", nothing().drained("a"), "problem wanted problem NO_COPY DRAINED"),
+                row(
+                        "two holders",
+                        running().listed("b", State.RUNNING, OptionalLong.of(2)),
+                        "problem running problem SEVERAL_HOLDERS"),
+                row("the last standby has died", running().deadAgent(), "warning running warning STANDBY_DIED"),
+                row("a new agent replaces a dead one", settling().deadAgent().lasting(16), "well held note TAKEOVER"),
+                row("the new agent never starts", settling().deadAgent().lasting(121), "problem held problem NO_COPY"),
+                row("another standby is left", running().deadAgent().standby("c"), "well running note STANDBY_DIED"),
+                row("a job was renamed", running().overdueJob().renamed(), "well idle note RUN_OVERDUE"),
+                row("renamed after a failure", running().job(FAILED).renamed(), "well idle note RUN_FAILED"),
                 row(
                         "a silent node may have it",
                         running().overdueJob().renamed().silent("b"),
-                        "problem idle problem"),
+                        "problem idle problem RUN_OVERDUE STATUS_INCOMPLETE"),
                 row(
                         "no node was asked for it",
                         running().overdueJob().renamed().gap(Gap.Part.NODES),
-                        "problem idle problem"),
-                row("its key has no node either", ended(STOPPED, 5).overdueJob().renamed(), "problem gone problem"),
-                row("the lock service is down", running().outage(), "unknown running"),
-                row("a table is forbidden", running().gap(Gap.Part.JOBS), "unknown running"),
-                row("a reader sees a failure", running().gap(Gap.Part.NODES).job(FAILED), "problem idle problem"),
-                row("a node does not answer", running().silent("b"), "unknown running"),
-                row("a node of 0.3.0 has left", ended(End.UNKNOWN, 0), "unknown gone note"),
+                        "problem idle problem RUN_OVERDUE STATUS_INCOMPLETE"),
+                row(
+                        "its key has no node either",
+                        ended(STOPPED, 5).overdueJob().renamed(),
+                        "problem gone problem JOB_WITHOUT_NODE NO_NODE"),
+                row("the lock service is down", running().outage(), "unknown running STATUS_UNREADABLE"),
+                row("a table is forbidden", running().gap(Gap.Part.JOBS), "unknown running STATUS_INCOMPLETE"),
+                row(
+                        "a reader sees a failure",
+                        running().gap(Gap.Part.NODES).job(FAILED),
+                        "problem idle problem RUN_FAILED STATUS_INCOMPLETE"),
+                row("a node does not answer", running().silent("b"), "unknown running STATUS_INCOMPLETE"),
+                row("a node of 0.3.0 has left", ended(End.UNKNOWN, 0), "unknown gone note NO_NODE"),
                 row("a mistyped namespace", nothing(), "unknown"));
     }
 
-    /** {@code expected} has the overall verdict, the state of the key if it is shown, and its level if it has a concern. */
+    /** {@code expected} has the overall verdict, the state of the key if it is shown, its level if it has a concern, and all codes. */
     static DynamicTest row(String name, Situation situation, String expected) {
         return DynamicTest.dynamicTest(name, () -> {
             Verdict verdict = situation.verdict();
@@ -200,6 +290,7 @@ class VerdictTest {
                 words.add(key.state().name());
                 Concern.worst(key.concerns()).ifPresent(level -> words.add(level.name()));
             }
+            verdict.concerns().stream().map(Concern::code).distinct().forEach(words::add);
             assertThat(String.join(" ", words))
                     .as("%s: %s", name, verdict.concerns())
                     .isEqualToIgnoringCase(expected);

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.cli.CommandUnderTest;
 import dev.highlander.cli.jobfile.JobFile;
 import dev.highlander.cli.jobfile.JobKeys;
+import dev.highlander.internal.request.Trouble;
+import dev.highlander.internal.verdict.Concern;
 import dev.highlander.spring.ClusterSingleton;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -99,6 +101,16 @@ class ReferenceTest {
         Findings.assertNone(differences("problems.md", page, ProblemCodes.all()));
         assertThat(Markdown.rows(page))
                 .allSatisfy(row -> assertThat(row).hasSize(3).doesNotContain(""));
+    }
+
+    @Test
+    void each_code_of_a_concern_is_listed_and_has_one_meaning() throws IOException {
+        List<String> codes = Stream.<Enum<?>>concat(Stream.of(Concern.Code.values()), Stream.of(Trouble.Kind.values()))
+                .map(Enum::name)
+                .toList();
+
+        Findings.assertNone(differences("status.md", section(read("status.md"), "Concerns"), codes));
+        assertThat(codes).doesNotHaveDuplicates().doesNotContainAnyElementsOf(ProblemCodes.all());
     }
 
     @Test

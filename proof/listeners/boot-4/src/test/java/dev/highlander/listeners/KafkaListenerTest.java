@@ -3,6 +3,7 @@ package dev.highlander.listeners;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.State;
+import dev.highlander.internal.request.Trouble;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.testkit.FakeLocks;
 import java.time.Duration;
@@ -61,8 +62,9 @@ class KafkaListenerTest extends ListenerContract {
 
     /** As {@code CommonContainerStoppingErrorHandler} does. */
     @Override
-    void stopOnPurpose(Lifecycle container) {
+    Trouble.Kind stopOnPurpose(Lifecycle container) {
         ((MessageListenerContainer) container).stopAbnormally(() -> {});
+        return Trouble.Kind.STOPPED_BY_ERROR;
     }
 
     @Test

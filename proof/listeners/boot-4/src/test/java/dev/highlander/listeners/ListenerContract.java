@@ -8,6 +8,8 @@ import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.SingletonListener;
 import dev.highlander.State;
+import dev.highlander.internal.health.NodeHealth;
+import dev.highlander.internal.request.Trouble;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.spring.LocksHealth;
@@ -137,17 +139,25 @@ abstract class ListenerContract {
         FakeLocks.FakeHold hold = instance.grant();
         soon().until(() -> instance.handler.handled.size() == BACKLOG);
 
-        stopOnPurpose(container(instance));
+        Trouble.Kind expected = stopOnPurpose(container(instance));
 
         LocksHealth health = instance.context.getBean(LocksHealth.class);
         soon().until(() -> List.of("orders").equals(health.report().details().get("stopped")));
+        assertThat(NodeHealth.troubleOf(instance.context
+                                .getBean(Highlander.class)
+                                .singletons()
+                                .get(0))
+                        .map(Trouble::kind))
+                .contains(expected);
         assertThat(health.report().up()).isTrue();
         assertThat(hold.isReleased()).isFalse();
         assertThat(instance.failures).isEmpty();
     }
 
-    void stopOnPurpose(Lifecycle container) {
+    /** Returns what the status is to show. */
+    Trouble.Kind stopOnPurpose(Lifecycle container) {
         container.stop();
+        return Trouble.Kind.STOPPED;
     }
 
     /** For longer than the 5 s after which a stop could give up. */

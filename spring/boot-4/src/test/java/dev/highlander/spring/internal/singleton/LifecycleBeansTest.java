@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.State;
+import dev.highlander.internal.health.NodeHealth;
+import dev.highlander.internal.request.Trouble;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.spring.ClusterSingleton;
@@ -82,6 +84,9 @@ class LifecycleBeansTest {
                 assertThat(health.details())
                         .containsEntry("stopped", List.of("orders"))
                         .doesNotContainKey("problems");
+                assertThat(NodeHealth.troubleOf(
+                                context.getBean(Highlander.class).singletons().get(0)))
+                        .contains(Trouble.STOPPED);
                 assertThat(locks.holds().get(0).isReleased()).isFalse();
             });
         }

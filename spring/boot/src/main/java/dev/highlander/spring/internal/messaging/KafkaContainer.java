@@ -115,6 +115,11 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
     }
 
     @Override
+    public boolean hasStoppedAfterError() {
+        return !container.isInExpectedState();
+    }
+
+    @Override
     void startContainer() {
         handlerGate.open();
         container.start();

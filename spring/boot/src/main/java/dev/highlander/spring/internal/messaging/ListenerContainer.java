@@ -1,5 +1,6 @@
 package dev.highlander.spring.internal.messaging;
 
+import dev.highlander.internal.supervisor.DeadComponentException;
 import dev.highlander.spring.internal.PrivateFields;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +49,7 @@ public abstract class ListenerContainer extends Receiver {
     }
 
     final void fail(String why, @Nullable Throwable cause) {
-        failure = new IllegalStateException("The listener container has failed: " + why, cause);
+        failure = new DeadComponentException("The listener container has failed: " + why + ".", cause);
     }
 
     final boolean haveConsumersEnded() {

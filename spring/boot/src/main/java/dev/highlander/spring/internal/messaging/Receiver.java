@@ -52,6 +52,11 @@ public abstract class Receiver implements ManagedComponent {
         return source.isRunning();
     }
 
+    /** Whether the library tells that an error, and not the application, is why it does not {@linkplain #isRunning run}. */
+    public boolean hasStoppedAfterError() {
+        return false;
+    }
+
     /** Ignores interrupts, because an early return would release the key while a handler works. */
     static void awaitUninterruptibly(BooleanSupplier condition) {
         boolean interrupted = false;

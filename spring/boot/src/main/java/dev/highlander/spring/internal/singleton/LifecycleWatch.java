@@ -2,9 +2,12 @@ package dev.highlander.spring.internal.singleton;
 
 import dev.highlander.Singleton;
 import dev.highlander.State;
+import dev.highlander.internal.request.Trouble;
+import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.spring.internal.actuator.LocksWatch;
 import dev.highlander.spring.internal.messaging.Receiver;
 import java.lang.System.Logger.Level;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -22,6 +25,9 @@ final class LifecycleWatch {
 
     /** A bean that restarts itself runs again within this many checks. */
     private static final int CHECKS_UNTIL_STOPPED = 10;
+
+    private static final Trouble STOPPED_BY_ERROR = new Trouble(
+            Trouble.Kind.STOPPED_BY_ERROR, "its error handler has stopped it, and no other node takes over.");
 
     private final String origin;
     private final BooleanSupplier isRunning;
@@ -86,14 +92,21 @@ final class LifecycleWatch {
             hasRun |= runs;
             checksStopped = state == State.RUNNING && hasRun && !runs ? checksStopped + 1 : 0;
             checksWithoutKey = runs && (state == State.STANDBY || state == State.SETTLING) ? checksWithoutKey + 1 : 0;
-            health.beanChecked(
-                    singleton, checksStopped >= CHECKS_UNTIL_STOPPED, checksWithoutKey > 0 ? withoutKey() : null);
+            boolean hasStopped = checksStopped >= CHECKS_UNTIL_STOPPED;
+            boolean hasFailed = hasStopped && receiver != null && receiver.get().hasStoppedAfterError();
+            if (singleton instanceof OpenSingleton open) {
+                Trouble stop = hasFailed ? STOPPED_BY_ERROR : Trouble.STOPPED;
+                open.runner().hints().reportStopOfWork(hasStopped ? Optional.of(stop) : Optional.empty());
+            }
+            health.beanChecked(singleton, hasStopped, checksWithoutKey > 0 ? withoutKey() : null);
             if (checksStopped == CHECKS_UNTIL_STOPPED) {
                 LOG.log(
-                        Level.WARNING,
-                        "{0} has stopped by itself, or the application has stopped it. This instance keeps its key, so no other"
-                                + " instance runs it. Start it again, or let it step down.",
-                        origin);
+                        hasFailed ? Level.ERROR : Level.WARNING,
+                        origin
+                                + (hasFailed
+                                        ? " was stopped by its error handler."
+                                        : " has stopped by itself, or the application has stopped it.")
+                                + " This instance keeps its key, so no other instance runs it. Start it again, or let it step down.");
             }
             if (checksWithoutKey == 1) {
                 LOG.log(Level.WARNING, withoutKey());

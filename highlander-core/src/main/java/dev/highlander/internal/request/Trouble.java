@@ -1,0 +1,29 @@
+package dev.highlander.internal.request;
+
+/**
+ * What is wrong with the child of a singleton.
+ *
+ * @param text words that can follow "On this node,". Other nodes hear them, so they have no secrets
+ */
+public record Trouble(Kind kind, String text) {
+    /** A stop that may be intended. It has no text, because readers up to 0.8.0 make a warning of any text. */
+    public static final Trouble STOPPED = new Trouble(Kind.STOPPED, "");
+
+    /** The names are codes in the status and in a metric, so never change one. */
+    public enum Kind {
+        STUCK,
+        NEVER_READY,
+        KEEPS_ENDING,
+        CHILD_STUCK,
+        CHILD_KEEPS_FAILING,
+        STOPPED_BY_ERROR,
+        STOPPED,
+        FAILED_RECENTLY,
+        WRONG_LABEL;
+
+        /** Whether a fault keeps the child from its work. */
+        public boolean isGrave() {
+            return this != STOPPED && this != FAILED_RECENTLY && this != WRONG_LABEL;
+        }
+    }
+}
