@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 /** Turns the lines of a crontab into jobs. No remark shows a command or the value of a variable. */
 final class CrontabReader {
     static final int MAX_BYTES = 1 << 20;
+    private static final int MAX_LINES = 4 * JobFileReader.MAX_JOBS;
 
     private static final Pattern VARIABLE = Pattern.compile("(?s)(?!@)[\"']?([^\\s=\"']++)[\"']?\\s*+=\\s*+(.*)");
     private static final Pattern QUOTED = Pattern.compile("(?s)([\"'])(.*)\\1");
@@ -145,7 +146,7 @@ final class CrontabReader {
         if (raw.startsWith("\u00ff\u00fe") || raw.startsWith("\u00fe\u00ff")) {
             raw = new String(new String(bytes, UTF_16).getBytes(UTF_8), ISO_8859_1);
         }
-        if (bytes.length > MAX_BYTES || raw.lines().count() > 4L * JobFileReader.MAX_JOBS) {
+        if (bytes.length > MAX_BYTES || raw.lines().count() > MAX_LINES) {
             throw tooLarge();
         }
         List<String> lines = new ArrayList<>();
@@ -517,7 +518,8 @@ final class CrontabReader {
     }
 
     private FailedException tooLarge() {
-        return FailedException.usage("The crontab " + PrintableText.escaped(file)
-                + " is too large for one job file. Split it, and give each part to an agent of its own.");
+        return FailedException.usage("The crontab " + PrintableText.escaped(file) + " is too large. It may have "
+                + (MAX_BYTES >> 20) + " MB and " + MAX_LINES + " lines, and its job file " + (JobFile.MAX_BYTES >> 20)
+                + " MB and " + JobFileReader.MAX_JOBS + " jobs. Split it, and give each part to an agent of its own.");
     }
 }

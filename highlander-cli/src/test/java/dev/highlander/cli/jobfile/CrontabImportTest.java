@@ -681,4 +681,10 @@ class CrontabImportTest {
                 .asString()
                 .startsWith("crontab:1:");
     }
+
+    @Test
+    void the_refusal_of_a_huge_crontab_names_the_limits() {
+        assertThatThrownBy(() -> convert("@daily a\n".repeat(20_001)))
+                .hasMessageContainingAll("20000 lines", "5000 jobs");
+    }
 }
