@@ -14,6 +14,8 @@ const keys = Array.from({ length: 200 }, (unused, at) => ({
     : [{ node: 'a', began: ago(60), lost: false }, { node: 'c', began: ago(99), ended: ago(60), precision: 'at_latest', lost: true }],
 }));
 
+keys.flatMap(key => key.terms).forEach(term => { term.work = {}; });
+
 window.picture = {
   site: { namespace: 'large', source: 'a test', control: 'on', output: 'off' },
   verdict: 'well',

@@ -96,13 +96,14 @@ class ShutdownOfTheJvmTest {
 
     @Test
     @Tag("thorough")
-    void a_stuck_child_is_reported_although_the_log_is_closed(@TempDir Path directory) throws Exception {
+    void a_stuck_child_is_reported_once_although_the_log_is_closed(@TempDir Path directory) throws Exception {
         List<String> command = new ArrayList<>(java(WithStuckTask.class));
         command.add(directory.toUri().toString());
         Process jvm = new ProcessBuilder(command).redirectErrorStream(true).start();
 
         assertThat(new String(jvm.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-                .containsPattern("highlander: .*relay has ignored its kill");
+                .contains("highlander: relay: ")
+                .containsOnlyOnce("ignored its kill");
     }
 
     @RepeatedTest(50) // whoever is told of an end first differs from run to run

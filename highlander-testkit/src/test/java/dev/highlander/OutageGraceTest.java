@@ -13,6 +13,7 @@ import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.Supervisor;
@@ -94,6 +95,20 @@ class OutageGraceTest {
 
         assertThat(secondsUntilHalt()).isEqualTo(halt);
         assertThat(stage.halts.prepared).singleElement().asString().contains("outageGrace");
+    }
+
+    @Test
+    void the_first_line_about_a_wait_names_what_a_reservation_may_add() {
+        FakeLocks manual = FakeLocks.withLease(time, Lease.DEFAULT);
+        node = Highlander.with(shelf.around(manual)).withoutShutdownHook();
+        start(child);
+
+        manual.grantUnsettled(Stage.KEY, ofSeconds(5));
+
+        assertThat(JobLines.in("dev.highlander", Level.INFO, () -> time.advance(ofSeconds(1))))
+                .singleElement()
+                .asString()
+                .contains(" 5 s", " 50 s");
     }
 
     @Test

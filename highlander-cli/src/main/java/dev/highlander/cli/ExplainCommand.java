@@ -36,10 +36,10 @@ import picocli.CommandLine.Option;
         header = "Prints what a configuration guarantees and costs.",
         description = {
             "Takes all options of run, and the agent's --outlast. Shows what happens to the command when its node is stopped,"
-                    + " killed, frozen or cut off, and how long a takeover can take. The figures are computed"
+                    + " killed, frozen or cut off, and how long a takeover can take. A table adds the times of a component and of a job's run. The figures are computed"
                     + " without a database. --connect also tries the connection.",
             "",
-            "--takeover-within and --stop-within set limits. If the configuration exceeds one, the command fails and says what to change.%n",
+            "--takeover-within and --stop-within set limits for a command or a loop. If the configuration exceeds one, the command fails and says what to change.%n",
         },
         exitCodeList = {
             "0:the explanation is on standard output",
@@ -131,7 +131,7 @@ final class ExplainCommand extends LockServiceCommand {
             explanation = ask(client, node, lease);
             refuse(explanation);
         }
-        out.println(json ? explanation.json() : explanation.text(outage));
+        out.println(json ? explanation.json(outage) : explanation.text(outage));
         if (!GuardOptions.canGuard()) {
             printToStderr(
                     "WARN",

@@ -94,7 +94,8 @@ class ExplainTest {
                         "Old copy: keeps running if the outage ends within 900 ms. Otherwise it is told to stop",
                         "Takeover: 5.3 s after the database is reachable again")
                 .contains("opens 1 connection", "1.7 statements a second, and each standby 1.7", "at most 10 nodes")
-                .contains("A shutdown can take 5 s", "within 10 %");
+                .containsPattern("Termination period +5 s +28 s +36 s")
+                .contains("within 10 %");
     }
 
     @ParameterizedTest
@@ -158,6 +159,27 @@ class ExplainTest {
         assertThat(root.get("announcedSilenceMillis").asLong()).isEqualTo(14_500);
         assertThat(root.get("cost").get("connections").asInt()).isEqualTo(1);
         assertThat(root.get("found").isNull()).isTrue();
+    }
+
+    /** The seconds are those of the table's rows: kill, freeze, stop, stop after a loss, halt and termination. */
+    @ParameterizedTest
+    @CsvSource({
+        "--lease=10s, loop, 14 27 5 3 3 15",
+        "--lease=10s, component, 64 77 25 40 43 35",
+        "--lease=10s, run, 239 252 30 3 3 43",
+        "--outlast=20s, component, 39 52 25 20 23 35",
+        "--outlast=0, component, 14 27 25 3 3 35",
+        "--stop-on-outage, component, 14 27 25 3 3 35",
+        "--lease=60s, component, 151 229 25 40 78 85",
+        "--lease=200s, component, 251 511 25 25 60 225",
+        "--local, component, 0 - 25 - - 25"
+    })
+    void each_kind_of_work_has_its_own_times(String option, String kind, String seconds) {
+        assertThat(run("--json", option)).isZero();
+
+        assertThat(JsonMapper.shared().readTree(out()).get("kinds").get(kind).values())
+                .map(time -> time.isNull() ? "-" : Long.toString(time.asLong() / 1000))
+                .containsExactly(seconds.split(" "));
     }
 
     @Test

@@ -121,7 +121,7 @@ public record ExplainReport(
         Duration length = new Outlast(outlast, guarantee().lease().orElse(Lease.DEFAULT)).length();
         if (length.isZero()) {
             return List.of(
-                    "With --outlast 0, runs reserve nothing, so an outage stops them like any command.",
+                    "With --outlast 0, runs and components reserve nothing, so an outage stops them like any command.",
                     "This node still waits for the reservations of other nodes.");
         }
         return List.of(
@@ -129,8 +129,8 @@ public record ExplainReport(
                         + DurationText.of(length) + (outlast.isPresent() ? "." : " (--outlast)."),
                 "In return, if its node is killed, frozen or cut off during a run, the takeover takes up to "
                         + DurationText.of(Reservation.waitingTime(length)) + " longer.",
-                "All jobs that share the key wait for this extra time. The check of --takeover-within does not include it.",
-                "A component or another singleton with an outageGrace reserves that time too, which adds 50 s by default.",
+                "All jobs that share the key wait for this extra time.",
+                "A component or another singleton with an outageGrace reserves that time for its stop, which adds 1.25 times as much.",
                 "With fast takeover, a Java application (not an agent) skips the extra time if it can confirm over the network that the old process is dead.",
                 "If a crashed Java application (not an agent) restarts on the same Linux machine or pod, the extra time ends one lease after the restart.",
                 "Reservations need job records on Postgres, SQL tables, Kubernetes, MongoDB or "
@@ -185,8 +185,7 @@ public record ExplainReport(
             lines.add("The guard is a small JVM, which answers other nodes at " + stop.address()
                     + (stop.isLoopback() ? ". Only nodes on this machine can reach that address." : "."));
         }
-        lines.add("A shutdown can take " + atMost(longestStop())
-                + " after SIGTERM. Allow that much in terminationGracePeriodSeconds or TimeoutStopSec.");
+
         return lines;
     }
 
@@ -227,17 +226,19 @@ public record ExplainReport(
                                 + ". A node may work that long without an answer from the lock service.")
                 + "\nThe grace is " + atMost(stop.grace) + ". The command has that long to stop before it is killed."
                 + section("What is guaranteed", promises())
-                + section("What happens when the active node stops or fails (all times are upper limits)", failures())
+                + section(
+                        "What happens to a command when its node stops or fails (all times are upper limits)",
+                        failures())
+                + section("How the kinds of work differ", new WorkTimes(texts, stop.scripts, outlast).lines())
                 + (texts.harmlessOutage().isPresent()
-                        ? section(
-                                "What differs for scheduled jobs (not for daemons or 'highlander run')", jobs(outlast))
+                        ? section("Reservations of jobs and components", jobs(outlast))
                         : "")
                 + section("What it costs", costs())
                 + section("Conditions", conditions())
                 + (found == null ? "" : section("Connection test", findings(found)));
     }
 
-    public String json() {
+    public String json(Optional<Duration> outlast) {
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("place", place);
         json.put("namespace", namespace);
@@ -261,6 +262,7 @@ public record ExplainReport(
                         millis(guarantee().bounds().takeoverAfter(each.mishap()).orElse(null))));
         json.put("takeover", takeover);
         json.put("startMillis", START.toMillis());
+        json.put("kinds", new WorkTimes(texts, stop.scripts, outlast).json());
         json.putAll(texts.facts());
         json.put("found", found == null ? null : json(found));
         return Json.pretty(json);

@@ -143,7 +143,20 @@ public record Picture(
             Optional<Instant> missed,
             boolean lost,
             Optional<String> reason,
-            Optional<Circumstance> seen) {}
+            Optional<Circumstance> seen,
+            Work work) {}
+
+    /**
+     * When the page has seen the work of a term run. Only these times limit a downtime, because the term itself includes the wait for a
+     * reservation, a slow start and a slow stop.
+     *
+     * @param firstSeen the end of the first such reading
+     * @param lastSeen the beginning of the last one
+     * @param missed the first reading after that which showed the term without its work
+     */
+    record Work(Optional<Instant> firstSeen, Optional<Instant> lastSeen, Optional<Instant> missed) {
+        static final Work UNSEEN = new Work(Optional.empty(), Optional.empty(), Optional.empty());
+    }
 
     /** Leaves out the older terms and runs of each key, so that about {@code entries} remain. Each list keeps two. */
     Picture limitedTo(int entries) {

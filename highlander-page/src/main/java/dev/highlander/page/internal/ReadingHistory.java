@@ -58,7 +58,8 @@ final class ReadingHistory {
         return picture();
     }
 
-    Picture add(Reading reading) {
+    /** {@code readUntil} is when the reading ended. */
+    Picture add(Reading reading, Instant readUntil) {
         Instant now = reading.at();
         boolean hadFailed = judged.error().isPresent();
         judged = Verdict.of(reading, judged);
@@ -68,7 +69,8 @@ final class ReadingHistory {
                 .retainAll(judged.keys().stream().map(key -> key.key().normal()).collect(Collectors.toSet()));
         Map<Key, String> shared = sharedKeys(reading.files());
         keys = judged.keys().stream()
-                .map(key -> view(key, Optional.ofNullable(shared.get(key.key().normal())), reading, hadFailed))
+                .map(key ->
+                        view(key, Optional.ofNullable(shared.get(key.key().normal())), reading, readUntil, hadFailed))
                 .toList();
         nodesSeen.values().removeIf(now.minus(NODE_KEPT)::isAfter);
         judged.nodes().stream()
@@ -104,9 +106,10 @@ final class ReadingHistory {
         return Optional.of(isUp ? Circumstance.NODE_UP : Circumstance.NODE_GONE);
     }
 
-    private KeyView view(KeyVerdict key, Optional<String> sameMachine, Reading reading, boolean hadFailed) {
+    private KeyView view(
+            KeyVerdict key, Optional<String> sameMachine, Reading reading, Instant readUntil, boolean hadFailed) {
         SeenTerms terms = seen.computeIfAbsent(key.key().normal(), any -> new SeenTerms());
-        terms.add(key, node -> circumstance(key, node, reading, hadFailed), reading.at());
+        terms.add(key, node -> circumstance(key, node, reading, hadFailed), reading, readUntil);
         List<JobView> jobs = key.jobs().stream().map(JobView::of).toList();
         return new KeyView(
                 key.key().toString(),

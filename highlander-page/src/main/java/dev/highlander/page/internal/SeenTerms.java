@@ -2,12 +2,15 @@ package dev.highlander.page.internal;
 
 import dev.highlander.internal.verdict.KeyState;
 import dev.highlander.internal.verdict.KeyVerdict;
+import dev.highlander.internal.verdict.Reading;
+import dev.highlander.internal.verdict.Reading.Gap;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.KeyDirectory.Entry;
 import dev.highlander.page.internal.Picture.Circumstance;
 import dev.highlander.page.internal.Picture.Precision;
 import dev.highlander.page.internal.Picture.TermView;
+import dev.highlander.page.internal.Picture.Work;
 import dev.highlander.spi.TermHistory.Recorded;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,10 +34,14 @@ final class SeenTerms {
 
     private final Deque<Seen> terms = new ArrayDeque<>();
 
+    /** The latest reading that would have shown any term which had begun. */
+    private Instant lastClearReading = Instant.MIN;
+
     private static final class Seen {
         final String node;
         final OptionalLong token;
-        final Instant began;
+        Instant began;
+        Work work = Work.UNSEEN;
         /** Empty if the holder was silent in all readings. */
         Optional<Instant> lastAlive = Optional.empty();
 
@@ -53,6 +60,17 @@ final class SeenTerms {
             return node.equals(holder.node()) && (holder.token().isEmpty() || token.equals(holder.token()));
         }
 
+        void noteWork(boolean isWorking, Reading reading, Instant readUntil) {
+            Optional<Instant> now = Optional.of(reading.at());
+            if (!isWorking) {
+                work = new Work(work.firstSeen(), work.lastSeen(), work.missed().or(() -> now));
+            } else if (reading.lacks(Gap.Part.NODES)) { // only the holder knows of a stuck or stopped copy
+                work = new Work(work.firstSeen(), work.lastSeen(), Optional.empty());
+            } else {
+                work = new Work(Optional.of(work.firstSeen().orElse(readUntil)), now, Optional.empty());
+            }
+        }
+
         TermView view() {
             Optional<Precision> precision =
                     missedAt.map(at -> lastAlive.isPresent() ? Precision.LAST_SEEN : Precision.AT_LATEST);
@@ -65,12 +83,14 @@ final class SeenTerms {
                     missedAt,
                     isLost && missedAt.isPresent(),
                     Optional.empty(),
-                    missedAt.flatMap(at -> circumstance));
+                    missedAt.flatMap(at -> circumstance),
+                    work);
         }
     }
 
     /** Takes the key as one reading shows it. {@code ofNode} says what that reading shows about an earlier holder. */
-    void add(KeyVerdict key, Function<String, Optional<Circumstance>> ofNode, Instant now) {
+    void add(KeyVerdict key, Function<String, Optional<Circumstance>> ofNode, Reading reading, Instant readUntil) {
+        Instant now = reading.at();
         Optional<Recorded> recorded = key.terms().stream().findFirst();
         // A holder that died before the first reading has left an open term behind.
         recorded.filter(term -> term.ended().isEmpty() && find(term.token()).isEmpty())
@@ -79,6 +99,12 @@ final class SeenTerms {
         for (Entry entry : key.entries()) {
             entry.holder().flatMap(holder -> termOf(holder, entry.state(), now)).ifPresent(term -> {
                 present.add(term);
+                boolean appears = term.lastAlive.isEmpty() || term.missedAt.isPresent();
+                if (appears && term.work.firstSeen().isEmpty() && term.began.isBefore(lastClearReading)) {
+                    term.began =
+                            lastClearReading; // the lock service counts the wait for a reservation as part of the term
+                }
+                term.noteWork(key.isWorking(), reading, readUntil);
                 term.missedAt = Optional.empty();
                 term.isLost = key.state() == KeyState.SILENT;
                 term.lastAlive = term.isLost ? term.lastAlive : Optional.of(Collections.max(List.of(now, term.began)));
@@ -92,6 +118,9 @@ final class SeenTerms {
                     term.circumstance =
                             term.lastAlive.filter(now.minus(MAX_GAP)::isBefore).flatMap(at -> ofNode.apply(term.node));
                 });
+        if (key.state() != KeyState.SILENT) {
+            lastClearReading = now;
+        }
         while (terms.size() > MAX_TERMS) {
             terms.removeLast();
         }
@@ -159,13 +188,14 @@ final class SeenTerms {
         return new TermView(
                 term.node(),
                 OptionalLong.of(term.token()),
-                term.began(),
+                view.map(TermView::began).orElse(term.began()),
                 ended,
                 precision,
                 view.flatMap(TermView::missed),
                 term.lost(),
                 term.reason(),
-                view.flatMap(TermView::seen));
+                view.flatMap(TermView::seen),
+                view.map(TermView::work).orElse(Work.UNSEEN));
     }
 
     /** A reading takes a while, and has another clock than the nodes. That must not look like two copies. */
@@ -181,6 +211,7 @@ final class SeenTerms {
                         term.missed(),
                         term.lost(),
                         term.reason(),
-                        term.seen());
+                        term.seen(),
+                        term.work());
     }
 }

@@ -129,7 +129,7 @@ final class Watch implements AutoCloseable {
                 Reading reading = NamespaceReader.read(access, false, source.own(), source.ownJobs());
                 freshness.read(
                         reading.gaps().isEmpty() && reading.nodes().silent().isEmpty());
-                return history.add(reading);
+                return history.add(reading, Instant.now());
             } catch (LocksUnavailableException | UnsupportedOperationException e) {
                 return history.failed(String.valueOf(e.getMessage()), own());
             } catch (RuntimeException e) {

@@ -44,7 +44,7 @@ function latestOfEachCause(events) {
 
 function rowOfEvent(event) {
   const distinct = part => [...new Set(event.map(part))].sort();
-  const { term, next } = event.reduce((longest, move) => (gapOf(move) > gapOf(longest) ? move : longest));
+  const { term, next } = event.reduce((longest, move) => (maxDowntime(move.term, move.next) > maxDowntime(longest.term, longest.next) ? move : longest));
   return {
     id: event.at(-1).key + event.at(-1).next.began,
     cells: [
@@ -52,7 +52,7 @@ function rowOfEvent(event) {
       someKeys(distinct(move => move.key), 2),
       nodeName(term.node),
       some(distinct(move => move.next.node), 3, nodeName),
-      gapBetween(term, next, event.length > 1),
+      downtimeBetween(term, next),
       term.lost ? h('strong', endOf(term)) : endOf(term),
     ],
   };

@@ -73,16 +73,25 @@ const knownUntil = () => (alarm() || isDelayed() ? Date.parse(state.picture.at) 
 const endTime = each => (each.ended ? Date.parse(each.ended) : knownUntil());
 
 function terms(key, scale, node) {
-  return key.terms.filter(term => !node || term.node === node).flatMap(term => mark(
-    `div.term.${colorOf(term.node)}${term.lost ? '.lost' : ''}`, Date.parse(term.began), endTime(term), scale,
-    { title: `${key.key} on ${term.node} from ${clock(term.began)}. ${endOf(term)}` }, !node && !key.jobs.length && h('bdi', term.node)));
+  return key.terms.flatMap((term, at) => {
+    if (node && term.node !== node) return [];
+    const [began, ended] = [Date.parse(term.began), endTime(term)];
+    const within = time => Math.max(began, Math.min(ended, Date.parse(time)));
+    // A term that began before the page's first reading is drawn from its beginning.
+    const from = key.terms[at + 1]?.work.lastSeen && term.work.firstSeen ? within(term.work.firstSeen) : began;
+    const to = term.work.missed ? Math.max(from, within(term.work.missed)) : ended;
+    const withoutWork = (start, end) => (start < end ? mark('div.unknown', start, end, scale, { title: `${term.node} held the key, but was not seen at work.` }) : []);
+    return [...withoutWork(began, from), ...withoutWork(to, ended), ...mark(
+      `div.term.${colorOf(term.node)}${term.lost ? '.lost' : ''}`, from, to, scale,
+      { title: `${key.key} on ${term.node} from ${clock(term.began)}. ${endOf(term)}` }, !node && !key.jobs.length && h('bdi', term.node))];
+  });
 }
 
 function gaps(key, scale) {
   if (key.jobs.some(isOfCron)) return [];
   return key.terms.flatMap((term, at) => {
     const next = key.terms[at - 1];
-    const title = `${key.key} was down` + (next ? ` for ${gapBetween(term, next)}` : '');
+    const title = next ? `Downtime of ${key.key}: ${downtimeBetween(term, next)}` : `${key.key} is down`;
     if (!term.ended || term.precision === 'at_latest') return [];
     const until = next ? Date.parse(next.began) : knownUntil();
     const knownFrom = term.precision === 'exact' ? endTime(term) : Math.min(until, Date.parse(term.missed));

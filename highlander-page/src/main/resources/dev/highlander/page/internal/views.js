@@ -84,7 +84,7 @@ function keyView() {
           nodeName(term.node),
           clock(term.began),
           term.ended && { exact: '', last_seen: 'after ', at_latest: 'by ' }[term.precision] + clock(term.ended),
-          at > 0 && gapBetween(term, key.terms[at - 1]),
+          at > 0 && downtimeBetween(term, key.terms[at - 1]),
           endOf(term),
         ],
       })))),

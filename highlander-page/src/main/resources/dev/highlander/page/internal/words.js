@@ -54,11 +54,11 @@ const below = (...children) => h('span.below', children);
 
 const SECOND = 1000, MINUTE = 60 * SECOND, HOUR = 60 * MINUTE, DAY = 24 * HOUR;
 
-function duration(millis) {
-  if (millis < SECOND) return Math.max(0, Math.round(millis)) + ' ms';
-  if (millis < 2 * MINUTE) return Math.round(millis / SECOND) + ' s';
-  if (millis < 2 * HOUR) return Math.round(millis / MINUTE) + ' min';
-  return millis < 2 * DAY ? Math.round(millis / HOUR) + ' h' : Math.round(millis / DAY) + ' days';
+function duration(millis, round = Math.round) {
+  if (millis < SECOND) return Math.max(0, round(millis)) + ' ms';
+  if (millis < 2 * MINUTE) return round(millis / SECOND) + ' s';
+  if (millis < 2 * HOUR) return round(millis / MINUTE) + ' min';
+  return millis < 2 * DAY ? round(millis / HOUR) + ' h' : round(millis / DAY) + ' days';
 }
 
 const two = number => String(number).padStart(2, '0');
@@ -135,11 +135,11 @@ const CIRCUMSTANCES = {
   drain: 'Its node was drained.',
   outage: 'The page could not read the lock service at that time.',
   node_gone: 'Its node had stopped, or did not answer.',
-  node_up: 'Its node was still up, so this was probably a planned handover.',
+  node_up: 'The cause is not recorded. Its node was still up.',
 };
 
 function endOf(term) {
-  if (!term.ended) return 'It is still running.';
+  if (!term.ended) return term.work.missed ? 'Its node still holds the key.' : 'It is still running.';
   if (term.lost) return 'Its node crashed, hung or lost its connection.';
   // The ledger has the same stored words for the balance as for a request.
   if (term.reason === 'stepped down') {
@@ -150,9 +150,13 @@ function endOf(term) {
   return term.precision === 'exact' ? 'Its node released the key.' : 'The cause is not recorded.';
 }
 
-// The time without a copy between two terms.
-function gapBetween(term, next, isLongestOfSeveral) {
+// The longest time for which no copy may have worked between two terms.
+const maxDowntime = (term, next) => (term.work.lastSeen && next.work.firstSeen ? Date.parse(next.work.firstSeen) - Date.parse(term.work.lastSeen) : Infinity);
+
+function downtimeBetween(term, next) {
   if (!term.ended) return 'none';
-  if (term.precision === 'at_latest') return 'unknown';
-  return (term.precision === 'last_seen' || isLongestOfSeveral ? 'up to ' : '') + duration(Date.parse(next.began) - Date.parse(term.ended));
+  const max = maxDowntime(term, next);
+  const min = term.precision === 'exact' && duration(Date.parse(next.began) - Date.parse(term.ended), Math.floor);
+  if (max === Infinity) return min ? `unknown, at least ${min}` : 'unknown';
+  return `${min || 'up'} to ${duration(max, Math.ceil)}`;
 }

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.Standstill;
 import dev.highlander.internal.job.request.Departures;
+import dev.highlander.internal.request.ClaimsMessage;
+import dev.highlander.internal.request.ClaimsMessage.Claim;
 import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.LivingNodes;
+import dev.highlander.internal.request.MoveMessage.Share;
 import dev.highlander.internal.status.Reservations;
 import dev.highlander.internal.verdict.JobFiles;
 import dev.highlander.internal.verdict.NodeVerdict;
@@ -45,6 +48,8 @@ class ReadingHistoryTest {
     private final List<JobStatus> jobs = new ArrayList<>();
     private final List<Standstill> standstills = new ArrayList<>();
     private Optional<List<Recorded>> ledger = Optional.empty();
+    private List<Claim> claimsOfA = List.of();
+    private List<Reading.Gap> gaps = List.of();
     private JobFiles files = JobFiles.NONE;
     private Optional<Reading.Own> own = Optional.empty();
 
@@ -114,27 +119,31 @@ class ReadingHistoryTest {
         List<String> living =
                 Stream.of(entries).flatMap(DirectorySnapshot::claimants).toList();
         BiPredicate<Key, Key> isListedAs = (key, listed) -> key.equals(RELAY) && listed.equals(Key.number(77));
-        return memory.add(new Reading(
-                at(second),
-                List.of(entries),
-                isListedAs,
-                standstills,
-                jobs,
-                Set.of(),
-                Set.of(),
-                Set.of(),
-                Map.of(),
-                true,
-                true,
-                ledger,
-                Departures.NONE,
-                Reservations.NONE,
-                new LivingNodes(living, List.of(), Map.of()),
-                List.of(),
-                files,
-                Optional.empty(),
-                own,
-                List.of()));
+        return memory.add(
+                new Reading(
+                        at(second),
+                        List.of(entries),
+                        isListedAs,
+                        standstills,
+                        jobs,
+                        Set.of(),
+                        Set.of(),
+                        Set.of(),
+                        Map.of(),
+                        true,
+                        true,
+                        ledger,
+                        Departures.NONE,
+                        Reservations.NONE,
+                        new LivingNodes(living, List.of(), Map.of()),
+                        claimsOfA.isEmpty()
+                                ? List.of()
+                                : List.of(new ClaimsMessage("1", "a", true, claimsOfA, List.of())),
+                        files,
+                        Optional.empty(),
+                        own,
+                        gaps),
+                at(second + 1));
     }
 
     private static KeyView key(Picture picture) {
@@ -183,6 +192,57 @@ class ReadingHistoryTest {
         assertThat(terms(after)).containsExactly("b 18", "a 0-5 LAST_SEEN");
         assertThat(after.history().storesTerms()).isFalse();
         assertThat(after.nodes()).extracting(NodeVerdict::state).containsExactly(Presence.GONE, Presence.UP);
+    }
+
+    /** The seconds between the last two terms, as the page's script computes them. */
+    private static Optional<Long> maxDowntime(Picture picture) {
+        List<Picture.TermView> terms = key(picture).terms();
+        return terms.get(1)
+                .work()
+                .lastSeen()
+                .flatMap(from -> terms.get(0)
+                        .work()
+                        .firstSeen()
+                        .map(to -> Duration.between(from, to).toSeconds()));
+    }
+
+    @Test
+    void the_wait_for_a_reservation_is_downtime_although_the_lock_service_counts_it_as_a_term() {
+        read(5, running("a", 1, 0));
+        read(67, withoutTerm(RELAY, KeyDirectory.State.HELD, "b"));
+
+        Picture withoutLedger = read(68, running("b", 2, 18));
+        ledger = Optional.of(List.of(open("b", 2, 18), ended("a", 1, 0, 18, "")));
+
+        for (Picture picture : List.of(withoutLedger, read(70, running("b", 2, 18)))) {
+            assertThat(terms(picture)).containsExactly("b 67", "a 0-5 LAST_SEEN");
+            assertThat(maxDowntime(picture)).contains(64L);
+        }
+    }
+
+    @Test
+    void a_start_a_stop_and_stopped_or_stuck_work_are_downtime() {
+        read(5, running("a", 1, 0));
+        for (Claim claim : List.of(
+                new Claim(RELAY, Share.HAS, "", "", false, true),
+                new Claim(RELAY, Share.HAS, "", "STOPPED", false, false),
+                new Claim(RELAY, Share.LEAVES, "", false),
+                new Claim(RELAY, Share.HAS, "it does not stop.", true))) {
+            claimsOfA = List.of(claim);
+            read(170, running("a", 1, 0));
+        }
+        claimsOfA = List.of();
+        ledger = Optional.of(List.of(open("b", 2, 178), ended("a", 1, 0, 178, "stepped down")));
+
+        assertThat(maxDowntime(read(178, running("b", 2, 178)))).contains(174L);
+    }
+
+    @Test
+    void the_downtime_is_unknown_if_the_nodes_can_not_be_asked() {
+        gaps = List.of(new Reading.Gap(Reading.Gap.Part.NODES, "Denied."));
+        read(5, running("a", 1, 0));
+
+        assertThat(maxDowntime(read(7, running("b", 2, 6)))).isEmpty();
     }
 
     @Test

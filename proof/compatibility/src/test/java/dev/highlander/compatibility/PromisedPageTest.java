@@ -1,6 +1,8 @@
 package dev.highlander.compatibility;
 
 import dev.highlander.Receipt;
+import dev.highlander.internal.request.Trouble;
+import dev.highlander.internal.verdict.Concern;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -8,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The fields and values of the page's API. They are the names in internal records, so a mere renaming would break scripts. */
@@ -19,6 +22,8 @@ class PromisedPageTest {
         add("state", Class.forName("dev.highlander.page.internal.Picture"));
         add("output", Class.forName("dev.highlander.page.internal.Page$Output"));
         add("request", Receipt.class);
+        Stream.<Enum<?>>concat(Stream.of(Concern.Code.values()), Stream.of(Trouble.Kind.values()))
+                .forEach(code -> lines.add("state.concerns[].code may be " + code));
 
         Promises.in("page-api.txt").areExactly(lines);
     }

@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -18,6 +22,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** The page in a real browser, with three agents on Postgres. The faults come last, because the other tests need calm. */
@@ -44,7 +49,7 @@ class PageIT {
 
     private final Belongings belongings = new Belongings();
     private final Stage stage =
-            belongings.keep(new Stage(Browser.LAUNCHER, List.of("a", "b", ODD_NODE), Duration.ofSeconds(8)));
+            belongings.keep(new Stage(Browser.LAUNCHER, List.of("a", "b", ODD_NODE), ComponentNode.LEASE));
     private Browser browser;
     private FaultPanel panel;
 
@@ -400,6 +405,52 @@ class PageIT {
         browser.tabTo("Failed");
         browser.press(Keys.TAB, Keys.ENTER);
         browser.awaitText(".opened", "No output of this run is kept.");
+    }
+
+    @Test
+    @Order(LAST - 2)
+    void after_the_kill_of_a_component_the_page_and_explain_cover_the_gap_in_its_work(@TempDir Path folder)
+            throws Exception {
+        open();
+        browser.type("#filter", "orders");
+        ComponentNode first = belongings.keep(ComponentNode.start(stage.server().url(), "first", folder));
+        browser.awaitText(row("orders"), "Running");
+        try (ComponentNode second = ComponentNode.start(stage.server().url(), "second", folder)) {
+            browser.awaitText(row("orders"), "Running", "second");
+            stage.await(
+                    "the work",
+                    Pattern.compile("\"node\":\"first\"[^}]*\"lastSeen\"").asPredicate());
+
+            first.process().destroyForcibly().waitFor();
+            Instant killed = Instant.now();
+
+            String move = browser.awaitText(".moves", "orders first second", "up to ");
+            long gap = Duration.between(killed, second.beginnings().get(0)).toMillis();
+            assertThat(1000 * numberAfter("up to ", move)).isGreaterThanOrEqualTo(gap);
+            assertThat(explainedTakeoverOfComponent())
+                    .as("with room for a busy machine")
+                    .isBetween(gap / 2, gap * 5 / 4);
+        }
+    }
+
+    private static long explainedTakeoverOfComponent() throws IOException {
+        List<String> command = new ArrayList<>(Browser.LAUNCHER);
+        command.addAll(List.of(
+                "explain",
+                "--json",
+                "--lease=" + ComponentNode.LEASE.toSeconds() + "s",
+                "--outlast=" + ComponentNode.OUTLAST.toSeconds() + "s"));
+        byte[] json = new ProcessBuilder(command).start().getInputStream().readAllBytes();
+        return numberAfter("component\\W+crashMillis\\W+", new String(json, StandardCharsets.UTF_8));
+    }
+
+    private static long numberAfter(String pattern, String text) {
+        return Long.parseLong(Pattern.compile(pattern + "(\\d+)")
+                .matcher(text)
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1));
     }
 
     @Test
