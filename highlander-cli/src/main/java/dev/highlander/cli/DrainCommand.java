@@ -7,7 +7,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "drain",
         customSynopsis = "highlander drain NODE [--locks URL] [OPTIONS]%n",
-        header = "Stops all commands of a node, until 'undrain'.",
+        header = "Stops all singletons of a node, until 'undrain'.",
         description = {
             "Other nodes take over. The drain outlasts a restart if the lock service stores it, as SQL tables,"
                     + " Kubernetes, Redis, MongoDB, lock files and a Postgres with a ledger do.",

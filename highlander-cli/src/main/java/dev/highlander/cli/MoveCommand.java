@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "move",
         customSynopsis = "highlander move KEY --to NODE [--locks URL] [OPTIONS]%n",
-        header = "Moves a command to a node that waits for its key.",
+        header = "Moves a singleton to a node that waits for its key.",
         description = {
             "The holder stops the command, and the node in --to starts it. 'highlander status' lists the nodes that wait for the key.%n",
         },

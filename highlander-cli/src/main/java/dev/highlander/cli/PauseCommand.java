@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "pause",
         customSynopsis = "highlander pause KEY [--locks URL] [OPTIONS]%n",
-        header = "Stops the command of a key on all nodes, until 'resume'.",
+        header = "Stops the work of a key on all nodes, until 'resume'.",
         description = {
             "The pause also applies to nodes that start later. The pause outlasts a restart of all nodes with SQL tables, Kubernetes,"
                     + " Redis, MongoDB, lock files, and a Postgres that has --ledger or stores the state of jobs.%n",

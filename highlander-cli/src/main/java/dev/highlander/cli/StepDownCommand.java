@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "step-down",
         customSynopsis = "highlander step-down KEY [--locks URL] [OPTIONS]%n",
-        header = "Asks the node that runs a command to hand it over to another node.",
+        header = "Asks the node that runs a singleton to hand it over to another node.",
         description = {
             "The command is stopped within its grace, and another node starts it. If there is no other node, the same node starts it"
                     + " again after a minute.%n",

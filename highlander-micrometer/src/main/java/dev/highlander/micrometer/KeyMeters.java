@@ -67,7 +67,7 @@ final class KeyMeters {
         }
         meters.millis(
                 "highlander.reservation.wait",
-                "The remaining wait for a key that a run on an unreachable node has reserved",
+                "The remaining wait for a key that an unreachable node has reserved",
                 this::remainingWaitMillis);
         meters.flag("highlander.paused", "Whether the key is paused", obeys(Kind.KEY));
         meters.flag("highlander.drained", "Whether this node is drained, unless the key is paused", obeys(Kind.NODE));
