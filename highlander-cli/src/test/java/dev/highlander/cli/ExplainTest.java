@@ -385,4 +385,11 @@ class ExplainTest {
         assertThat(run("--synchronous-heartbeats", "--connect")).isEqualTo(78);
         assertThat(err()).contains("[NOT_SYNCHRONOUS]");
     }
+
+    @Test
+    void a_setting_in_a_url_of_libpq_is_refused_in_one_line() {
+        assertThat(run("--locks=postgres://u@127.0.0.1:1/d?ledger=true")).isEqualTo(64);
+
+        assertThat(err().lines()).singleElement().asString().contains("outside the URL");
+    }
 }

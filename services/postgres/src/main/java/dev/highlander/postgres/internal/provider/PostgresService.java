@@ -37,12 +37,14 @@ public record PostgresService(
         Listen listen)
         implements LockService {
     static PostgresService of(LockSettings given, Context context) {
+        // Parse first, so that a parameter which is refused gets no warning too.
+        DatabaseUrl url = DatabaseUrl.parse(given.url(), context.environment());
         ServiceUrl settings = ServiceUrl.ofValues(given, context);
         if (!settings.isOn("ledger") && settings.get("ledger-schema").isPresent()) {
             throw new IllegalArgumentException(
                     "The setting ledger-schema is given, but no ledger is kept. Set ledger to true, or leave the schema out.");
         }
-        DatabaseUrl url = DatabaseUrl.parse(given.url(), context.environment());
+
         boolean hasSecret = url.hasPassword() || url.properties().containsKey("sslpassword");
         url = settings.get("user").map(url::withUser).orElse(url);
         url = settings.get("password").map(url::withPassword).orElse(url);

@@ -177,7 +177,8 @@ final class LibpqToDriver {
                     + (PARAMETER_NAME.matcher(name).matches() && !value.contains("@")
                             ? "the parameter \"" + name + "\", which"
                             : "a parameter that")
-                    + " neither libpq nor the driver knows. Correct or remove it. " + LibpqParser.ESCAPE);
+                    + " neither libpq nor the driver knows. Correct or remove it. Highlander's own settings, such as ledger, belong outside the URL. "
+                    + LibpqParser.ESCAPE);
         }
         property.set(properties, value);
     }
