@@ -87,7 +87,7 @@ public final class Lifelines {
         if (listen.auto || listen.named != null) {
             ProcessLifelines.refuseWindows();
         }
-        if (listen.guard != null && listen.own == Listen.Own.NEXT_PORT && listen.port == Listen.LAST_PORT) {
+        if (listen.guard != null && listen.ownPort == Listen.OwnPort.NEXT_PORT && listen.port == Listen.LAST_PORT) {
             throw new IllegalArgumentException("The guard needs the port " + listen.port
                     + ", and this process the next one. Choose a lower port.");
         }
@@ -153,8 +153,8 @@ public final class Lifelines {
 
     private void listenAt(InetAddress address) {
         Listen.Guard guard = listen.guard;
-        if (guard == null || listen.own != Listen.Own.NOWHERE) {
-            Lifeline lifeline = guard == null || listen.port == 0 || listen.own == Listen.Own.FREE_PORT
+        if (guard == null || listen.ownPort != Listen.OwnPort.NOWHERE) {
+            Lifeline lifeline = guard == null || listen.port == 0 || listen.ownPort == Listen.OwnPort.FREE_PORT
                     ? ProcessLifelines.at(new ListenAddress(address, guard == null ? listen.port : 0))
                     : besideGuard(address);
             own = lifeline;
@@ -202,7 +202,7 @@ public final class Lifelines {
             return here;
         }
         String guarding = guard.announcement();
-        if (listen.own == Listen.Own.NOWHERE) {
+        if (listen.ownPort == Listen.OwnPort.NOWHERE) {
             return guarding;
         }
         return guarding == null || here == null ? null : guarding + "," + here;

@@ -17,7 +17,7 @@ public final class Listen {
     public static final String SETTING = "listen";
 
     /** The default: no port is opened. */
-    public static final Listen OFF = new Listen(false, null, 0, null, Own.NEXT_PORT);
+    public static final Listen OFF = new Listen(false, null, 0, null, OwnPort.NEXT_PORT);
 
     static final int LAST_PORT = 65_535;
 
@@ -25,10 +25,10 @@ public final class Listen {
     final @Nullable ListenAddress named;
     final int port;
     final @Nullable Guard guard;
-    final Own own;
+    final OwnPort ownPort;
 
     /** The port of this process, if a guard has the given one. */
-    enum Own {
+    enum OwnPort {
         NEXT_PORT,
         FREE_PORT,
         NOWHERE
@@ -48,12 +48,12 @@ public final class Listen {
         String announcement();
     }
 
-    private Listen(boolean auto, @Nullable ListenAddress named, int port, @Nullable Guard guard, Own own) {
+    private Listen(boolean auto, @Nullable ListenAddress named, int port, @Nullable Guard guard, OwnPort ownPort) {
         this.auto = auto;
         this.named = named;
         this.port = port;
         this.guard = guard;
-        this.own = own;
+        this.ownPort = ownPort;
     }
 
     /**
@@ -72,10 +72,10 @@ public final class Listen {
                 throw new IllegalArgumentException("\"" + ListenAddress.printable(text)
                         + "\" has no valid port. Write auto for a free port, or a port up to 65535 as in auto:7000.");
             }
-            return new Listen(true, null, Integer.parseInt(port), null, Own.NEXT_PORT);
+            return new Listen(true, null, Integer.parseInt(port), null, OwnPort.NEXT_PORT);
         }
         ListenAddress address = ListenAddress.parse(text.strip(), "auto, auto:7000, or ");
-        return new Listen(false, address, address.port(), null, Own.NEXT_PORT);
+        return new Listen(false, address, address.port(), null, OwnPort.NEXT_PORT);
     }
 
     /**
@@ -99,7 +99,7 @@ public final class Listen {
      */
     @CheckReturnValue
     public Listen guardedBy(Guard by) {
-        return new Listen(auto, named, port, Objects.requireNonNull(by, "guard"), own);
+        return new Listen(auto, named, port, Objects.requireNonNull(by, "guard"), ownPort);
     }
 
     /**
@@ -107,14 +107,14 @@ public final class Listen {
      */
     @CheckReturnValue
     public Listen guardAlone() {
-        return new Listen(auto, named, port, guard, Own.NOWHERE);
+        return new Listen(auto, named, port, guard, OwnPort.NOWHERE);
     }
 
     /** Makes a guarded process listen on a free port instead of the next one. Without an address, its guard is announced alone. */
     @CheckReturnValue
     public Listen withoutNextPort() {
-        boolean listens = own != Own.NOWHERE && (auto || named != null);
-        return new Listen(auto, named, port, guard, listens ? Own.FREE_PORT : Own.NOWHERE);
+        boolean listens = ownPort != OwnPort.NOWHERE && (auto || named != null);
+        return new Listen(auto, named, port, guard, listens ? OwnPort.FREE_PORT : OwnPort.NOWHERE);
     }
 
     public boolean isOn() {

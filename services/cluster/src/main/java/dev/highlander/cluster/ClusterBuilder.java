@@ -328,7 +328,7 @@ public final class ClusterBuilder {
     @Deprecated(since = "0.4.0")
     public KeyDirectory keyDirectory(String cluster) {
         StatusFormat format = formatOutside(cluster);
-        return new RemoteDirectory(namespace, () -> format, this::askedOutside, TIMEOUT);
+        return new RemoteDirectory(namespace, () -> format, this::addressesForVisitors, TIMEOUT);
     }
 
     /**
@@ -342,7 +342,7 @@ public final class ClusterBuilder {
     @Deprecated(since = "0.3.0")
     public List<KeyStatus> directory(String cluster, Duration timeout) {
         StatusFormat format = formatOutside(cluster);
-        return new RemoteDirectory(namespace, () -> format, this::askedOutside, timeout)
+        return new RemoteDirectory(namespace, () -> format, this::addressesForVisitors, timeout)
                 .read().stream()
                         .map(entry -> new KeyStatus(
                                 entry.key(),
@@ -374,7 +374,7 @@ public final class ClusterBuilder {
      * @throws IllegalArgumentException if the settings give no addresses of members to ask
      */
     public <T> T visit(String cluster, Duration timeout, ClusterMessages.Visit<T> visit) {
-        return new ClusterMessages(formatOutside(cluster), namespace, askedOutside(), timeout).carryFor(visit);
+        return new ClusterMessages(formatOutside(cluster), namespace, addressesForVisitors(), timeout).carryFor(visit);
     }
 
     private StatusFormat formatOutside(String cluster) {
@@ -389,7 +389,7 @@ public final class ClusterBuilder {
         return new StatusFormat(cluster, secret == null ? null : new Seal(secret, cluster, problem -> {}));
     }
 
-    private List<HostPort> askedOutside() {
+    private List<HostPort> addressesForVisitors() {
         List<HostPort> first = new ArrayList<>(names.isEmpty() ? peers : DnsDiscovery.lookUp(names));
         if (peers.isEmpty() && names.isEmpty()) {
             first.addAll(FIRST.andNext(PORTS));

@@ -30,7 +30,7 @@ public sealed interface Event {
     record Say(String text) implements Event {}
 
     /** A listener wants all notes: now, and in each later life before this node takes a key. */
-    record Recall() implements Event {}
+    record NotesWanted() implements Event {}
 
     /** All these {@linkplain Action.Watch watched} processes are certainly dead. */
     record Certified(String processes) implements Event {}

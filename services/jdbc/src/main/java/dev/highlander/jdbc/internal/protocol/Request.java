@@ -84,7 +84,7 @@ public sealed interface Request {
     record Forget(String sender, long upTo) implements AboutTexts {}
 
     /** Reads all notes, before a key is taken. */
-    record Recall() implements Request {}
+    record ReadNotes() implements Request {}
 
     /** A request whose caller waits for the answer. The number matches the answer to the caller. */
     sealed interface Question extends Request {

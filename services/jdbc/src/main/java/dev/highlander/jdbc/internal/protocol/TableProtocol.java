@@ -193,7 +193,7 @@ public final class TableProtocol {
             mark.rights(rights.mayObey());
         } else if (event instanceof Event.Urgency urgency) {
             hurries = urgency.isUrgent();
-        } else if (event instanceof Event.Recall) {
+        } else if (event instanceof Event.NotesWanted) {
             questions.wantNotes();
         } else if (event instanceof Event.Say say) {
             mailbox.send(say.text());
@@ -555,8 +555,8 @@ public final class TableProtocol {
         if (!released.isEmpty()) {
             return new Request.Release(present.id, released);
         }
-        if (questions.awaitsNotes() && allows(Request.Recall.class)) {
-            return new Request.Recall();
+        if (questions.awaitsNotes() && allows(Request.ReadNotes.class)) {
+            return new Request.ReadNotes();
         }
         if (now.at() >= pollAt && allows(Request.Poll.class)) {
             return new Request.Poll();
@@ -776,7 +776,7 @@ public final class TableProtocol {
                 recalled(notes.texts());
             }
             actions.addAll(questions.answer(question, reply instanceof Reply.Unmarked all ? living(all) : reply));
-        } else if (request instanceof Request.Recall) {
+        } else if (request instanceof Request.ReadNotes) {
             recalled(reply instanceof Reply.Notes notes ? notes.texts() : Map.of());
         } else if (request instanceof Request.Say && reply instanceof Reply.Rows) {
             mailbox.said();
@@ -838,7 +838,7 @@ public final class TableProtocol {
 
     private void recalled(Map<String, String> notes) {
         questions.gotNotes();
-        setbacks.succeeded(new Request.Recall());
+        setbacks.succeeded(new Request.ReadNotes());
         actions.add(new Action.Recalled(notes));
     }
 

@@ -75,7 +75,7 @@ public final class JdbcSession {
     public final Conditions conditions = new Conditions(Condition.connecting());
     public final Listeners<Check> checks = new Listeners<>();
     public final MessageBoard messages = new MessageBoard(text -> on(new Event.Say(text)), () -> {}, ANSWER_TIME);
-    public final NoteBoard notes = new NoteBoard(new Store(), () -> on(new Event.Recall()));
+    public final NoteBoard notes = new NoteBoard(new Store(), () -> on(new Event.NotesWanted()));
 
     public final Lifelines lifelines;
 

@@ -191,7 +191,7 @@ public final class Tables {
             return load();
         } else if (request instanceof Request.CountJobs) {
             return new Reply.Rows(new JobTable(statements, identity.namespace()).countUsable());
-        } else if (request instanceof Request.Recall) {
+        } else if (request instanceof Request.ReadNotes) {
             return recall();
         } else if (request instanceof Request.Ask ask) {
             return new Reply.Held(

@@ -60,7 +60,7 @@ final class TableProtocolTest {
                 on(new Event.Replied(send.number(), failure));
                 return;
             }
-            Reply reply = send.request() instanceof Request.Recall || send.request() instanceof Request.Load
+            Reply reply = send.request() instanceof Request.ReadNotes || send.request() instanceof Request.Load
                     ? NOTES
                     : tables.execute(send.request(), Set.copyOf(tables.lives()), now);
             on(new Event.Replied(send.number(), lost.test(send.request()) ? failure : reply));
@@ -105,7 +105,7 @@ final class TableProtocolTest {
 
     @Test
     void all_notes_are_told_before_a_key_is_granted() {
-        on(new Event.Recall());
+        on(new Event.NotesWanted());
         on(new Event.Claim(1, "a", "a"));
         awaitFirstGrants();
 
@@ -118,12 +118,12 @@ final class TableProtocolTest {
 
     @Test
     void no_key_is_taken_while_reads_of_the_notes_get_no_reply() {
-        lost = request -> request instanceof Request.Recall;
-        on(new Event.Recall());
+        lost = request -> request instanceof Request.ReadNotes;
+        on(new Event.NotesWanted());
         on(new Event.Claim(1, "a", "a"));
         awaitFirstGrants();
 
-        assertThat(count(Request.Recall.class)).isGreaterThan(3);
+        assertThat(count(Request.ReadNotes.class)).isGreaterThan(3);
         assertThat(all(Action.Grant.class)).isEmpty();
         assertThat(protocol.isReady()).isFalse();
     }
@@ -131,8 +131,8 @@ final class TableProtocolTest {
     @Test
     void locked_notes_are_waited_for_because_a_key_may_be_paused() {
         failure = new Reply.Refused();
-        lost = request -> request instanceof Request.Recall;
-        on(new Event.Recall());
+        lost = request -> request instanceof Request.ReadNotes;
+        on(new Event.NotesWanted());
         on(new Event.Claim(1, "a", "a"));
         awaitFirstGrants();
         assertThat(all(Action.Grant.class)).isEmpty();

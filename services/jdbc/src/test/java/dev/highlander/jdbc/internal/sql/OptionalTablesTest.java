@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("thorough")
 @Execution(ExecutionMode.CONCURRENT)
 final class OptionalTablesTest {
-    private static final Request READ = new Request.Recall();
+    private static final Request READ = new Request.ReadNotes();
     private static final Request WRITE = new Request.Replace(1, "id", "", "paused");
     private static final Request ANNOUNCE = new Request.Announce("run", Map.of("key", 1L), "processes");
     /** A node sends this once a lease. */

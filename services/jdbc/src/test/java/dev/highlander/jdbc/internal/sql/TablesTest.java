@@ -269,7 +269,7 @@ public final class TablesTest {
             tables.execute(new Request.Keep(1, id, "earlier"));
             tables.execute(new Request.Keep(2, id, text));
 
-            assertThat(((Reply.Notes) tables.execute(new Request.Recall())).texts())
+            assertThat(((Reply.Notes) tables.execute(new Request.ReadNotes())).texts())
                     .containsEntry(id, text);
         }
     }

@@ -6,18 +6,18 @@ package dev.highlander.postgres.internal.protocol;
  * <pre>{@code
  *                       Try succeeds
  *                            |
- *                            v      mark, and the ledger has to be read         Read
+ *                            v   barrier, and the ledger has to be read         Read
  *        +--------------> GRANTED ------------------------------------> HEARD -------> READING
- *        |                   | mark                                                       | reply
+ *        |                   | barrier                                                    | reply
  *        |                   v                                                            |
  *        |                SETTLING  <-----------------------------------------------------+
- *        |                   | Begin, once no earlier child can run
+ *        |                   | IssueTokens, once no earlier child can run
  *        |                   v
  *        |                BEGINNING
  *        |                   | reply, with the token
  *   Try succeeds             v
  *   in the next            BEGUN    <---- a take-back comes here instead of to SETTLING, and keeps its token
- *   session                  | Run
+ *   session                  | AnnounceTerms
  *        |                   v
  *        |                ANNOUNCING
  *        |                   | reply: the child may start

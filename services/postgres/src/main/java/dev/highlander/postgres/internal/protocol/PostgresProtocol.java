@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link Phase} has a diagram of a hold's steps, and {@code proof/spec/timelines.md} has five examples.
  *
  * <p>One request is under way at a time. The runner reports {@link Event.Ready}, executes the request, and reports its
- * reply. Only then does it report the notifications that came with the reply, because the reply names the mark to listen
+ * reply. Only then does it report the notifications that came with the reply, because the reply names the barrier to listen
  * for. Any error ends the session.
  */
 public class PostgresProtocol {
@@ -128,10 +128,10 @@ public class PostgresProtocol {
     private boolean mustReannounceTerms;
 
     private long lastHold;
-    /** The number of the mark that must arrive before the latest grants are checked for evidence; 0 if there is none. */
+    /** The number of the barrier that must arrive before the latest grants are checked for evidence; 0 if there is none. */
     private long awaitedBarrierNumber;
 
-    /** The mark is due by this time. Otherwise the session does not get its notifications. */
+    /** The barrier is due by this time. Otherwise the session does not get its notifications. */
     private long barrierDeadline;
     /** The greatest token that other nodes have announced to this session for keys that this node wants. */
     private long latestToken;
@@ -450,9 +450,11 @@ public class PostgresProtocol {
         if (!connected || message == null) {
             return;
         }
-        if (message instanceof Message.Barrier mark) {
-            // Each session numbers its own marks, so the number alone does not identify one.
-            if (rules.isOwnMark(sender, backend) && awaitedBarrierNumber > 0 && mark.number() == awaitedBarrierNumber) {
+        if (message instanceof Message.Barrier barrier) {
+            // Each session numbers its own barriers, so the number alone does not identify one.
+            if (rules.isOwnBarrier(sender, backend)
+                    && awaitedBarrierNumber > 0
+                    && barrier.number() == awaitedBarrierNumber) {
                 onBarrier(now);
             }
         } else if (message instanceof Message.Run run) {
@@ -563,8 +565,8 @@ public class PostgresProtocol {
     }
 
     /**
-     * Decides how long the latest grants must settle. The server delivers notifications in the order of their commits, and the mark was sent
-     * with these grants, so this session has now received every earlier message. Before the mark, the last {@code clean} that it had heard
+     * Decides how long the latest grants must settle. The server delivers notifications in the order of their commits, and the barrier was sent
+     * with these grants, so this session has now received every earlier message. Before the barrier, the last {@code clean} that it had heard
      * could have been followed by a {@code run} that was still on its way.
      */
     private void onBarrier(long now) {
@@ -629,7 +631,7 @@ public class PostgresProtocol {
             return null;
         }
         if (awaitedBarrierNumber > 0 && now > barrierDeadline) {
-            // A session that misses its own mark may also have missed a "run".
+            // A session that misses its own barrier may also have missed a "run".
             distrust(ProtocolProblems.deaf());
             return null;
         }
@@ -650,9 +652,9 @@ public class PostgresProtocol {
     /**
      * Chooses among the requests other than checks.
      *
-     * <p>Safety needs only the order <em>within one hold</em>, which the phases enforce: the mark before {@code Read}, the settle before
-     * {@code IssueTokens}, and the reply to {@code AnnounceTerms} before the start. It also needs that no {@code Try} is sent while a mark is awaited, so
-     * that a mark vouches only for the grants of its own statement.
+     * <p>Safety needs only the order <em>within one hold</em>, which the phases enforce: the barrier before {@code Read}, the settle before
+     * {@code IssueTokens}, and the reply to {@code AnnounceTerms} before the start. It also needs that no {@code Try} is sent while a barrier is awaited, so
+     * that a barrier vouches only for the grants of its own statement.
      *
      * <p>The ranking <em>between holds</em> only saves time. Locks that other nodes wait for come first, then the holds that are nearest
      * to their start, and new locks last. A take-back goes before {@code Ask} and new terms, because its child stops if it is late.
@@ -921,7 +923,7 @@ public class PostgresProtocol {
             beatAt = Math.min(beatAt, sent.at() + lease.heartbeat());
         }
         if (!got.locks().isEmpty()) {
-            awaitedBarrierNumber = got.mark();
+            awaitedBarrierNumber = got.barrier();
             barrierDeadline = now + lease.replyLimit();
         }
         tries.got(got.locks());

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * then find two running copies. Some parameters exist only for these mutants.
  */
 public class PostgresRules {
-    /** Rule 1: a grant is checked for evidence only after this session has received the mark that it sent with the grant. */
-    boolean isOwnMark(int sender, int ownBackend) {
+    /** Rule 1: a grant is checked for evidence only after this session has received the barrier that it sent with the grant. */
+    boolean isOwnBarrier(int sender, int ownBackend) {
         return sender == ownBackend;
     }
 
@@ -33,7 +33,7 @@ public class PostgresRules {
                 || (last.backend() == next.backend() && last.token() == next.token());
     }
 
-    /** Rule 1: there is evidence if the last message about the lock before the mark is {@code clean}. */
+    /** Rule 1: there is evidence if the last message about the lock before the barrier is {@code clean}. */
     boolean isEvidence(@Nullable Said last) {
         return last != null && last.clean();
     }
@@ -109,7 +109,7 @@ public class PostgresRules {
 
     /**
      * Returns the token of the term before a grant, or 0. Every term sends {@code run} before its child starts, so no child has
-     * started since the last message before the mark.
+     * started since the last message before the barrier.
      */
     long previous(@Nullable Said last) {
         return last == null ? 0 : last.token();
@@ -122,7 +122,7 @@ public class PostgresRules {
     }
 
     /**
-     * Returns the token of a term whose child is proven to be down by the last message before the mark, or 0. A settle proves nothing
+     * Returns the token of a term whose child is proven to be down by the last message before the barrier, or 0. A settle proves nothing
      * here, because a run that has reserved its key outlasts it.
      */
     long ended(@Nullable Said last) {
@@ -135,10 +135,10 @@ public class PostgresRules {
         return row != null && row.end() == Outcome.CLEAN ? row.token() : 0;
     }
 
-    /** Rule 8: a certificate ends a settle only if the dead run was the lock's last one at the mark, and still is. */
+    /** Rule 8: a certificate ends a settle only if the dead run was the lock's last one at the barrier, and still is. */
     boolean endsSettle(
-            ProcessInstanceId dead, @Nullable ProcessInstanceId lastAtMark, @Nullable ProcessInstanceId last) {
-        return dead.equals(lastAtMark) && dead.equals(last);
+            ProcessInstanceId dead, @Nullable ProcessInstanceId lastAtBarrier, @Nullable ProcessInstanceId last) {
+        return dead.equals(lastAtBarrier) && dead.equals(last);
     }
 
     /** Rule 9: without a ledger, each node settles for its own lease. So all nodes need the same one. */
@@ -155,7 +155,7 @@ public class PostgresRules {
     }
 
     /**
-     * Rule 10: if the last term before the mark still announced its checks, the settle counts from the receipt of the last
+     * Rule 10: if the last term before the barrier still announced its checks, the settle counts from the receipt of the last
      * announcement. No confirmed check of that term was sent later.
      */
     long settlesFrom(@Nullable Said last, long granted) {

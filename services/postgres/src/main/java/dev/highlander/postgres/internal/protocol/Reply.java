@@ -9,9 +9,9 @@ public sealed interface Reply {
      * Answers a try with the granted locks.
      *
      * @param primary false on a server in recovery, whose locks are worthless
-     * @param mark the number of the last {@code mark} that this session has sent
+     * @param barrier the number of the last barrier that this session has sent
      */
-    record Acquired(Set<LockId> locks, boolean primary, long mark) implements Reply {}
+    record Acquired(Set<LockId> locks, boolean primary, long barrier) implements Reply {}
 
     /** Answers a begin with the token of each lock that this session holds. */
     record Began(Map<LockId, Long> tokens) implements Reply {}

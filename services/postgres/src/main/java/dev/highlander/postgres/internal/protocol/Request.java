@@ -13,7 +13,7 @@ public sealed interface Request {
         return List.of();
     }
 
-    /** Tries locks that this session does not hold. If any is granted, it sends {@code mark} with a new number. */
+    /** Tries locks that this session does not hold. If any is granted, it sends a barrier with a new number. */
     record Try(List<LockId> locks) implements Request {}
 
     /** Sends {@code back} for each lock, and ends this node's sessions on the {@code former} backends if they have one. */

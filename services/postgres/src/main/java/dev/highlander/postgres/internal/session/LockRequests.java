@@ -44,15 +44,15 @@ final class LockRequests {
     /** How many more locks this session may take beyond its share, as of the last look at the table. */
     private long room;
 
-    /** The number of the last {@code mark} that this session has sent. */
-    private long marks;
+    /** The number of the last barrier that this session has sent. */
+    private long barriers;
     /** A token that was made in advance, for a later term. */
     private long spareToken;
     /**
      * The token that the spare token had to exceed. Each value gets one attempt, because a wrong message may name a token
      * that no other can exceed.
      */
-    private long madeAfter = -1;
+    private long tokenBeforeSpare = -1;
     /** Whether the server had no synchronous standbys at the last try. Each check resets this, because the setting may change. */
     private boolean alone;
 
@@ -85,7 +85,7 @@ final class LockRequests {
      * holds nothing yet, so a server that is too slow costs no key.
      */
     void warmUp() throws SQLException, RefusedException {
-        connection.notifyOrThrow(List.of("mark 0")); // no session waits for it, because marks count from 1
+        connection.notifyOrThrow(List.of("mark 0")); // no session waits for it, because barriers count from 1
         if (ledger != null) {
             executeAll(new Request.Read(List.of()));
         }
@@ -143,7 +143,7 @@ final class LockRequests {
             }
             if (tries) {
                 undo(locks, e);
-                return new Reply.Acquired(Set.of(), true, marks); // these locks count as held by another session
+                return new Reply.Acquired(Set.of(), true, barriers); // these locks count as held by another session
             }
             if (request instanceof Request.Clean || request instanceof Request.Unlock) {
                 undo(locks, e); // the failed statement may have given some locks back
@@ -244,10 +244,10 @@ final class LockRequests {
      * disk could end the session.
      */
     boolean makeToken(long last) throws SQLException, RefusedException {
-        if (ledger != null || !alone || !held.isEmpty() || spareToken > last || madeAfter == last) {
+        if (ledger != null || !alone || !held.isEmpty() || spareToken > last || tokenBeforeSpare == last) {
             return false;
         }
-        madeAfter = last;
+        tokenBeforeSpare = last;
         PreparedStatement statement = connection.prepare(token);
         try (ResultSet row = statement.executeQuery()) {
             row.next();
@@ -326,12 +326,12 @@ final class LockRequests {
             }
         }
         held.addAll(got);
-        return new Reply.Acquired(got, !inRecovery, marks);
+        return new Reply.Acquired(got, !inRecovery, barriers);
     }
 
     /** Takes up to {@code max} of the locks and adds them to {@code got}. Returns the locks that it has not tried. */
     private List<LockId> attempt(List<LockId> locks, long max, Set<LockId> got) throws SQLException, RefusedException {
-        PreparedStatement statement = connection.prepare(Sql.TRY, locks, channel, Long.toString(marks + 1), max);
+        PreparedStatement statement = connection.prepare(Sql.TRY, locks, channel, Long.toString(barriers + 1), max);
         int taken = 0;
         int last = 0;
         try (ResultSet rows = statement.executeQuery()) {
@@ -347,7 +347,7 @@ final class LockRequests {
             }
         }
         room -= taken;
-        marks += taken > 0 ? 1 : 0;
+        barriers += taken > 0 ? 1 : 0;
         connection.refuseWarnings(statement);
         return taken < max ? List.of() : locks.subList(last, locks.size());
     }

@@ -243,7 +243,7 @@ final class SimMutants {
         void reply(Request request, Reply reply, Sent sent, long now) {
             super.reply(request, reply, sent, now);
             if (reply instanceof Reply.Acquired got && !got.locks().isEmpty()) {
-                heard(backend, "mark " + got.mark(), now);
+                heard(backend, "mark " + got.barrier(), now);
             }
         }
     }
@@ -311,7 +311,7 @@ final class SimMutants {
 
     private static final class AnyMark extends PostgresRules {
         @Override
-        boolean isOwnMark(int sender, int ownBackend) {
+        boolean isOwnBarrier(int sender, int ownBackend) {
             return true;
         }
     }
