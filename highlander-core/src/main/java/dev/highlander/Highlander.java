@@ -388,8 +388,7 @@ public final class Highlander implements AutoCloseable {
         SingletonOpener.check(child);
         Restarts restarts = RestartPolicy.wrapped(child.restart(), settings.intensity);
         SingletonOpener opener = opener(Closer.SUPERVISOR);
-        return child.type(ChildType.SUPERVISOR)
-                .start(() -> opener.open(key, child, restarts).runner());
+        return child.type(ChildType.SUPERVISOR).start(opener.wrapper(key, child, restarts));
     }
 
     private static Key keyOf(ChildSpec child) {

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -150,6 +151,24 @@ class ComponentTest {
     }
 
     @Test
+    void a_check_that_is_slower_than_the_clock_of_a_test_kills_no_component() {
+        long aMinuteLater = time.nanos() + ofSeconds(61).toNanos();
+        Thread test = Thread.currentThread();
+        Singleton singleton = run(ChildSpec.component("orders", () -> {}, this::slowStop, () -> {
+            while (workEnds.getCount() > 0
+                    && (time.nanos() < aMinuteLater || test.getState() != Thread.State.TIMED_WAITING)) {
+                Thread.yield();
+            }
+            return true;
+        }));
+
+        time.advance(ofMinutes(5));
+
+        assertThat(singleton.state()).isEqualTo(State.RUNNING);
+    }
+
+    @Test
+    @Tag("thorough")
     void a_check_that_hangs_is_not_repeated_and_counts_as_a_death_after_a_minute() {
         Singleton singleton = run(ChildSpec.component("orders", () -> {}, this::slowStop, () -> {
             calls.add("check");

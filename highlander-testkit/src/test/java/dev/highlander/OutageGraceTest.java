@@ -14,8 +14,10 @@ import dev.highlander.job.JobSpec;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
+import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Exit;
+import dev.highlander.supervisor.StopReason;
 import dev.highlander.supervisor.Supervisor;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.testkit.ManualTime;
@@ -30,16 +32,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The time to stop after a lost key, on one whole node in virtual time. */
 class OutageGraceTest {
-    private final Stage stage = Stage.simpleWithLease();
+    private final ReservingStage stage = new ReservingStage();
     private final ManualTime time = stage.time;
-    private final FakeLocks locks = stage.locks.automatic();
-    private final ReservingLocks shelf = new ReservingLocks();
+    private final FakeLocks locks = stage.locks;
+    private final ReservingLocks shelf = stage.shelf;
     private final Stage.Puppets puppets = stage.puppets();
     private final ChildSpec child = puppets.spec().outageGrace(ofSeconds(40));
-    private Highlander node = Highlander.with(shelf.around(locks))
-            .withoutShutdownHook()
-            .whenStuck(WhenStuck.HALT)
-            .halt(stage.halts);
+    private Highlander node = stage.node;
 
     @AfterEach
     void stopAll() {
@@ -54,22 +53,6 @@ class OutageGraceTest {
         Singleton singleton = node.start(spec);
         time.advance(ofSeconds(2));
         return (OpenSingleton) singleton;
-    }
-
-    private Reservation record() {
-        return Reservation.stored(Stage.KEY, shelf.records.getOrDefault(Reservation.idOf(Stage.KEY), ""));
-    }
-
-    /** Returns at the moment when the stop must begin. */
-    private void cutOff() {
-        shelf.isAway = true;
-        locks.cutOff();
-        time.advance(Duration.ofNanos(stage.hold().deadBy() - time.nanos()).minusSeconds(4));
-    }
-
-    private void reconnect() {
-        shelf.isAway = false;
-        locks.reconnect();
     }
 
     private long secondsUntilHalt() {
@@ -89,9 +72,9 @@ class OutageGraceTest {
             int grace, int outlast, int reserved, int halt) {
         node = node.outlast(ofSeconds(outlast));
         start(child.outageGrace(ofSeconds(grace)));
-        assertThat(record().length()).isEqualTo(ofSeconds(reserved));
+        assertThat(stage.record().length()).isEqualTo(ofSeconds(reserved));
 
-        cutOff();
+        stage.cutOff();
 
         assertThat(secondsUntilHalt()).isEqualTo(halt);
         assertThat(stage.halts.prepared).singleElement().asString().contains("outageGrace");
@@ -115,7 +98,7 @@ class OutageGraceTest {
     void the_line_about_the_loss_names_the_time_until_the_halt() {
         start(child);
 
-        assertThat(warningsOf(this::cutOff)).singleElement().asString().contains(secondsUntilHalt() + " s", "halts");
+        assertThat(warningsOf(stage::cutOff)).singleElement().asString().contains(secondsUntilHalt() + " s", "halts");
         assertThat(stage.halts.prepared).singleElement().asString().doesNotContain("frozen");
     }
 
@@ -141,7 +124,7 @@ class OutageGraceTest {
         Term term = start(child).term().orElseThrow();
         assertThat(term.remaining()).isLessThanOrEqualTo(Stage.LEASE);
 
-        assertThat(warningsOf(this::cutOff)).isNotEmpty().noneMatch(line -> line.contains("goes on"));
+        assertThat(warningsOf(stage::cutOff)).isNotEmpty().noneMatch(line -> line.contains("goes on"));
 
         assertThat(term.isHeld()).isFalse();
         time.advance(ofMillis(39_999));
@@ -153,19 +136,19 @@ class OutageGraceTest {
     @Test
     void the_key_is_freed_only_after_the_end_and_the_next_term_reserves_again() {
         start(child);
-        long token = record().token();
-        cutOff();
+        long token = stage.record().token();
+        stage.cutOff();
         time.advance(ofSeconds(20));
-        reconnect();
+        stage.reconnect();
         time.advance(ofSeconds(15));
-        assertThat(record().isFree()).isFalse();
+        assertThat(stage.record().isFree()).isFalse();
         assertThat(locks.holds().get(0).isReleased()).isFalse();
 
         puppets.last().end(Exit.stopped());
         time.advance(ofSeconds(2));
 
-        assertThat(record().token()).isGreaterThan(token);
-        assertThat(record().length()).isEqualTo(ofSeconds(40));
+        assertThat(stage.record().token()).isGreaterThan(token);
+        assertThat(stage.record().length()).isEqualTo(ofSeconds(40));
         assertThat(stage.halts.prepared).isEmpty();
     }
 
@@ -173,11 +156,11 @@ class OutageGraceTest {
     @CsvSource({"false, 33", "true, 3"})
     void a_reconnect_gains_no_time_and_ends_the_grace_if_it_finds_an_older_node(boolean hasOlderNode, int seconds) {
         start(child);
-        cutOff();
+        stage.cutOff();
         time.advance(ofSeconds(10));
 
         shelf.unmarked = hasOlderNode ? List.of("old") : List.of();
-        reconnect();
+        stage.reconnect();
 
         assertThat(secondsUntilHalt()).isEqualTo(seconds);
     }
@@ -187,7 +170,7 @@ class OutageGraceTest {
         shelf.refusesWrites = true;
         assertThat(start(child).isRunning()).isTrue();
 
-        cutOff();
+        stage.cutOff();
 
         assertThat(secondsUntilHalt()).isEqualTo(3);
     }
@@ -196,7 +179,7 @@ class OutageGraceTest {
     void a_stop_that_was_slow_before_the_loss_announces_no_halt_during_the_grace() {
         start(child).stepDown(ofMinutes(1));
         time.advance(ofSeconds(10));
-        cutOff();
+        stage.cutOff();
 
         time.advance(ofSeconds(39));
 
@@ -210,14 +193,14 @@ class OutageGraceTest {
         start(child).beginToClose();
         time.runUntilIdle();
 
-        assertThat(record().isFree()).isTrue();
+        assertThat(stage.record().isFree()).isTrue();
     }
 
     @ParameterizedTest
     @EnumSource(names = {"UNSUPPORTED", "SWITCHED_OFF", "NO_RECORDS", "STOP_ON_OUTAGE", "VOLATILE_STORE"})
     void the_log_says_once_for_all_keys_why_it_has_no_effect(UnreservedReason why) {
         switch (why) {
-            case UNSUPPORTED -> node = stage.highlander;
+            case UNSUPPORTED -> node = Highlander.with(locks).withoutShutdownHook();
             case SWITCHED_OFF -> node = node.outlast(Duration.ZERO);
             case NO_RECORDS -> locks.storeJobRecords(false);
             case STOP_ON_OUTAGE -> shelf.stopsOnOutage = true;
@@ -244,7 +227,7 @@ class OutageGraceTest {
         shelf.isVolatile = true;
         time.advance(Stage.LEASE);
 
-        assertThat(record().isFree()).isTrue();
+        assertThat(stage.record().isFree()).isTrue();
         assertThat(singleton.runner().hints().exposure().map(UnreservedWarning::why))
                 .contains(UnreservedReason.VOLATILE_STORE);
     }
@@ -268,13 +251,13 @@ class OutageGraceTest {
 
     @ParameterizedTest
     @CsvSource({"0, 1", "40, 0"})
-    void only_the_setting_of_the_tree_counts_and_no_restart_frees_its_key(int ofTree, int warnings) {
+    void a_setting_of_the_tree_overrules_its_children_and_no_restart_frees_its_key(int ofTree, int warnings) {
         ChildSpec tree = ChildSpec.tree("child", Supervisor.oneForOne(child)).outageGrace(ofSeconds(ofTree));
 
         assertThat(warningsOf(() -> start(tree))).hasSize(warnings);
 
-        assertThat(record().length()).isEqualTo(ofSeconds(ofTree));
-        assertThat(record().endsByRestart()).isFalse();
+        assertThat(stage.record().length()).isEqualTo(ofSeconds(ofTree));
+        assertThat(stage.record().endsByRestart()).isFalse();
     }
 
     @ParameterizedTest
@@ -282,12 +265,56 @@ class OutageGraceTest {
     void a_nested_singleton_is_hurried_only_if_the_outer_one_has_no_time(int ofOuter, boolean isKilled) {
         start(ChildSpec.of("outer", puppets).outageGrace(ofSeconds(ofOuter)));
         OpenSingleton inner = start(child);
-        cutOff();
+        stage.cutOff();
 
         inner.beginToClose();
         time.advance(ofSeconds(2));
 
         assertThat(inner.term().orElseThrow().isKilled()).isEqualTo(isKilled);
+    }
+
+    @Test
+    void a_tree_reports_no_child_during_its_grace_and_kills_it_sooner_if_the_reservation_ends() {
+        start(ChildSpec.tree("child", Supervisor.oneForOne(ChildSpec.tree("inner", Supervisor.oneForOne(child)))));
+        assertThat(stage.record().endsByRestart()).isFalse();
+        stage.cutOff();
+        assertThat(JobLines.in("dev.highlander.supervisor", Level.SEVERE, () -> time.advance(ofSeconds(10))))
+                .isEmpty();
+
+        shelf.unmarked = List.of("old");
+        stage.reconnect();
+        time.advance(ofMillis(2400));
+
+        assertThat(puppets.last().asked).last().asString().startsWith("kill");
+        assertThat(secondsUntilHalt()).isZero();
+    }
+
+    @Test
+    void a_restart_by_the_supervisor_does_not_shorten_a_grace_that_has_begun() throws Exception {
+        Stage.Puppets neighbour = stage.puppets();
+        Child root = stage.startRoot(Supervisor.restForOne(ChildSpec.of("cache", neighbour), node.wrap(child)));
+        time.advance(ofSeconds(2));
+        stage.cutOff();
+
+        neighbour.last().end(Stage.failed("no database"));
+        time.advance(ofSeconds(39));
+        assertThat(puppets.last().asked).hasSize(1);
+
+        root.stop(StopReason.SHUTDOWN, Long.MAX_VALUE);
+        time.runUntilIdle();
+        assertThat(puppets.last().asked).last().asString().startsWith("kill");
+    }
+
+    @Test
+    void a_tree_inherits_from_a_wrapped_tree_inside_it() {
+        start(ChildSpec.tree(
+                "child", Supervisor.oneForOne(node.wrap(ChildSpec.tree("inner", Supervisor.oneForOne(child))))));
+        stage.cutOff();
+
+        time.advance(ofSeconds(39));
+
+        assertThat(stage.halts.prepared).isEmpty();
+        assertThat(puppets.last().asked).noneMatch(order -> order.startsWith("kill"));
     }
 
     @Test

@@ -196,8 +196,8 @@ public final class ChildSpec {
      * <p>The singleton reserves its key for that time, but at least for one lease and at most for {@code Highlander.outlast}, whose
      * conditions apply. <b>So after a crash, the takeover takes 1.25 times {@code grace} longer.</b>
      *
-     * <p>In a tree, set it on the tree itself. It is refused on jobs. Where it has no effect, as on a command or in a peer cluster, the log
-     * says why.
+     * <p>A child keeps it in a tree, whose singleton reserves the longest one. If a tree has one of its own, all its children share that time
+     * instead. It is refused on jobs. Where it has no effect, as on a command or in a peer cluster, the log says why.
      *
      * @throws IllegalArgumentException if {@code grace} is negative or longer than a day
      */

@@ -14,7 +14,7 @@ final class ChildState {
         RUNNING,
         /** The child was asked to end, and has not ended yet. */
         STOPPING,
-        /** The child has ignored its kill. */
+        /** The child has ignored its kill, or is spared beyond its share. Either way, the stops of its siblings go on. */
         STUCK
     }
 
@@ -23,8 +23,20 @@ final class ChildState {
      *
      * @param slot the number by which the runner knows the child
      * @param graceNanos how long a stop may take before the kill
+     * @param outageGraceNanos the same after a lost key; zero if the child has only its share
      */
-    record Traits(int slot, String id, ChildType type, Restart restart, long graceNanos, boolean significant) {}
+    record Traits(
+            int slot,
+            String id,
+            ChildType type,
+            Restart restart,
+            long graceNanos,
+            boolean significant,
+            long outageGraceNanos) {
+        Traits(int slot, String id, ChildType type, Restart restart, long graceNanos, boolean significant) {
+            this(slot, id, type, restart, graceNanos, significant, 0);
+        }
+    }
 
     final Traits traits;
     Phase phase = Phase.ABSENT;
@@ -45,10 +57,25 @@ final class ChildState {
     long upSince;
     int inARow;
 
+    boolean isServiceWithoutGrace;
+
     // The state of the present stop.
     long killAt;
     long shareEnds;
     boolean killed;
+
+    /** The time of the kill that the child was last told; null until it is asked to end. */
+    @Nullable
+    Long announcedKillAt;
+
+    /** The child counts as killed for the order of the stop, but its outage grace postpones the real kill. */
+    boolean isSpared;
+
+    /** An outage grace ends by this time, because it does not extend a stop that began before the loss. */
+    long maxSparedUntil = Long.MAX_VALUE;
+
+    /** When a child whose kill was postponed is reported as stuck. */
+    long reportStuckAt = Long.MAX_VALUE;
 
     /** The child has reported that something of its own is stuck. */
     boolean foundStuck;

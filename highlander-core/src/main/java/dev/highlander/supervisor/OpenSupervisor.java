@@ -31,7 +31,7 @@ final class OpenSupervisor implements Supervisor {
 
     @Override
     public void terminate(String id) throws InterruptedException {
-        await(runner.call(call -> new Event.Terminate(call, id)));
+        await(runner.terminate(id));
     }
 
     @Override

@@ -4,7 +4,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Something that is started, works on threads of its own, and is stopped later.
+ * Something that is started, works on threads of its own, and is stopped later. If its stop waits for work, such as a handler in a
+ * slow call, use a {@link ManagedComponent} instead: that stop is never interrupted, and has more than 3 s after a lost key.
  *
  * @param <S> the object that {@link #start} returns
  */

@@ -9,7 +9,7 @@ public final class Shutdown {
     private static final Shutdown KILL = new Shutdown(0);
     private static final Shutdown FOR_EVER = new Shutdown(Long.MAX_VALUE);
 
-    /** Five seconds. A service that is a singleton has 25 s instead in a step-down, a drain, a move or a pause. */
+    /** Five seconds. A service under a singleton has 25 s instead in a step-down, a drain, a move or a pause. */
     public static final Shutdown DEFAULT = grace(Duration.ofSeconds(5));
 
     private final long nanos;

@@ -1,7 +1,6 @@
 package dev.highlander.supervisor;
 
 import dev.highlander.internal.log.LastingLog;
-import dev.highlander.internal.supervisor.StopFailedException;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;
@@ -40,15 +39,18 @@ final class SupervisorLog {
         log(Level.ERROR, what, null);
     }
 
-    void broken(String id, Throwable why) {
-        if (why instanceof StopFailedException) {
-            log(Level.ERROR, "Supervisor " + name + ": " + why.getMessage(), why.getCause());
-            return;
-        }
-        String what =
-                "Supervisor " + name + ": child " + id + " was started but can't be supervised, so it is killed. It"
-                        + " is not started again before it says that it has ended.";
-        log(Level.ERROR, what, why);
+    /** For a child that no interrupt reaches. */
+    void slowStop(String id) {
+        log(
+                Level.ERROR,
+                "Supervisor " + name + ": child " + id
+                        + " has not stopped in time and may still run. It is not started again before it has ended.",
+                null);
+    }
+
+    /** The message of {@code why} names the child, and says what follows. */
+    void broken(Throwable why) {
+        log(Level.ERROR, "Supervisor " + name + ": " + why.getMessage(), why.getCause());
     }
 
     void notAsked(String id, boolean killed, Throwable why) {

@@ -2,6 +2,8 @@ package dev.highlander.supervisor;
 
 import static dev.highlander.time.Time.plus;
 
+import dev.highlander.internal.supervisor.OutageStop;
+import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.supervisor.ChildState.Phase;
 import dev.highlander.supervisor.ChildState.Traits;
 import java.util.ArrayList;
@@ -21,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A child that ignores its kill is stuck. The other children are still stopped. Until the stuck child has ended, it is not
  * started again, and the supervisor does not end. Running no copy is better than running two.
+ *
+ * <p>An outage grace changes neither the order of a stop nor the shares. It only postpones the kill of its own child, by rule G6 of
+ * {@code proof/spec/reservation.md}.
  */
 class SupervisorMachine {
     /** A child is stuck if it still runs this long after its kill, or sooner if the supervisor's own stop leaves less time. */
@@ -29,7 +34,11 @@ class SupervisorMachine {
     sealed interface Event {
         record Start() implements Event {}
 
-        record Started(int slot) implements Event {}
+        record Started(int slot, boolean isServiceWithoutGrace) implements Event {
+            Started(int slot) {
+                this(slot, false);
+            }
+        }
 
         /** Nothing of the child runs: it ended, or could not be started. */
         record Ended(int slot, Exit exit) implements Event {}
@@ -47,6 +56,12 @@ class SupervisorMachine {
         record Stop(StopReason why, long killBy) implements Event {}
 
         record Kill(StopReason why) implements Event {}
+
+        /** The key above this supervisor is lost but reserved. This comes before the {@link Stop} for that loss, and again if its times change. */
+        record Outage(OutageStop stop) implements Event {}
+
+        /** The process may end soon, so a handover that is under way has only the graces of a shutdown. */
+        record ShutdownBegan() implements Event {}
 
         record Add(long call, Traits traits) implements Event {}
 
@@ -131,6 +146,8 @@ class SupervisorMachine {
     private StopReason reason = StopReason.SHUTDOWN;
     private long killBy = NEVER;
     private boolean toldStuck;
+    private boolean isShuttingDown;
+    private @Nullable OutageStop outage;
 
     SupervisorMachine(Policy policy, Collection<Traits> children) {
         this.policy = policy;
@@ -148,7 +165,7 @@ class SupervisorMachine {
                 child.initial = true;
             }
         } else if (event instanceof Event.Started started) {
-            started(started.slot, now);
+            started(started, now);
         } else if (event instanceof Event.Ended ended) {
             ended(ended, now);
         } else if (event instanceof Event.FoundStuck found) {
@@ -161,6 +178,11 @@ class SupervisorMachine {
             stopAll(stop, now);
         } else if (event instanceof Event.Kill kill) {
             killAll(kill.why, now);
+        } else if (event instanceof Event.Outage lost) {
+            onOutage(lost.stop, now);
+        } else if (event instanceof Event.ShutdownBegan) {
+            isShuttingDown = true;
+            hurryStops(now);
         } else if (event instanceof Event.Add add) {
             add(add);
         } else if (event instanceof Event.Terminate terminate) {
@@ -184,6 +206,7 @@ class SupervisorMachine {
             } else if (child.waits(latest)) {
                 earliest = Math.min(earliest, child.notBefore);
             }
+            earliest = Math.min(earliest, child.isSpared ? sparedUntil(child) : child.reportStuckAt);
         }
         return earliest;
     }
@@ -195,9 +218,10 @@ class SupervisorMachine {
                 .toList();
     }
 
-    private void started(int slot, long now) {
-        ChildState child = children.at(slot);
+    private void started(Event.Started event, long now) {
+        ChildState child = children.at(event.slot);
         if (child != null && child.phase == Phase.STARTING) {
+            child.isServiceWithoutGrace = event.isServiceWithoutGrace;
             become(child, Phase.RUNNING);
             cameUp(child, now);
         }
@@ -218,6 +242,9 @@ class SupervisorMachine {
         }
         Phase before = child.phase;
         become(child, Phase.ABSENT);
+        child.announcedKillAt = null;
+        child.isSpared = false;
+        child.reportStuckAt = NEVER;
         if (child.doomed) {
             event.exit
                     .cause()
@@ -379,6 +406,29 @@ class SupervisorMachine {
         reason = stop.why;
         killBy = Math.min(killBy, stop.killBy);
         shutDown(Exit.stopped());
+        hurryStops(now);
+    }
+
+    private void onOutage(OutageStop stop, long now) {
+        if (outage == null) {
+            children.all(child -> child.phase == Phase.STOPPING).forEach(child -> child.maxSparedUntil = child.killAt);
+        }
+        outage = stop;
+        hurryStops(now);
+        children.all(child -> child.isSpared && now < sparedUntil(child)).forEach(this::askToEnd);
+    }
+
+    /** The end of the child's outage grace; a time in the past if it has none. */
+    long sparedUntil(ChildState child) {
+        OutageStop stop = outage;
+        if (stop == null || child.traits.outageGraceNanos() == 0) {
+            return Long.MIN_VALUE;
+        }
+        return Math.min(
+                plus(stop.lostAt(), child.traits.outageGraceNanos()), Math.min(stop.killAt(), child.maxSparedUntil));
+    }
+
+    private void hurryStops(long now) {
         for (ChildState child : children) {
             if (child.phase == Phase.STOPPING) {
                 hurry(child, now);
@@ -392,8 +442,17 @@ class SupervisorMachine {
         giveShare(child, now);
         child.killAt = Math.min(killAt, child.killAt);
         child.shareEnds = Math.min(ends, child.shareEnds);
-        if (!child.killed && child.killAt < killAt) {
-            out.add(new Action.StopChild(child.traits.slot(), reason, child.killAt));
+        if (!child.killed) {
+            askToEnd(child);
+        }
+    }
+
+    /** Asks again only if the kill has come closer, because each request interrupts a task. */
+    private void askToEnd(ChildState child) {
+        long killAt = Math.max(child.killAt, sparedUntil(child));
+        if (child.announcedKillAt == null || killAt < child.announcedKillAt) {
+            child.announcedKillAt = killAt;
+            out.add(new Action.StopChild(child.traits.slot(), reason, killAt));
         }
     }
 
@@ -504,6 +563,15 @@ class SupervisorMachine {
             if (child.phase == Phase.STOPPING && child.killed && now >= child.shareEnds) {
                 stuck(child);
             }
+            if (child.isSpared && now >= sparedUntil(child)) {
+                child.isSpared = false;
+                // The singleton announces its halt 0.6 s after this kill, and should name the child.
+                child.reportStuckAt = child.phase == Phase.STUCK ? plus(now, KILL_WAIT_NANOS / 2) : NEVER;
+                out.add(new Action.KillChild(child.traits.slot(), reason));
+            } else if (now >= child.reportStuckAt) {
+                child.reportStuckAt = NEVER;
+                stuck(child);
+            }
         }
     }
 
@@ -515,7 +583,13 @@ class SupervisorMachine {
         if (!child.killed) {
             child.killed = true;
             child.shareEnds = stuckAt;
-            out.add(new Action.KillChild(child.traits.slot(), reason));
+            child.killAt = latest;
+            child.isSpared = latest < sparedUntil(child);
+            if (child.isSpared) {
+                askToEnd(child);
+            } else {
+                out.add(new Action.KillChild(child.traits.slot(), reason));
+            }
         }
     }
 
@@ -526,9 +600,10 @@ class SupervisorMachine {
      */
     private void broken(Event.Broken event) {
         ChildState child = children.at(event.slot);
-        if (child == null || !child.isPresent() || child.phase == Phase.STUCK) {
+        if (child == null || !child.isPresent() || (child.phase == Phase.STUCK && !child.isSpared)) {
             return;
         }
+        child.isSpared = false;
         out.add(new Action.Broken(child.traits.id(), event.why));
         out.add(new Action.KillChild(event.slot, reason));
         stuck(child);
@@ -548,6 +623,7 @@ class SupervisorMachine {
         ChildState child = children.at(event.slot);
         if (child != null && child.phase == Phase.STOPPING) {
             out.add(new Action.StopRequestFailed(child.traits.id(), child.killed, event.why));
+            child.maxSparedUntil = now;
             killInItsTurn(child, now);
         }
     }
@@ -564,7 +640,9 @@ class SupervisorMachine {
 
     private void stuck(ChildState child) {
         become(child, Phase.STUCK);
-        out.add(new Action.Stuck(child.traits.id()));
+        if (!child.isSpared) {
+            out.add(new Action.Stuck(child.traits.id()));
+        }
         child.stopCalls.forEach(call -> out.add(new Action.Answer(call, refusals.stuck(child, null))));
         child.stopCalls.clear();
     }
@@ -589,6 +667,8 @@ class SupervisorMachine {
             next.wanted = false;
             next.broken = null;
             next.foundStuck = false;
+            next.killed = false;
+            next.maxSparedUntil = NEVER;
             become(next, Phase.STARTING);
             out.add(new Action.StartChild(next.traits.slot()));
         } else if (mode == Mode.STARTING && !children.any(child -> child.initial)) {
@@ -620,11 +700,10 @@ class SupervisorMachine {
     }
 
     private void stopChild(ChildState child, long now) {
-        child.killed = false;
         giveShare(child, now);
         become(child, Phase.STOPPING);
         if (child.killAt > now) {
-            out.add(new Action.StopChild(child.traits.slot(), reason, child.killAt));
+            askToEnd(child);
         } else {
             killInItsTurn(child, now);
         }
@@ -638,9 +717,13 @@ class SupervisorMachine {
      * time. The last fifth of a share is for the kill to take effect.
      */
     private void giveShare(ChildState child, long now) {
-        long share = killBy == NEVER ? NEVER : share(Math.max(0, killBy - now));
+        long end = outage != null && isEnding() ? Math.min(killBy, outage.usualKillAt()) : killBy;
+        long share = end == NEVER ? NEVER : share(Math.max(0, end - now));
         long beforeKill = share == NEVER ? NEVER : share - share / 5;
-        child.killAt = plus(now, Math.min(child.traits.graceNanos(), beforeKill));
+        boolean isHandover = reason == StopReason.YIELDED && !isShuttingDown;
+        long graceNanos =
+                isHandover && child.isServiceWithoutGrace ? ServiceChild.HANDOVER_NANOS : child.traits.graceNanos();
+        child.killAt = plus(now, Math.min(graceNanos, beforeKill));
         child.shareEnds = plus(now, share);
     }
 

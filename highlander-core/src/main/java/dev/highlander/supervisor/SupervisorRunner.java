@@ -1,15 +1,21 @@
 package dev.highlander.supervisor;
 
+import dev.highlander.internal.supervisor.ComponentRecipe;
+import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.internal.supervisor.StartPermit;
+import dev.highlander.internal.supervisor.StopFailedException;
+import dev.highlander.internal.supervisor.TreeScope;
 import dev.highlander.internal.thread.WrongThread;
 import dev.highlander.supervisor.ChildState.Traits;
 import dev.highlander.supervisor.SupervisorMachine.Action;
 import dev.highlander.supervisor.SupervisorMachine.Event;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,12 +36,14 @@ final class SupervisorRunner implements Child {
     private final SupervisorSpec spec;
     private final Time time;
     private final StartPermit permit;
+    private final TreeScope scope;
+    private final boolean isRoot;
     private final Agenda decisions;
     private final SupervisorMachine machine;
     private final SupervisorLog log;
     private final AtomicLong numbers = new AtomicLong();
     private final Map<Integer, ChildSpec> specs = new ConcurrentHashMap<>();
-    private final Map<Integer, ChildRun> runs = new ConcurrentHashMap<>();
+    private final Map<Integer, SupervisedRun> runs = new ConcurrentHashMap<>();
     private final Map<Long, CompletableFuture<Void>> calls = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> up = new CompletableFuture<>();
     private final CompletableFuture<Action.OnlyStuckLeft> stuck = new CompletableFuture<>();
@@ -46,7 +54,14 @@ final class SupervisorRunner implements Child {
     private volatile List<ChildInfo> children;
 
     SupervisorRunner(SupervisorSpec spec, Time time, StartPermit permit) {
+        this(spec, time, permit, null);
+    }
+
+    /** {@code scope} is null if neither a supervisor nor a singleton stands above this one. */
+    SupervisorRunner(SupervisorSpec spec, Time time, StartPermit permit, @Nullable TreeScope scope) {
         spec.check();
+        this.scope = scope == null ? TreeScope.ofRootSupervisor() : scope;
+        this.isRoot = scope == null;
         this.spec = spec;
         this.time = time;
         this.permit = permit;
@@ -66,21 +81,49 @@ final class SupervisorRunner implements Child {
                 child.type(),
                 child.restart(),
                 child.shutdown().nanos(),
-                child.isSignificant());
+                child.isSignificant(),
+                child.start() instanceof Command
+                        ? 0
+                        : child.outageGrace().orElse(Duration.ZERO).toNanos());
     }
 
     void begin() {
+        // Nested supervisors hear first, so that they know before this one stops them.
+        scope.onOutageStop(stop -> {
+            runs.values().forEach(each -> each.scope.announce(stop));
+            post(new Event.Outage(stop));
+        });
+        scope.onShutdown(() -> {
+            runs.values().forEach(each -> each.scope.beginShutdown());
+            post(new Event.ShutdownBegan());
+        });
         post(new Event.Start());
     }
 
     @Override
     public void stop(StopReason why, long killBy) {
-        post(new Event.Stop(why, killBy));
+        postStop(new Event.Stop(why, killBy));
     }
 
     @Override
     public void kill(StopReason why) {
-        post(new Event.Kill(why));
+        postStop(new Event.Kill(why));
+    }
+
+    private void postStop(Event event) {
+        if (isRoot) {
+            scope.beginShutdown();
+        }
+        post(event);
+    }
+
+    CompletableFuture<Void> terminate(String id) {
+        runOf(id).ifPresent(each -> each.scope.beginShutdown());
+        return call(number -> new Event.Terminate(number, id));
+    }
+
+    private Optional<SupervisedRun> runOf(String id) {
+        return runs.values().stream().filter(each -> each.spec.id().equals(id)).findAny();
     }
 
     CompletableFuture<Void> add(ChildSpec child) {
@@ -105,7 +148,7 @@ final class SupervisorRunner implements Child {
     }
 
     boolean isStartedBy(Thread thread) {
-        return runs.values().stream().anyMatch(run -> run.isStartedBy(thread));
+        return runs.values().stream().anyMatch(each -> each.run.isStartedBy(thread));
     }
 
     /** Sends a call to the machine. The result completes when the call is done or refused. */
@@ -169,7 +212,7 @@ final class SupervisorRunner implements Child {
     @Override
     public boolean owns(Thread thread) {
         return (decisions.isCurrent() && thread == Thread.currentThread())
-                || runs.values().stream().anyMatch(run -> run.owns(thread));
+                || runs.values().stream().anyMatch(each -> each.run.owns(thread));
     }
 
     @Override
@@ -261,20 +304,21 @@ final class SupervisorRunner implements Child {
         if (action instanceof Action.StartChild start) {
             start(start.slot());
         } else if (action instanceof Action.StopChild stop) {
-            known(runs, stop.slot()).stop(stop.why(), stop.killAt());
+            known(runs, stop.slot()).run.stop(stop.why(), stop.killAt());
         } else if (action instanceof Action.KillChild kill) {
-            known(runs, kill.slot()).kill(kill.why());
+            known(runs, kill.slot()).run.kill(kill.why());
         } else if (action instanceof Action.Forget forget) {
             specs.remove(forget.slot());
             runs.remove(forget.slot());
         } else if (action instanceof Action.Failed failed) {
             log.failed(failed.id(), failed.exit());
+            failed.exit().cause().ifPresent(cause -> scope.listener().failed(scope.pathOf(failed.id()), cause));
         } else if (action instanceof Action.StoppedWith stopped) {
             log.stoppedWith(stopped.id(), stopped.cause());
         } else if (action instanceof Action.Stuck stuckOne) {
-            log.stuck(stuckOne.id());
+            runOf(stuckOne.id()).ifPresent(SupervisedRun::reportStuck);
         } else if (action instanceof Action.Broken broken) {
-            log.broken(broken.id(), broken.why());
+            log.broken(broken.why());
         } else if (action instanceof Action.StopRequestFailed notAsked) {
             log.notAsked(notAsked.id(), notAsked.killed(), notAsked.why());
         } else if (action instanceof Action.Answer answer) {
@@ -289,9 +333,14 @@ final class SupervisorRunner implements Child {
     }
 
     private void start(int slot) {
-        ChildRun run = new ChildRun(known(specs, slot), time, new News(slot), permit);
-        runs.put(slot, run);
-        run.start();
+        SupervisedRun next = new SupervisedRun(slot);
+        runs.put(slot, next);
+        if (scope.isShuttingDown()) {
+            next.scope.beginShutdown();
+        }
+        scope.requestOutageGrace(next.spec);
+        scope.listener().starting(next.path);
+        next.run.start();
     }
 
     /**
@@ -302,22 +351,68 @@ final class SupervisorRunner implements Child {
         return Objects.requireNonNull(bySlot.get(slot));
     }
 
-    /** Passes the events of a child to the machine. */
-    private final class News implements ChildRun.Listener {
+    /** Starts one run of a child in its scope, and passes its events to the machine and to the singleton above. */
+    private final class SupervisedRun implements Start, ChildRun.Listener {
         private final int slot;
+        private final ChildSpec spec;
+        private final String path;
+        private final TreeScope scope;
+        private final ChildRun run;
+        private volatile @Nullable Child child;
 
-        News(int slot) {
+        SupervisedRun(int slot) {
             this.slot = slot;
+            this.spec = known(specs, slot);
+            this.path = SupervisorRunner.this.scope.pathOf(spec.id());
+            this.scope = SupervisorRunner.this.scope.forChild(spec);
+            this.run = new ChildRun(spec.start(this), time, this, permit);
+        }
+
+        @Override
+        public Child start() throws Exception {
+            return start(time);
+        }
+
+        @Override
+        public Child start(Time clock) throws Exception {
+            Child started = scope.start(() -> spec.start().start(clock));
+            child = started;
+            return started;
+        }
+
+        @Override
+        public boolean isPrompt() {
+            return spec.start().isPrompt();
+        }
+
+        /** A nested supervisor reports its own children, which may just be using their outage graces. */
+        void reportStuck() {
+            if (!(child instanceof SupervisorRunner)) {
+                boolean isComponent = child instanceof ServiceChild<?> service
+                        ? service.isComponent()
+                        : spec.start() instanceof ComponentRecipe;
+                scope.listener().stuck(path, isComponent);
+                if (isComponent || spec.type() == ChildType.SUPERVISOR) {
+                    log.slowStop(spec.id());
+                } else {
+                    log.stuck(spec.id());
+                }
+            }
         }
 
         @Override
         public void started() {
-            post(new Event.Started(slot));
+            scope.listener().started(path);
+            post(new Event.Started(
+                    slot, child instanceof ServiceChild && spec.shutdown().equals(Shutdown.DEFAULT)));
         }
 
         @Override
         public void ended(Exit exit) {
-            post(new Event.Ended(slot, exit));
+            decisions.execute(() -> {
+                scope.listener().ended(path);
+                handle(new Event.Ended(slot, exit));
+            });
         }
 
         @Override
@@ -327,6 +422,9 @@ final class SupervisorRunner implements Child {
 
         @Override
         public void broken(Throwable why) {
+            if (why instanceof StopFailedException failure) {
+                scope.listener().stopFailed(path, failure);
+            }
             post(new Event.Broken(slot, why));
         }
 

@@ -215,7 +215,7 @@ public final class SupervisorSpec {
 
     String name() {
         String name = settings.name;
-        return name == null ? "supervisor" : name;
+        return name == null ? "root" : name;
     }
 
     Collection<ChildSpec> children() {

@@ -1,5 +1,6 @@
 package dev.highlander.supervisor;
 
+import dev.highlander.internal.supervisor.TreeScope;
 import dev.highlander.time.Time;
 
 /** A recipe for supervisors. The start returns before the supervisor is up, so the supervisor can be stopped while it starts. */
@@ -11,7 +12,7 @@ record TreeStart(SupervisorSpec tree) implements Start {
 
     @Override
     public Child start(Time time) {
-        SupervisorRunner runner = new SupervisorRunner(tree, time, ChildRun.currentPermit());
+        SupervisorRunner runner = new SupervisorRunner(tree, time, ChildRun.currentPermit(), TreeScope.current());
         ChildRun.announce(runner);
         runner.begin();
         return runner;

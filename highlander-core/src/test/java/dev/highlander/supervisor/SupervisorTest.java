@@ -180,7 +180,7 @@ class SupervisorTest {
         CompletableFuture<Thread> where = new CompletableFuture<>();
         app.ended().thenRun(() -> where.complete(Thread.currentThread()));
         app.close();
-        assertThat(where.get(120, SECONDS).getName()).isEqualTo("supervisor-ended");
+        assertThat(where.get(120, SECONDS).getName()).isEqualTo("root-ended");
     }
 
     @Nested
@@ -283,7 +283,7 @@ class SupervisorTest {
         void a_factory_that_returns_null_fails_the_start() {
             assertThatExceptionOfType(StartFailedException.class)
                     .isThrownBy(() -> oneForOne(service("a", () -> null)).start())
-                    .withMessageContainingAll("Child a", "supervisor supervisor")
+                    .withMessageContainingAll("Child a", "supervisor root")
                     .withStackTraceContaining(
                             "The factory returned null. Return the object that Highlander should close when the service stops.");
         }

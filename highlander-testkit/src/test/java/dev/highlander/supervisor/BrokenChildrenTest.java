@@ -100,7 +100,7 @@ class BrokenChildrenTest {
                 assertThat(app.stuck().toCompletableFuture().join().because()).isInstanceOf(StartFailedException.class);
             }
             assertThat(app.children()).containsExactly(new ChildInfo("a", ChildType.WORKER, true));
-            assertThat(logged.get(0).getMessage()).startsWith("Supervisor app: child a was started but can't be");
+            assertThat(logged.get(0).getMessage()).startsWith("Supervisor app: The child a is killed");
             assertThat(logged.get(0).getThrown()).isNotNull();
 
             started.get(0).ended.complete(Exit.stopped());

@@ -11,12 +11,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Reserves each term of one singleton, so that its child has more than 3 s to stop after a lost key. The rules G1 to G4 are in
+ * Reserves each term of one singleton, so that its child has more than 3 s to stop after a lost key. The rules G1 to G7 are in
  * {@code proof/spec/reservation.md}.
  */
 public final class OutageGrace {
-    private final Duration grace;
-    private final Duration reservationLength;
+    private volatile Duration grace;
+    private volatile Duration reservationLength;
     private final Optional<Duration> outlast;
     private final Consumer<String> warnings;
 
@@ -47,6 +47,19 @@ public final class OutageGrace {
             term.node.prepareRecords(
                     then, why -> then.accept(Optional.of(new Problem("UNREACHABLE", why, "This node tries again."))));
         }
+    }
+
+    /** Reserves for longer if another child in the tree needs that. Call this on the decisions thread. */
+    public void raiseTo(OutageGrace other, Hold hold) {
+        if (other.grace.compareTo(grace) > 0) {
+            grace = other.grace;
+            reservationLength = other.reservationLength;
+            reserve(hold);
+        }
+    }
+
+    public Duration length() {
+        return grace;
     }
 
     private void onStoragePrepared(ReservedHold term, Optional<Problem> found) {

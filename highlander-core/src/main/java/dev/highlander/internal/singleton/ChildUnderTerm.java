@@ -3,9 +3,11 @@ package dev.highlander.internal.singleton;
 import dev.highlander.internal.log.LastingLog;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
 import dev.highlander.internal.supervisor.ComponentRecipe;
+import dev.highlander.internal.supervisor.OutageStop;
 import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.internal.supervisor.StopFailedException;
 import dev.highlander.internal.supervisor.StopHooks;
+import dev.highlander.internal.supervisor.TreeScope;
 import dev.highlander.internal.thread.ThreadDump;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildRun;
@@ -40,14 +42,17 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
     private final Agenda decisions;
     private final Executor executor;
     private final BiConsumer<ChildUnderTerm, Event> events;
-    private final Consumer<ChildSpec> starts;
+    private final TreeWatch tree;
+    private final TreeScope scope;
     private final ChildRun run;
     private volatile @Nullable ServiceChild<?> service;
     private volatile @Nullable StopFailedException stopFailure;
     private volatile long killedAt = Long.MAX_VALUE;
     private volatile boolean ended;
+    private volatile boolean isOnlyStuckLeft;
+    private volatile boolean isInInheritedOutageGrace;
 
-    /** {@code executor} runs {@link #begin}, {@link #stop} and {@link #kill}. {@code starts} hears of each start in the child's tree. */
+    /** {@code executor} runs {@link #begin}, {@link #stop} and {@link #kill}. */
     ChildUnderTerm(
             ChildSpec spec,
             HeldTerm term,
@@ -55,14 +60,15 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
             Agenda decisions,
             Executor executor,
             BiConsumer<ChildUnderTerm, Event> events,
-            Consumer<ChildSpec> starts) {
+            TreeWatch tree) {
         this.spec = spec;
         this.term = term;
         this.time = spec.threadsBy(time);
         this.decisions = decisions;
         this.executor = executor;
         this.events = events;
-        this.starts = starts;
+        this.tree = tree;
+        this.scope = TreeScope.ofSingleton(spec, tree);
         this.run = ChildRun.checked(spec.start(this), time, this, term::ensureHeld);
     }
 
@@ -89,7 +95,7 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
 
     @Override
     public Child start(Time clock) throws Exception {
-        Child started = startByRecipe(clock);
+        Child started = scope.start(() -> startByRecipe(clock));
         service = started instanceof ServiceChild<?> child ? child : null;
         return started;
     }
@@ -137,9 +143,20 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
         new StopHooks(spec.id(), time, hooks, why, ask).start();
     }
 
+    /** Lets each child in the tree use its own outage grace. Call this before the stop or the kill that has these times. */
+    void announce(OutageStop stop) {
+        isInInheritedOutageGrace = spec.outageGrace().isEmpty();
+        scope.announce(stop);
+    }
+
+    void beginShutdown() {
+        scope.beginShutdown();
+    }
+
     /** Kills the child. Its hooks still run if it was never asked to end. */
     void kill(StopReason why) {
-        if (!isComponent()) { // a kill would abort the connections that its start has opened
+        // A kill would abort the connections that a component's start has opened.
+        if (!isComponent() && !(isOnlyStuckLeft && tree.areOnlyComponentsStuck())) {
             term.kill();
         }
         List<Consumer<StopReason>> hooks = term.takeHooks(why);
@@ -167,12 +184,16 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
 
     /** Says why the child is stuck and what to do, unless it has simply ignored its kill. */
     Optional<String> whyStuck() {
-        String slow = "The stop of " + spec.id()
-                + " has not ended within its grace. If it hangs, take a thread dump and restart this process.";
         return stopFailure()
                 .map(Throwable::getMessage)
                 .or(this::lackOfCarrier)
-                .or(() -> Optional.of(slow).filter(any -> service != null || isComponent()));
+                .or(tree::whyStuck)
+                .or(() -> Optional.of(describeSlowStop(spec.id())).filter(any -> service != null || isComponent()));
+    }
+
+    static String describeSlowStop(String id) {
+        return "The stop of " + id
+                + " has not ended within its grace. If it hangs, take a thread dump and restart this process.";
     }
 
     Optional<String> lackOfCarrier() {
@@ -185,11 +206,6 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
 
     Optional<StopFailedException> stopFailure() {
         return Optional.ofNullable(stopFailure);
-    }
-
-    @Override
-    public void starting(ChildSpec child) {
-        starts.accept(child);
     }
 
     @Override
@@ -210,7 +226,11 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
 
     @Override
     public void stuck() {
-        events.accept(this, new Event.FoundStuck());
+        isOnlyStuckLeft = true;
+        // In an outage grace, a tree says this as soon as all children have had their shares.
+        if (!isInInheritedOutageGrace) {
+            events.accept(this, new Event.FoundStuck());
+        }
     }
 
     @Override

@@ -213,6 +213,11 @@ final class HeldTerm implements InterruptibleTerm, Reserver.Source {
         return System.identityHashCode(this);
     }
 
+    @Override
+    public String toString() {
+        return "term " + token + " of " + key() + " on " + node;
+    }
+
     /** The time of the latest report of progress; {@link Long#MIN_VALUE} if there was none. */
     long progressedAt() {
         return progressedAt;

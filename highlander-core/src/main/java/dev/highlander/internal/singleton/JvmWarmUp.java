@@ -84,7 +84,7 @@ final class JvmWarmUp implements Locks, ReservationShelf.Source, SingletonListen
                 threads,
                 JvmHalt.real(),
                 SingletonHints.Settings.NONE,
-                child.outageGrace()
+                each -> each.outageGrace()
                         .map(grace -> new OutageGrace(grace, Lease.DEFAULT, Optional.empty(), grace, why -> {})),
                 false));
     }

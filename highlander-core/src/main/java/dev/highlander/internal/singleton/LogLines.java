@@ -189,15 +189,17 @@ final class LogLines {
     }
 
     /** The record of a reservation is read only after this wait, so the line can only say what it may add. */
-    static String settling(Duration left, Duration reserved) {
+    static String settling(Duration left, Optional<Duration> reserved) {
         String text = left.toMillis() == 0
                 ? "starting when the lock service has confirmed the key"
                 : "starting in " + DurationText.of(left)
                         + ", because an earlier copy might still be running until then";
-        return reserved.isZero()
-                ? text
-                : text + ", or about " + DurationText.of(Reservation.waitingTime(reserved))
-                        + " later if that copy has left the key reserved. No action is needed.";
+        if (reserved.filter(Duration::isZero).isPresent()) {
+            return text;
+        }
+        String amount = reserved.map(length -> "about " + DurationText.of(Reservation.waitingTime(length)) + " ")
+                .orElse("");
+        return text + ", or " + amount + "later if that copy has left the key reserved. No action is needed.";
     }
 
     /** {@code node} is the name of the node that stands by. */

@@ -194,7 +194,7 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
 
     /** Begins to close in a process that stays, so a run keeps its reservation during its grace. */
     public void retire() {
-        runner.stop(StopReason.YIELDED, Long.MAX_VALUE);
+        runner.close(StopReason.YIELDED, Long.MAX_VALUE);
     }
 
     /** Begins to close because the whole node ends, and does not wait. */
@@ -202,12 +202,12 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
         for (OpenJob job : runner.jobs()) {
             job.nodeEnds();
         }
-        runner.stop(StopReason.SHUTDOWN, Long.MAX_VALUE);
+        runner.close(StopReason.SHUTDOWN, Long.MAX_VALUE);
     }
 
     @Override
     public void close() {
-        runner.stop(StopReason.SHUTDOWN, Long.MAX_VALUE);
+        runner.close(StopReason.SHUTDOWN, Long.MAX_VALUE);
         boolean interrupted = false;
         try {
             while (true) {

@@ -323,6 +323,10 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
                     "it does not stop although it was told to. "
                             + runner.whyStuck().orElse("Restart that node."));
         }
+        Optional<Trouble> ofTree = runner.tree.trouble();
+        if (ofTree.isPresent() && ofTree.get().kind().isGrave()) {
+            return ofTree;
+        }
         if (reporter.isNeverReady()) {
             return troubleOf(Kind.NEVER_READY, "it has started, but does not get ready.");
         }
@@ -336,6 +340,9 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         }
         if (failure.isPresent()) {
             return troubleOf(Kind.FAILED_RECENTLY, failure.get());
+        }
+        if (ofTree.isPresent()) {
+            return ofTree;
         }
         Optional<Problem> ofLabel = labelProblem();
         return ofLabel.isPresent() ? troubleOf(Kind.WRONG_LABEL, "its label is wrong. " + ofLabel.get()) : stop;

@@ -4,6 +4,8 @@ import static dev.highlander.time.Time.plus;
 
 import dev.highlander.Reason;
 import dev.highlander.State;
+import dev.highlander.internal.supervisor.OutageStop;
+import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.lock.Loss;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.StopReason;
@@ -45,9 +47,6 @@ public final class SingletonMachine {
     /** In an orderly stop, a child is stuck if it still runs this long after its kill and its time to clean up. */
     static final long KILL_WAIT_NANOS = 1_000_000_000L;
 
-    /** The grace of a service that declares none, if it hands its key over. Its grace at a shutdown is shorter, because Docker waits only 10 s. */
-    private static final long SERVICE_HANDOVER_NANOS = 25_000_000_000L;
-
     private static final long NO_GRACE = Long.MIN_VALUE;
 
     sealed interface Event {
@@ -86,7 +85,12 @@ public final class SingletonMachine {
         /** The child could not be asked to end, or could not be killed. */
         record StopRequestFailed() implements Event {}
 
-        record Close(StopReason why, long killBy) implements Event {}
+        /** {@code keepsOutageGrace} is true if a supervisor closes the singleton without a shutdown, as for a restart. */
+        record Close(StopReason why, long killBy, boolean keepsOutageGrace) implements Event {
+            Close(StopReason why, long killBy) {
+                this(why, killBy, false);
+            }
+        }
 
         /** The stop that is under way has to fit into the time that another singleton has after its loss. */
         record Hurry() implements Event {}
@@ -212,6 +216,8 @@ public final class SingletonMachine {
     private boolean lost;
     private long lostDeadBy;
     private long outageGraceEnd = NO_GRACE; // set only while that grace lasts
+    private long lostAt;
+    private boolean hadOutageGrace;
 
     // The state of the present stop.
     private StopReason stopReason = StopReason.SHUTDOWN;
@@ -243,6 +249,12 @@ public final class SingletonMachine {
     /** Whether the child has lost its key and has no time to spare, and this machine still counts on its end. */
     boolean isLosing() {
         return isUrgent() && (state == State.STOPPING || (state == State.STUCK && policy.halt));
+    }
+
+    /** The times of the present stop, from the beginning of its outage grace until the child has ended; otherwise null. */
+    @Nullable
+    OutageStop outageStop() {
+        return lost && hadOutageGrace && state.hasChild() ? new OutageStop(lostAt, usualKillAt(lostAt), killAt) : null;
     }
 
     private boolean isUrgent() {
@@ -357,7 +369,9 @@ public final class SingletonMachine {
         }
         lost = true;
         lostDeadBy = endBy;
-        if (outageGraceNanos > 0 && now < stopAt(endBy)) {
+        lostAt = now;
+        hadOutageGrace = outageGraceNanos > 0 && now < stopAt(endBy);
+        if (hadOutageGrace) {
             outageGraceEnd = Math.min(plus(now, outageGraceNanos), stopAt(endBy));
         }
         switch (state) {
@@ -477,7 +491,7 @@ public final class SingletonMachine {
         switch (state) {
             case STANDBY, SETTLING -> leave(true, now, Reason.CLOSED, Exit.stopped(), now);
             case STARTING, RUNNING -> stop(close.why, killBy, Reason.CLOSED, null);
-            case STOPPING -> hurry(killBy);
+            case STOPPING -> hurry(close.keepsOutageGrace ? Math.max(killBy, outageGraceEnd) : killBy);
             case STUCK, CLOSED -> {}
         }
     }
@@ -521,7 +535,7 @@ public final class SingletonMachine {
     }
 
     private void handOver(long now) {
-        long graceNanos = isServiceWithoutGrace ? SERVICE_HANDOVER_NANOS : policy.graceNanos;
+        long graceNanos = isServiceWithoutGrace ? ServiceChild.HANDOVER_NANOS : policy.graceNanos;
         stop(StopReason.YIELDED, plus(now, graceNanos), Reason.STEPPED_DOWN, null);
     }
 
@@ -632,10 +646,14 @@ public final class SingletonMachine {
         return deadBy == NEVER ? NEVER : deadBy - policy.stopBudgetNanos - policy.marginNanos;
     }
 
-    /** The time of the kill after a loss. The last fifth of the budget is left for the kill to take effect. */
     private long lossKillAt(long now) {
+        return Math.max(outageGraceEnd, usualKillAt(now));
+    }
+
+    /** The time of the kill after a loss, without an outage grace. The last fifth of the budget is left for the kill to take effect. */
+    private long usualKillAt(long now) {
         long end = Math.min(plus(now, policy.stopBudgetNanos), lostDeadBy - policy.marginNanos);
-        return Math.max(outageGraceEnd, Math.min(plus(now, policy.graceNanos), end - policy.stopBudgetNanos / 5));
+        return Math.min(plus(now, policy.graceNanos), end - policy.stopBudgetNanos / 5);
     }
 
     /**

@@ -12,15 +12,19 @@ import dev.highlander.internal.singleton.OpenSingletons.Closer;
 import dev.highlander.internal.singleton.SingletonMachine.Policy;
 import dev.highlander.internal.singleton.SingletonMachine.Restarts;
 import dev.highlander.internal.supervisor.ComponentRecipe;
+import dev.highlander.internal.supervisor.TreeScope;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Command;
+import dev.highlander.supervisor.Start;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes an open singleton of a child's spec, with the settings of one {@code Highlander}.
@@ -39,7 +43,27 @@ public record SingletonOpener(
         Closer closer,
         LongFunction<Throwable> noProgress) {
 
-    public OpenSingleton open(Key key, ChildSpec given, Restarts restarts) {
+    public OpenSingleton open(Key key, ChildSpec child, Restarts restarts) {
+        return open(key, child, restarts, null, null);
+    }
+
+    /** The recipe with which a supervisor opens the singleton anew for each restart. */
+    public Start wrapper(Key key, ChildSpec child, Restarts restarts) {
+        AtomicReference<@Nullable SingletonRunner> latest = new AtomicReference<>();
+        return () -> {
+            SingletonRunner runner = open(key, child, restarts, TreeScope.current(), latest.get())
+                    .runner();
+            latest.set(runner);
+            return runner;
+        };
+    }
+
+    private OpenSingleton open(
+            Key key,
+            ChildSpec given,
+            Restarts restarts,
+            @Nullable TreeScope scope,
+            @Nullable SingletonRunner previous) {
         check(given);
         Optional<AgentJobRecipe> ofAgent = recipeOf(given, AgentJobRecipe.class);
         ofAgent.ifPresent(any -> runtime.copyPauses());
@@ -56,7 +80,8 @@ public record SingletonOpener(
         Policy policy = policy(child, restarts, jobs.isPresent() ? RunTerm.CLEAN_UP_NANOS : 0);
         SingletonHints.Settings allHints = ofAgent.isPresent() ? hints.with(ofAgent.get()) : hints;
         Optional<OutageGrace> grace = outageGraceOf(child);
-        if (grace.isPresent()) {
+
+        if (grace.isPresent() && scope == null) {
             SingletonRunner.opensOnCurrentThread(child);
         }
         // The commands of an agent or in a tree can outlive the process, so its death proves nothing.
@@ -64,7 +89,12 @@ public record SingletonOpener(
                 ? ofAgent.isEmpty()
                 : grace.isPresent() && child.start().diesWithProcess();
         SingletonRunner runner = runtime.enter(threads -> new SingletonRunner(
-                key, child, locks, policy, runtime, threads, halt, allHints, grace, isFreedByRestart));
+                key, child, locks, policy, runtime, threads, halt, allHints, this::outageGraceOf, isFreedByRestart));
+        runner.outerScope = scope;
+        if (previous != null) {
+            runner.reporter().inheritFailures(previous.reporter());
+            runner.tree.inheritFailures(previous.tree);
+        }
         if (child.start() instanceof ComponentRecipe
                 && locks.guarantee().lease().isPresent()) {
             JvmWarmUp.once(locks.time(), true);

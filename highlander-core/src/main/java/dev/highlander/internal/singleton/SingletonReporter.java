@@ -54,10 +54,10 @@ final class SingletonReporter {
     private static final int MAX_STANDBYS_TOLD = 100;
 
     /** A child in a crash loop may run whenever somebody looks, so a failure is reported for this long. */
-    private static final Duration RECENT = Duration.ofMinutes(5);
+    static final Duration RECENT = Duration.ofMinutes(5);
 
     /** The alert for a key without a running copy waits equally long. */
-    private static final Duration MAX_START = Duration.ofMinutes(2);
+    static final Duration MAX_START = Duration.ofMinutes(2);
 
     private static final Set<Reason> FAILURES =
             EnumSet.of(Reason.START_FAILED, Reason.FAILED, Reason.NO_PROGRESS, Reason.CRASH_LOOP);
@@ -127,10 +127,13 @@ final class SingletonReporter {
      * Reports a change of state.
      *
      * @param wait how long this node settles or stands aside from now on, if it does
-     * @param reserved how long an earlier copy with this node's settings would have reserved the key
+     * @param reserved how long an earlier copy with this node's settings would have reserved the key, if that is known
      */
     void changed(
-            SingletonMachine.Action.Changed change, OptionalLong token, Optional<Duration> wait, Duration reserved) {
+            SingletonMachine.Action.Changed change,
+            OptionalLong token,
+            Optional<Duration> wait,
+            Optional<Duration> reserved) {
         Transition transition = new Transition(
                 key,
                 spec.id(),
@@ -151,6 +154,16 @@ final class SingletonReporter {
         }
         readyBy = change.to() == State.STARTING ? transition.at().plus(MAX_START) : Instant.MAX;
         events.execute(() -> publishTransition(transition, wait, reserved));
+    }
+
+    /** Goes on with the reports of a wrapped singleton that its supervisor has restarted. A normal end is no trouble there. */
+    void inheritFailures(SingletonReporter previous) {
+        Transition failure = previous.lastFailure;
+        if (failure != null) {
+            lastFailure = failure;
+            lastEnd = failure.at();
+            loopsUntil = previous.lastEnd.isAfter(failure.at()) ? Instant.MIN : previous.loopsUntil;
+        }
     }
 
     Optional<String> recentFailure() {
@@ -183,15 +196,16 @@ final class SingletonReporter {
         return Optional.ofNullable(lastFailure);
     }
 
-    /** Warns if {@code child}, which is the singleton's own or one inside it, asks in vain for an outage grace. */
-    void starting(ChildSpec child) {
+    /** Warns if {@code child}, which is the singleton's own or one inside it, asks in vain for an outage grace. {@code limit} is the time of what is around it, if that is fixed. */
+    void checkOutageGrace(ChildSpec child, @Nullable Duration limit) {
         Duration wanted = child.outageGrace().orElse(Duration.ZERO);
-        if (wanted.compareTo(spec.outageGrace().orElse(Duration.ZERO)) > 0) {
+        if (limit != null && wanted.compareTo(limit) > 0) {
             runtime.warnOfOutageGrace(
-                    child.id(), "It is inside a tree or another singleton, which has less time. Set it there too.");
+                    child.id(),
+                    "It is inside a tree or another singleton, which has less time. Raise it there, or remove it from a tree.");
         } else if (!wanted.isZero() && wanted.toSeconds() == 0) {
             runtime.warnOfOutageGrace(child.id(), "It is only " + wanted.toMillis() + " ms. Check its unit.");
-        } else if (!wanted.isZero() && spec.start() instanceof Command) {
+        } else if (!wanted.isZero() && child.start() instanceof Command) {
             runtime.warnOfOutageGrace(
                     child.id(), "It is a command, which is killed in time instead. Remove the setting.");
         }
@@ -256,7 +270,7 @@ final class SingletonReporter {
     /**
      * Listeners get the transition even if logging fails, as it does for an exception whose {@code getMessage} throws.
      */
-    private void publishTransition(Transition transition, Optional<Duration> wait, Duration reserved) {
+    private void publishTransition(Transition transition, Optional<Duration> wait, Optional<Duration> reserved) {
         changes++;
         try {
             log.log(

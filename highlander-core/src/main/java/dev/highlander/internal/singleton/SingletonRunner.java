@@ -19,8 +19,10 @@ import dev.highlander.internal.reservation.UnreservedReason;
 import dev.highlander.internal.singleton.SingletonMachine.Action;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
 import dev.highlander.internal.singleton.StopRules.CleanUp;
+import dev.highlander.internal.supervisor.OutageStop;
 import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.internal.supervisor.StopFailedException;
+import dev.highlander.internal.supervisor.TreeScope;
 import dev.highlander.internal.thread.WrongThread;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Hold;
@@ -31,6 +33,7 @@ import dev.highlander.lock.Loss;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildInfo;
 import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.supervisor.ChildType;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.StopReason;
 import dev.highlander.time.Agenda;
@@ -44,6 +47,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -78,7 +82,8 @@ public final class SingletonRunner implements Child {
     private final HiddenShelf hiddenShelf;
     private final @Nullable ReclaimRunner reclaim;
     private final Optional<SameMachineGroup> group;
-    final Optional<OutageGrace> outageGrace;
+    private final Function<ChildSpec, Optional<OutageGrace>> outageGraces;
+    final TreeWatch tree = new TreeWatch(this);
     final NestedStops.CloseCalls nesting = new NestedStops.CloseCalls();
     private final CompletableFuture<Exit> closed = new CompletableFuture<>();
     private final CompletableFuture<Void> stuckAtClose = new CompletableFuture<>();
@@ -101,6 +106,12 @@ public final class SingletonRunner implements Child {
     private volatile long asideUntil = Long.MIN_VALUE;
     private volatile @Nullable ChildUnderTerm child;
 
+    /** The child's own, or else the longest in its tree during the latest term. */
+    volatile Optional<OutageGrace> outageGrace;
+
+    /** The place of a wrapped singleton under its supervisor. */
+    volatile @Nullable TreeScope outerScope;
+
     public SingletonRunner(
             Key key,
             ChildSpec spec,
@@ -110,7 +121,7 @@ public final class SingletonRunner implements Child {
             NodeRuntime.Threads threads,
             JvmHalt halt,
             SingletonHints.Settings settings,
-            Optional<OutageGrace> outageGrace,
+            Function<ChildSpec, Optional<OutageGrace>> outageGraces,
             boolean isFreedByRestart) {
         this.key = key;
         this.spec = spec;
@@ -122,7 +133,8 @@ public final class SingletonRunner implements Child {
         this.executor = threads.executor();
         this.reservations = threads.reservations();
         this.hiddenShelf = threads.hiddenShelf();
-        this.outageGrace = outageGrace;
+        this.outageGraces = outageGraces;
+        this.outageGrace = outageGraces.apply(spec);
         this.group = settings.machine();
         this.wake = () -> handle(new Event.Wake());
         this.reporter = new SingletonReporter(key, spec, locks, runtime, threads);
@@ -141,8 +153,20 @@ public final class SingletonRunner implements Child {
                 : List.of();
     }
 
+    /** Rule G7: a supervisor's stop is no shutdown, until that supervisor is closed itself. */
     @Override
     public void stop(StopReason why, long killBy) {
+        TreeScope scope = outerScope;
+        if (scope == null || scope.isShuttingDown()) {
+            close(why, killBy);
+            return;
+        }
+        nesting.closedBy(Thread.currentThread());
+        post(new Event.Close(why, killBy, true));
+        scope.onShutdown(() -> post(new Event.Close(why, killBy)));
+    }
+
+    void close(StopReason why, long killBy) {
         nesting.closedBy(Thread.currentThread());
         post(new Event.Close(why, killBy));
     }
@@ -219,15 +243,16 @@ public final class SingletonRunner implements Child {
         return currentClaim.hold instanceof ReservedHold hold ? Optional.of(hold) : Optional.empty();
     }
 
-    /** For how long this singleton reserves its key by its settings. */
-    private Duration reservationLength() {
+    /** For how long this singleton reserves its key by its settings. A tree may know that only once its children start. */
+    private Optional<Duration> reservationLength() {
         if (reservedHold().isEmpty()) {
-            return Duration.ZERO;
+            return Optional.of(Duration.ZERO);
         }
-        if (outageGrace.isPresent()) {
-            return outageGrace.get().reservationLength();
+        if (outageGrace.isPresent() || spec.type() == ChildType.SUPERVISOR) {
+            return outageGrace.map(OutageGrace::reservationLength);
         }
-        return jobs().isEmpty() ? Duration.ZERO : jobs().get(0).outlast().length();
+        return Optional.of(
+                jobs().isEmpty() ? Duration.ZERO : jobs().get(0).outlast().length());
     }
 
     Optional<Duration> standingAside() {
@@ -284,7 +309,30 @@ public final class SingletonRunner implements Child {
     static void opensOnCurrentThread(ChildSpec inner) {
         WITH_CHILD.stream()
                 .filter(outer -> outer.jobs().isEmpty() && outer.childOwns(Thread.currentThread()))
-                .forEach(outer -> outer.reporter.starting(inner));
+                .forEach(outer -> outer.reporter.checkOutageGrace(
+                        inner, outer.outageGrace.map(OutageGrace::length).orElse(Duration.ZERO)));
+    }
+
+    /** Rule G5: reserves the key for a child that is starting in this singleton's tree. */
+    void inheritOutageGrace(ChildSpec inner) {
+        TreeScope outer = outerScope;
+        if (outer != null) {
+            outer.requestOutageGrace(inner);
+        }
+        outageGraces
+                .apply(inner)
+                .ifPresent(wanted -> decisions.execute(() -> {
+                    Hold hold = currentClaim.hold;
+                    if (hold == null || child == null || machine.isLost()) {
+                        return;
+                    }
+                    if (outageGrace.isPresent()) {
+                        outageGrace.get().raiseTo(wanted, hold);
+                    } else {
+                        outageGrace = Optional.of(wanted);
+                        wanted.reserve(hold);
+                    }
+                }));
     }
 
     /** The stop of a component has no term, like its own threads. Otherwise it would get no connection after a loss, and would fail. */
@@ -356,7 +404,8 @@ public final class SingletonRunner implements Child {
 
     private void onClose(Event.Close close) {
         closing = true;
-        shutsDown |= close.why() != StopReason.YIELDED;
+        shutsDown |= close.why() != StopReason.YIELDED && !close.keepsOutageGrace();
+        informTree();
         if (closed.isDone() || !(currentClaim.hold instanceof ReservedHold hold)) {
             return;
         }
@@ -366,6 +415,17 @@ public final class SingletonRunner implements Child {
         NestedStops.onClosing(this);
         if (close.killBy() != Long.MAX_VALUE) {
             decisions.at(StopRules.releaseDeadline(close.killBy(), locks.time().nanos()), this::finishRelease);
+        }
+    }
+
+    private void informTree() {
+        ChildUnderTerm present = child;
+        OutageStop stop = machine.outageStop();
+        if (present != null && stop != null) {
+            present.announce(stop);
+        }
+        if (present != null && (shutsDown || machine.isLosing())) {
+            present.beginShutdown();
         }
     }
 
@@ -415,6 +475,7 @@ public final class SingletonRunner implements Child {
             disturbances.outlasted();
         }
         asideUntil = machine.asideUntil();
+        informTree();
         for (Action action : actions) {
             if (pendingRelease != null && pendingRelease.tryPostpone(action)) {
                 continue;
@@ -555,7 +616,7 @@ public final class SingletonRunner implements Child {
                             locks.time(),
                             runtime.notHeld());
             term.whenPublished(hints::locationChanged);
-            next = new ChildUnderTerm(spec, term, locks.time(), decisions, executor, this::post, reporter::starting);
+            next = new ChildUnderTerm(spec, term, locks.time(), decisions, executor, this::post, tree);
         } catch (Throwable t) {
             post(new Event.Ended(Exit.notStarted(t)));
             return;
@@ -565,6 +626,10 @@ public final class SingletonRunner implements Child {
             WITH_CHILD.add(this);
         }
         executor.execute(next::begin);
+        reporter.checkOutageGrace(spec, null);
+        if (isNewTerm && spec.outageGrace().isEmpty()) {
+            outageGrace = Optional.empty(); // a tree that is built from its term may have other children now
+        }
         if (isNewTerm && outageGrace.isPresent()) {
             outageGrace.get().reserve(Objects.requireNonNull(currentClaim.hold));
         }
@@ -587,7 +652,7 @@ public final class SingletonRunner implements Child {
                     key, reservations == null ? hiddenShelf.around(key, next) : reservations.around(key, next));
         } catch (IllegalStateException e) {
             reporter.locksClosed(e);
-            stop(StopReason.SHUTDOWN, Long.MAX_VALUE);
+            close(StopReason.SHUTDOWN, Long.MAX_VALUE);
         }
     }
 
@@ -791,10 +856,10 @@ public final class SingletonRunner implements Child {
         @Override
         public void lost(Hold lostHold, Loss why) {
             loss = why;
+            Optional<OutageGrace> grace = outageGrace;
             postIfCurrent(
                     lostHold,
-                    new Event.Lost(
-                            why, outageGrace.isPresent() ? outageGrace.get().graceNanosUnder(lostHold) : 0));
+                    new Event.Lost(why, grace.isPresent() ? grace.get().graceNanosUnder(lostHold) : 0));
         }
 
         @Override

@@ -9,10 +9,13 @@ import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class ComponentService implements Service<ManagedComponent> {
     private static final long CHECK_INTERVAL_NANOS = 1_000_000_000L;
     private static final int MAX_UNANSWERED_SECONDS = 60;
+    private static final int MAX_REAL_SECONDS_IN_TESTS = 5;
     private static final System.Logger LOG = LastingLog.named("dev.highlander.supervisor");
 
     private final String id;
@@ -27,6 +31,7 @@ final class ComponentService implements Service<ManagedComponent> {
     private final Time time;
     private final CompletableFuture<Void> deathFuture = new CompletableFuture<>();
     private volatile boolean hasStarted;
+    private volatile Future<?> latestCheck = CompletableFuture.completedFuture(null);
     private volatile @Nullable Agenda checkTimer;
 
     /** Keeps its thread, because a JVM starts one thread at a time. A new one for each check would delay the stops on a busy machine. */
@@ -68,11 +73,24 @@ final class ComponentService implements Service<ManagedComponent> {
             checkLater(agenda);
             int seconds = unansweredSeconds.getAndIncrement();
             if (seconds == 0) {
-                checkExecutor.execute(this::check);
-            } else if (seconds == MAX_UNANSWERED_SECONDS) {
+                latestCheck = checkExecutor.submit(this::check);
+            } else if (seconds == MAX_UNANSWERED_SECONDS && !answersInRealTime()) {
                 reportDeath("has not answered for " + seconds + " s");
             }
         });
+    }
+
+    /** A test's clock can pass a minute before the thread of the check has run at all. */
+    private boolean answersInRealTime() {
+        try {
+            latestCheck.get(ChildThreads.areSystems(time) ? 0 : MAX_REAL_SECONDS_IN_TESTS, TimeUnit.SECONDS);
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        } catch (ExecutionException | TimeoutException e) {
+            return false;
+        }
     }
 
     private void check() {

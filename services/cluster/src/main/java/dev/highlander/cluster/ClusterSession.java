@@ -30,6 +30,7 @@ import dev.highlander.spi.MessageBoard;
 import dev.highlander.spi.Moment;
 import dev.highlander.spi.Trust;
 import dev.highlander.time.Agenda;
+import dev.highlander.time.DurationText;
 import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -317,8 +318,14 @@ final class ClusterSession {
         } else if (action instanceof Action.Lost lost) {
             claimants.lost(lost.hold(), lost.why());
         } else if (action instanceof Action.Overlapping overlapping) {
-            LOG.log(Level.WARNING, "{0}", overlapping.overlap());
-            telling.execute(() -> overlaps.tell(overlapping.overlap()));
+            Overlap overlap = overlapping.overlap();
+            LOG.log(
+                    Level.WARNING,
+                    overlap.key() + ": two copies ran for " + DurationText.of(overlap.length())
+                            + " while the cluster was split. The copy on "
+                            + overlap.loser().node() + " has stopped, and the one on "
+                            + overlap.winner().node() + " goes on.");
+            telling.execute(() -> overlaps.tell(overlap));
         } else if (action instanceof Action.Answered answered) {
             CompletableFuture<Optional<Holder>> question = questions.remove(answered.question());
             if (question != null) {

@@ -1,0 +1,157 @@
+package dev.highlander.internal.singleton;
+
+import static dev.highlander.internal.singleton.SingletonReporter.MAX_START;
+import static dev.highlander.internal.singleton.SingletonReporter.RECENT;
+
+import dev.highlander.internal.request.Trouble;
+import dev.highlander.internal.request.Trouble.Kind;
+import dev.highlander.internal.supervisor.StopFailedException;
+import dev.highlander.internal.supervisor.TreeListener;
+import dev.highlander.supervisor.ChildSpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import javax.annotation.concurrent.GuardedBy;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Knows which children in a singleton's tree are in trouble, by the same limits as for a child alone. The singleton's machine hears nothing
+ * of that, because it would kill the whole tree, and so cut the graces of the siblings short.
+ */
+final class TreeWatch implements TreeListener {
+    /** Keeps the text short enough for a message to other nodes. */
+    private static final int MAX_NAMES = 3;
+
+    /** The last two failures of a child. */
+    private record Failures(Instant previous, Instant latest, String cause) {}
+
+    private final SingletonRunner runner;
+
+    @GuardedBy("this")
+    private final Map<String, Boolean> isComponentByStuckPath = new LinkedHashMap<>();
+
+    @GuardedBy("this")
+    private final Map<String, StopFailedException> failedStops = new LinkedHashMap<>();
+
+    @GuardedBy("this")
+    private final Map<String, Instant> startingSince = new LinkedHashMap<>();
+
+    @GuardedBy("this")
+    private final Map<String, Failures> failures = new LinkedHashMap<>();
+
+    TreeWatch(SingletonRunner runner) {
+        this.runner = runner;
+    }
+
+    @Override
+    public void needsOutageGrace(ChildSpec child, @Nullable Duration limit) {
+        runner.reporter().checkOutageGrace(child, limit);
+        if (limit == null) {
+            runner.inheritOutageGrace(child);
+        }
+    }
+
+    @Override
+    public synchronized void starting(String path) {
+        startingSince.put(path, now());
+    }
+
+    @Override
+    public synchronized void started(String path) {
+        startingSince.remove(path);
+    }
+
+    @Override
+    public synchronized void failed(String path, Throwable cause) {
+        if (runner.term().filter(HeldTerm::isHeld).isPresent()) { // or else the loss may be the cause
+            Failures before = failures.get(path);
+            failures.put(
+                    path,
+                    new Failures(
+                            before == null ? Instant.MIN : before.latest, now(), SingletonReporter.describe(cause)));
+        }
+    }
+
+    @Override
+    public synchronized void stuck(String path, boolean isComponent) {
+        isComponentByStuckPath.put(path, isComponent);
+    }
+
+    @Override
+    public synchronized void stopFailed(String path, StopFailedException failure) {
+        failedStops.put(path, failure);
+    }
+
+    @Override
+    public synchronized void ended(String path) {
+        startingSince.remove(path);
+        isComponentByStuckPath.remove(path);
+        failedStops.remove(path);
+        forgetOldFailures();
+    }
+
+    synchronized void inheritFailures(TreeWatch previous) {
+        synchronized (previous) {
+            failures.putAll(previous.failures);
+        }
+    }
+
+    synchronized boolean areOnlyComponentsStuck() {
+        return !isComponentByStuckPath.isEmpty() && !isComponentByStuckPath.containsValue(false);
+    }
+
+    /** Names the stuck children, and says what to do. */
+    synchronized Optional<String> whyStuck() {
+        if (!failedStops.isEmpty()) {
+            return failedStops.values().stream().findFirst().map(Throwable::getMessage);
+        }
+        if (isComponentByStuckPath.isEmpty()) {
+            return Optional.empty();
+        }
+        String names = isComponentByStuckPath.keySet().stream().limit(MAX_NAMES).collect(Collectors.joining(", "));
+        return Optional.of(ChildUnderTerm.describeSlowStop(names));
+    }
+
+    /** The worst trouble of any child. */
+    synchronized Optional<Trouble> trouble() {
+        Optional<String> stuck = whyStuck();
+        if (stuck.isPresent()) {
+            return Optional.of(new Trouble(Kind.CHILD_STUCK, "a child in its tree is stuck. " + stuck.get()));
+        }
+        for (Map.Entry<String, Instant> start : startingSince.entrySet()) {
+            if (start.getValue().plus(MAX_START).isBefore(now())) {
+                return troubleOf(Kind.NEVER_READY, start.getKey(), "has started, but does not get ready.");
+            }
+        }
+        forgetOldFailures();
+        Optional<Trouble> single = Optional.empty();
+        for (Map.Entry<String, Failures> child : failures.entrySet()) {
+            String when = " in the last " + RECENT.toMinutes() + " minutes: " + child.getValue().cause;
+            if (isRecent(child.getValue().previous)) {
+                return troubleOf(Kind.CHILD_KEEPS_FAILING, child.getKey(), "has failed repeatedly" + when);
+            }
+            single = troubleOf(Kind.FAILED_RECENTLY, child.getKey(), "has failed" + when);
+        }
+        return single;
+    }
+
+    private static Optional<Trouble> troubleOf(Kind kind, String path, String what) {
+        return Optional.of(new Trouble(kind, "its child " + path + " " + what));
+    }
+
+    @GuardedBy("this")
+    private void forgetOldFailures() {
+        failures.values().removeIf(each -> !isRecent(each.latest));
+    }
+
+    private boolean isRecent(Instant failure) {
+        return failure.plus(RECENT).isAfter(now());
+    }
+
+    private Instant now() {
+        return runner.locks().time().instant();
+    }
+}

@@ -1,0 +1,28 @@
+package dev.highlander.internal.supervisor;
+
+import dev.highlander.supervisor.ChildSpec;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hears of the children in a singleton's tree, on any thread. Each method must return at once. A path consists of the ids below the
+ * singleton's own child, such as {@code imports/fetch}.
+ */
+public interface TreeListener {
+    TreeListener NONE = new TreeListener() {};
+
+    /** {@code limit} is the outage grace of a tree around the child, or null if no such tree has one of its own. */
+    default void needsOutageGrace(ChildSpec child, @Nullable Duration limit) {}
+
+    default void starting(String path) {}
+
+    default void started(String path) {}
+
+    default void failed(String path, Throwable cause) {}
+
+    default void stuck(String path, boolean isComponent) {}
+
+    default void stopFailed(String path, StopFailedException failure) {}
+
+    default void ended(String path) {}
+}

@@ -1,0 +1,103 @@
+package dev.highlander.internal.supervisor;
+
+import dev.highlander.lock.Listeners;
+import dev.highlander.supervisor.Child;
+import dev.highlander.supervisor.ChildSpec;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The place of one run of a child in its tree. It carries what {@link Child} can't: reports up to the singleton, and the circumstances of a
+ * stop down to supervisors and wrapped singletons. They find it on their starting thread, so it also passes through an application's own
+ * recipes. It never delays a halt or hastens a release, so a mistake here causes no second copy.
+ */
+public final class TreeScope {
+    private static final ThreadLocal<@Nullable TreeScope> CURRENT = new ThreadLocal<>();
+
+    private final TreeListener listener;
+    private final String path;
+
+    /** The shortest outage grace that is set on this child or a tree around it. */
+    private final @Nullable Duration outageLimit;
+
+    private final CompletableFuture<Void> shutdown = new CompletableFuture<>();
+    private final Listeners<OutageStop> outageListeners = new Listeners<>();
+
+    private TreeScope(TreeListener listener, String path, @Nullable Duration outageLimit) {
+        this.listener = listener;
+        this.path = path;
+        this.outageLimit = outageLimit;
+    }
+
+    public static TreeScope ofRootSupervisor() {
+        return new TreeScope(TreeListener.NONE, "", null);
+    }
+
+    public static TreeScope ofSingleton(ChildSpec child, TreeListener listener) {
+        return new TreeScope(listener, "", child.outageGrace().orElse(null));
+    }
+
+    /** The scope of the child that the current thread is starting, if a supervisor or a singleton starts it. */
+    public static @Nullable TreeScope current() {
+        return CURRENT.get();
+    }
+
+    /** Runs {@code recipe} with this as the {@linkplain #current current} scope. */
+    public Child start(Callable<Child> recipe) throws Exception {
+        TreeScope outer = CURRENT.get();
+        CURRENT.set(this);
+        try {
+            return recipe.call();
+        } finally {
+            CURRENT.set(outer);
+        }
+    }
+
+    public TreeScope forChild(ChildSpec child) {
+        Duration own = child.outageGrace().orElse(null);
+        boolean isShorter = own != null && (outageLimit == null || own.compareTo(outageLimit) < 0);
+        return new TreeScope(listener, pathOf(child.id()), isShorter ? own : outageLimit);
+    }
+
+    public String pathOf(String childId) {
+        return path.isEmpty() ? childId : path + "/" + childId;
+    }
+
+    public TreeListener listener() {
+        return listener;
+    }
+
+    /** Asks the singleton above for the outage grace of a child that starts inside this scope. */
+    public void requestOutageGrace(ChildSpec child) {
+        if (child.outageGrace().isPresent()) {
+            listener.needsOutageGrace(child, outageLimit);
+        }
+    }
+
+    /** Tells the supervisors in this scope, unless it has an outage grace of its own: then its children share that time instead. */
+    public void announce(OutageStop stop) {
+        if (outageLimit == null) {
+            outageListeners.tell(stop);
+        }
+    }
+
+    public void onOutageStop(Consumer<OutageStop> supervisor) {
+        outageListeners.listen(supervisor);
+    }
+
+    /** Says that the present or next stop is neither a restart nor a handover, so the process may end soon. */
+    public void beginShutdown() {
+        shutdown.complete(null);
+    }
+
+    public boolean isShuttingDown() {
+        return shutdown.isDone();
+    }
+
+    public void onShutdown(Runnable action) {
+        var unused = shutdown.thenRun(action);
+    }
+}
