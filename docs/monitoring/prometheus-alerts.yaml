@@ -96,13 +96,13 @@ groups:
           description: "Its key is kept until it ends, so no other node runs it. For Java code, its log says why. Unless the stop is only slow, take a thread dump and restart that process. A command is stuck in the kernel: check its disks and mounts."
       # Add the code STOPPED if your application never stops a listener or bean on purpose.
       - alert: HighlanderWorkStopped
-        expr: highlander_trouble{code="STOPPED_BY_ERROR"} == 1
+        expr: highlander_trouble{code=~"STOPPED_BY_ERROR|NEVER_READY"} == 1
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "An error has stopped {{ $labels.key }} on {{ $labels.instance }}."
-          description: "That node keeps the key, so no other node runs it. Fix the error in its log. Then 'highlander step-down {{ $labels.key }}' starts it again."
+          summary: "An error has stopped {{ $labels.key }} on {{ $labels.instance }}, or a child in its tree does not get ready."
+          description: "That node keeps the key, so no other node runs it. Read its log, and fix the cause. Then 'highlander step-down {{ $labels.key }}' starts it again."
       # min() takes the node that knows the most. The second line is for nodes of 0.3.0, which do not judge their jobs.
       # A pause may cut a run short, so a job has a new hour after its resume.
       - alert: HighlanderJobNotSucceeded

@@ -239,3 +239,16 @@ tests:
             value: 1
           - labels: ALERTS{alertname="HighlanderCrashLoop", alertstate="firing", job="a", instance="y", key="k", severity="warning"}
             value: 1
+
+  - name: A child that is stuck or hangs in its start wakes somebody, although its tree runs
+    interval: 30s
+    input_series:
+      - series: highlander_trouble{job="a", instance="x", key="k", code="CHILD_STUCK"}
+        values: 1x10
+      - series: highlander_trouble{job="a", instance="x", key="other", code="NEVER_READY"}
+        values: 1x10
+    promql_expr_test:
+      - expr: count(ALERTS{alertstate="firing", severity="critical"})
+        eval_time: 2m
+        exp_samples:
+          - value: 2

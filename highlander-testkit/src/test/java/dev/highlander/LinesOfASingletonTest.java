@@ -139,7 +139,7 @@ class LinesOfASingletonTest {
         puppets.last().end(Stage.failed("connection closed"));
         assertThat(lines.take())
                 .containsExactly(
-                        "INFO child: lost the key, because the lock service is unreachable; stopping",
+                        "INFO child: lost the key, because the lock service is unreachable; stopping until a node gets it again",
                         "INFO child: stopped, with java.lang.IllegalStateException: connection closed");
     }
 

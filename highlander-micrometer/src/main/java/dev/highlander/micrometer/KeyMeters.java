@@ -28,6 +28,7 @@ final class KeyMeters {
     private static final Set<Trouble.Kind> TROUBLES = EnumSet.of(
             Trouble.Kind.STOPPED,
             Trouble.Kind.STOPPED_BY_ERROR,
+            Trouble.Kind.NEVER_READY,
             Trouble.Kind.CHILD_STUCK,
             Trouble.Kind.CHILD_KEEPS_FAILING);
 
@@ -61,9 +62,10 @@ final class KeyMeters {
                     .flag(
                             "highlander.trouble",
                             "1 while the singleton counts as running, but its work has the trouble with this code",
-                            any(each -> NodeHealth.troubleOf(each)
-                                    .filter(it -> it.kind() == kind)
-                                    .isPresent()));
+                            any(each -> each.state() == State.RUNNING
+                                    && NodeHealth.troubleOf(each)
+                                            .filter(it -> it.kind() == kind)
+                                            .isPresent()));
         }
         meters.millis(
                 "highlander.reservation.wait",

@@ -225,6 +225,21 @@ class UnseenAlertsTest {
     }
 
     @Test
+    void a_child_that_keeps_failing_in_a_tree_is_a_crash_loop() throws Exception {
+        ScrapedNode a = startJava((highlander, child) -> highlander.start(
+                ChildSpec.tree(child.id(), Supervisor.oneForOne(child).maxRestarts(9, ofMinutes(1)))));
+        timeline.then(ofMinutes(5), a.await("running"));
+
+        a.endChild(1);
+        a.endChild(1);
+        timeline.then(
+                        ofMinutes(1),
+                        a.await(scrape -> scrape.sum("highlander_trouble", "code=CHILD_KEEPS_FAILING") == 1))
+                .fires("HighlanderCrashLoop");
+        timeline.verify(directory);
+    }
+
+    @Test
     void work_that_has_stopped_under_its_key_wakes_somebody_unless_that_may_be_intended() throws Exception {
         JavaNode a = (JavaNode) startJava(Highlander::start);
         timeline.then(ofMinutes(5), a.await("running"));

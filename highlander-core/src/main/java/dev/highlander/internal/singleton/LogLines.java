@@ -62,7 +62,8 @@ final class LogLines {
             case STOPPED -> Line.info("giving up the key, because the runs that went on without the lock have ended");
             case STEPPED_DOWN -> Line.info("stopping, because this node was asked to give up the key");
             case NO_PROGRESS, FAILED -> new Line(Level.WARNING, "stopping" + why, null);
-            default -> Line.info("lost the key, because " + loss(change.reason()) + "; stopping");
+            default ->
+                Line.info("lost the key, because " + loss(change.reason()) + "; stopping until a node gets it again");
         };
     }
 

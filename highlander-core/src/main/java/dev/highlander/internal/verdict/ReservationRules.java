@@ -141,7 +141,7 @@ final class ReservationRules {
         }
         Duration remaining = successor.map(ReservationReport::remaining).orElse(record.waitingTime());
         String wait = successor.map(ReservationReport::node).orElse("The next holder") + " waits for up to "
-                + roughly(remaining);
+                + roughly(remaining) + (isAwaited() ? "" : " longer than usual");
         if (record.isDamaged() || successor.filter(ReservationReport::isDamaged).isPresent()) {
             return Optional.of(WARNING.of(
                     Code.RESERVATION_DAMAGED,

@@ -114,7 +114,7 @@ function keyCells(row) {
     h('div.name', h('a', { href: linkTo(key.key) }, h('bdi', key.key), job && job.name !== key.key && [' / ', h('bdi', job.name)]),
       below(job ? scheduleOf(job) || 'job' : isSharedKey(key) ? 'keeps its jobs on one machine' : 'singleton')),
     stateBadge(row),
-    key.holder && h('div', nodeName(key.holder.node), key.holder.since && below('since ', clock(key.holder.since))),
+    key.holder && h('div', nodeName(key.holder.node), key.holder.since && below('since ', clock(heldSince(key)))),
     standbys(key),
     job && lastRunOf(key, job),
     job && nextRunOf(key, job),

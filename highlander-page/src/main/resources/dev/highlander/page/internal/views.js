@@ -60,7 +60,7 @@ function keyView() {
   const subject = key.jobs.length === 1 ? rowsOf([key])[0] : key;
   const facts = [
     ['Node', key.holder ? nodeName(key.holder.node) : faint('none')],
-    ['Since', key.holder?.since && clock(key.holder.since)],
+    ['Since', key.holder?.since && clock(heldSince(key))],
     ['Standing by', standbys(key)],
     ['Moves with', isInGroup(key) && keyLink(key.sameMachine)],
     ['Address', key.holder?.address && h('bdi', key.holder.address)],

@@ -138,6 +138,9 @@ const CIRCUMSTANCES = {
   node_up: 'The cause is not recorded. Its node was still up.',
 };
 
+// The holder's own time includes its wait for a reservation.
+const heldSince = ({ holder, terms }) => terms.find(term => term.token === holder.token)?.began ?? holder.since;
+
 function endOf(term) {
   if (!term.ended) return term.work.missed ? 'Its node still holds the key.' : 'It is still running.';
   if (term.lost) return 'Its node crashed, hung or lost its connection.';

@@ -143,15 +143,18 @@ abstract class ListenerContract {
 
         LocksHealth health = instance.context.getBean(LocksHealth.class);
         soon().until(() -> List.of("orders").equals(health.report().details().get("stopped")));
-        assertThat(NodeHealth.troubleOf(instance.context
-                                .getBean(Highlander.class)
-                                .singletons()
-                                .get(0))
-                        .map(Trouble::kind))
+        assertThat(NodeHealth.troubleOf(instance.singleton()).map(Trouble::kind))
                 .contains(expected);
         assertThat(health.report().up()).isTrue();
         assertThat(hold.isReleased()).isFalse();
         assertThat(instance.failures).isEmpty();
+
+        Singleton stopped = instance.singleton();
+        stopped.stepDown(Duration.ZERO); // the remedy that the status names
+        soon().until(hold::isReleased);
+        instance.grant();
+        soon().until(() ->
+                container(instance).isRunning() && NodeHealth.troubleOf(stopped).isEmpty());
     }
 
     /** Returns what the status is to show. */
