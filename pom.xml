@@ -265,7 +265,7 @@
               <resources>
                 <resource><directory>${maven.multiModuleProjectDirectory}/.mvn/checks/java</directory></resource>
               </resources>
-              <outputDirectory>${project.build.directory}/generated-sources/checks</outputDirectory>
+              <outputDirectory>${checks.sources}</outputDirectory>
             </configuration>
           </execution>
         </executions>
@@ -295,7 +295,7 @@
             <goals><goal>add-source</goal></goals>
             <configuration>
               <sources>
-                <source>${project.build.directory}/generated-sources/checks</source>
+                <source>${checks.sources}</source>
               </sources>
             </configuration>
           </execution>
@@ -452,6 +452,7 @@
     <profile>
       <id>built</id>
       <properties>
+        <unchecked.kept>true</unchecked.kept>
         <exec.skip>true</exec.skip>
         <assembly.skipAssembly>true</assembly.skipAssembly>
         <jdeb.skip>true</jdeb.skip>

@@ -46,6 +46,10 @@
     <errorprone.test>${errorprone.none}</errorprone.test>
     <!-- An argument that javac ignores. -->
     <errorprone.none>-XDfast</errorprone.none>
+
+    <checks.sources>${project.build.directory}/generated-sources/checks</checks.sources>
+    <unchecked.kept>false</unchecked.kept>
+    <spotless.since>NONE</spotless.since>
   </properties>
 
   <build>
@@ -123,6 +127,7 @@
         <version>3.11.0</version>
         <configuration>
           <lineEndings>UNIX</lineEndings>
+          <ratchetFrom>${spotless.since}</ratchetFrom>
           <java>
             <includes>
               <include>src/*/java/**/*.java</include>
@@ -216,10 +221,53 @@
   </build>
 
   <profiles>
+    <!-- In a Git checkout, the formatter reads only the files that differ from the last commit. -Pthorough reads all. -->
+    <profile>
+      <id>git</id>
+      <activation>
+        <file><exists>${maven.multiModuleProjectDirectory}/.git</exists></file>
+      </activation>
+      <properties>
+        <spotless.since>HEAD</spotless.since>
+      </properties>
+    </profile>
+
+    <!-- The null check sees only what is compiled. So this deletes the classes of -Pfast, which leaves the folder "unchecked" behind. -->
+    <profile>
+      <id>after-fast</id>
+      <activation>
+        <file><exists>${basedir}/target/unchecked</exists></file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>unchecked</id>
+                <phase>initialize</phase>
+                <goals><goal>clean</goal></goals>
+                <configuration>
+                  <skip>${unchecked.kept}</skip>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset><directory>${project.build.outputDirectory}</directory></fileset>
+                    <fileset><directory>${project.build.testOutputDirectory}</directory></fileset>
+                    <fileset><directory>${project.build.directory}/unchecked</directory></fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
     <!-- Adds the slow checks. Error Prone sees only the sources that are compiled, so begin with "clean". -->
     <profile>
       <id>thorough</id>
       <properties>
+        <spotless.since>NONE</spotless.since>
         <errorprone.main>${errorprone.all} ${errorprone.null}</errorprone.main>
         <errorprone.test>${errorprone.all} -Xep:NullAway:OFF ${errorprone.test.warnings}</errorprone.test>
         <!-- The warnings cost most of the time. .ci/full empties this property. -->
@@ -262,6 +310,8 @@
         <property><name>published</name></property>
       </activation>
       <properties>
+        <checks.sources>${project.build.directory}/unchecked</checks.sources>
+        <unchecked.kept>true</unchecked.kept>
         <spotless.check.skip>true</spotless.check.skip>
         <enforcer.skip>true</enforcer.skip>
         <mdep.analyze.skip>true</mdep.analyze.skip>

@@ -179,6 +179,24 @@
         </plugins>
       </build>
     </profile>
+
+    <!-- That execution names its own test, so it would also run if -Dtest asks for another. -->
+    <profile>
+      <id>on-request</id>
+      <activation>
+        <property><name>test</name></property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution><id>pools-boot-3</id><phase>none</phase></execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- The log-in and the contract with all pool and driver versions that applications use. -->
     <profile>
       <id>pools</id>
@@ -221,6 +239,7 @@
               </execution>
               <execution>
                 <id>pools-boot-3</id>
+                <phase>test</phase>
                 <goals>
                   <goal>test</goal>
                 </goals>
