@@ -514,6 +514,20 @@ final class JobTableTest {
     }
 
     @Test
+    void the_owner_of_the_database_can_read_a_new_table_in_public_and_grant_it() throws Exception {
+        String owner = "migrator_" + database.name;
+        database.execute("create role " + owner + "; alter database " + database.name + " owner to " + owner);
+        mayCreateIn("public");
+        try (Locks locks = service(settings()).open(settings())) {
+            soon().ignoreExceptions().until(() -> locks.jobRecords().absence().isEmpty());
+        }
+
+        assertThat(database.ask("select has_table_privilege('" + owner
+                        + "', 'highlander_jobs', 'select with grant option')::text"))
+                .containsExactly("true");
+    }
+
+    @Test
     void the_table_of_output_comes_with_the_first_write_and_lacks_the_grants_of_the_ledger() throws Exception {
         mayCreateIn("public", "ops");
         PostgresLocks locks = database.nodes.open(database.builder("a").ledger("ops"));

@@ -34,26 +34,27 @@ record ApplicationSchemas(List<String> names) {
             + " select '' where exists (select from t where own) and not exists (select from t join mine using (relname)"
             + " where not own group by nspname having 2 * count(*) > (select count(*) from mine))";
 
+    /** From Postgres 15 on, the schema public belongs to a role that stands for the owner of the database. */
     private static final String GRANT_TO_OWNER =
             "select format('grant select on %s to %s with grant option', ?::text, nspowner::regrole)"
-                    + " from pg_namespace where nspname = ?"
-                    + " and nspowner <> coalesce(nullif(?::oid, 0), to_regrole(quote_ident(current_user))::oid)";
+                    + " from pg_namespace where nspname = ? and not pg_has_role(case nspowner when to_regrole('pg_database_owner')::oid"
+                    + " then (select datdba from pg_database where datname = current_database()) else nspowner end,"
+                    + " coalesce(nullif(?::oid, 0), to_regrole(quote_ident(current_user))::oid), 'usage')";
 
     /**
-     * Returns the grant for a new {@code table} in one of these schemas, if another role owns that schema. Without it, that role's {@code
-     * pg_dump} would fail, and so would {@code grant ... on all tables} in its migrations.
+     * Returns the grant for a new {@code table} in any schema whose owner could not read it. Without it, that role's {@code pg_dump} would
+     * fail, and so would {@code grant ... on all tables} in its migrations.
      */
-    List<String> grantsToOwner(Connection on, LedgerTable table, PoolRights.Creator creator) throws SQLException {
-        return names.contains(table.schema())
-                ? Query.texts(on, GRANT_TO_OWNER, table.sql(), table.schema(), creator.role())
-                : List.of();
+    static List<String> grantsToOwner(Connection on, LedgerTable table, PoolRights.Creator creator)
+            throws SQLException {
+        return askCatalog(on, GRANT_TO_OWNER, table.sql(), table.schema(), creator.role());
     }
 
     /** Returns the rights in each schema that is fit for the table, in the order of {@link #names}. */
     List<TableAccess> places(Connection on, PoolRights pool) throws SQLException {
         List<TableAccess> places = new ArrayList<>();
         for (String name : names) {
-            if (isFit(on, name)) {
+            if (!askCatalog(on, IS_FIT, name).isEmpty()) {
                 places.add(SideTables.JOBS.access(on, name, pool));
             }
         }
@@ -61,14 +62,14 @@ record ApplicationSchemas(List<String> names) {
     }
 
     /** A role that may not read the catalog can't tell whose schema it is. */
-    private static boolean isFit(Connection on, String name) throws SQLException {
+    private static List<String> askCatalog(Connection on, String query, Object... values) throws SQLException {
         try {
-            return Query.one(on, IS_FIT, name) != null;
+            return Query.texts(on, query, values);
         } catch (SQLException e) {
             if (!DefaultUse.NOT_ALLOWED.equals(e.getSQLState())) {
                 throw e;
             }
-            return false;
+            return List.of();
         }
     }
 }

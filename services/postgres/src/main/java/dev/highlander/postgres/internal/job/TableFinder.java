@@ -283,7 +283,8 @@ final class TableFinder {
             throws SQLException {
         if (ledger == null) {
             PoolRights.Creator creator = pool.creatorIn(connection, table.schema());
-            List<String> grants = ofApplication.grantsToOwner(connection, table, creator);
+            List<String> grants =
+                    kind == SideTables.JOBS ? ApplicationSchemas.grantsToOwner(connection, table, creator) : List.of();
             kind.createOnly(connection, table.schema(), creator, grants, lockMillis);
             if (!grants.isEmpty() && TableAccess.of(connection, table).exists()) {
                 LOG.log(
