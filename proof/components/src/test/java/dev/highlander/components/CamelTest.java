@@ -1,6 +1,7 @@
 package dev.highlander.components;
 
 import dev.highlander.guide.Components;
+import dev.highlander.supervisor.ChildSpec;
 import java.util.concurrent.Executors;
 import org.apache.camel.CamelContext;
 import org.apache.camel.builder.RouteBuilder;
@@ -13,20 +14,25 @@ class CamelTest extends ComponentContract {
         CamelContext camel = new DefaultCamelContext();
         camel.getShutdownStrategy().setTimeout(2);
         camel.getExecutorServiceManager().setShutdownAwaitTermination(1000);
+        ChildSpec route = route(ComponentNode.KEY, camel, node);
+        camel.start();
+        node.run(route);
+    }
+
+    static ChildSpec route(String id, CamelContext camel, ComponentNode node) throws Exception {
         RouteBuilder.addRoutes(
                 camel,
-                routes -> routes.from("scheduler:orders?initialDelay=0&delay=1000")
-                        .routeId(ComponentNode.KEY)
+                routes -> routes.from("scheduler:" + id + "?initialDelay=0&delay=1000")
+                        .routeId(id)
                         .autoStartup(false)
-                        .process(Components.withoutErrors(exchange -> node.handle("exchange", () -> die(camel)))));
-        camel.start();
-        node.run(Components.route(ComponentNode.KEY, camel));
+                        .process(Components.withoutErrors(exchange -> node.handle(id, () -> die(id, camel)))));
+        return Components.route(id, camel);
     }
 
     /** Other code stops the route without waiting for this exchange, which then ends with an error. */
-    private static void die(CamelContext camel) {
+    private static void die(String id, CamelContext camel) {
         var unused = Executors.newSingleThreadExecutor().submit(() -> {
-            camel.getRouteController().stopRoute(ComponentNode.KEY);
+            camel.getRouteController().stopRoute(id);
             return null;
         });
         ComponentNode.block(12);

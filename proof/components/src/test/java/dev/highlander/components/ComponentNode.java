@@ -55,8 +55,11 @@ public final class ComponentNode {
 
     /** Runs {@code child} with all defaults. */
     public void run(ChildSpec child) throws IOException {
-        obey(Highlander.connect(LockSettings.of(locksUrl).node(Node.named(name)))
-                .start(child));
+        obey(connect().start(child));
+    }
+
+    public Highlander connect() {
+        return Highlander.connect(LockSettings.of(locksUrl).node(Node.named(name)));
     }
 
     /** Steps down for each empty line of the input, which ends with the test. */

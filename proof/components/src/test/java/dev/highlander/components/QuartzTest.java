@@ -1,6 +1,7 @@
 package dev.highlander.components;
 
 import dev.highlander.guide.Components;
+import dev.highlander.supervisor.ChildSpec;
 import java.io.IOException;
 import org.quartz.Job;
 import org.quartz.JobBuilder;
@@ -14,7 +15,11 @@ import org.quartz.impl.StdSchedulerFactory;
 class QuartzTest extends ComponentContract {
     public static void main(String[] args) throws IOException {
         ComponentNode node = new ComponentNode(args);
-        node.run(Components.quartz(ComponentNode.KEY, () -> {
+        node.run(scheduler(ComponentNode.KEY, node));
+    }
+
+    static ChildSpec scheduler(String id, ComponentNode node) {
+        return Components.quartz(id, () -> {
             Scheduler quartz = new StdSchedulerFactory().getScheduler();
             quartz.setJobFactory((trigger, scheduler) -> context -> node.handle("job", () -> die(quartz)));
             quartz.scheduleJob(
@@ -23,7 +28,7 @@ class QuartzTest extends ComponentContract {
                             .withSchedule(SimpleScheduleBuilder.repeatSecondlyForever())
                             .build());
             return quartz;
-        }));
+        });
     }
 
     private static void die(Scheduler quartz) {

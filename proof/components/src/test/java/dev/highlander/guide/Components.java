@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.camel.CamelContext;
 import org.apache.camel.Processor;
+import org.apache.camel.SuspendableService;
 import org.apache.camel.spi.RouteController;
 import org.eclipse.paho.client.mqttv3.MqttCallback;
 import org.eclipse.paho.client.mqttv3.MqttClient;
@@ -47,6 +48,10 @@ public class Components {
     public static ChildSpec route(String key, CamelContext camel) {
         RouteController routes = camel.getRouteController();
         Task stop = () -> {
+            // Camel stops one route at a time, so end this route's intake first.
+            if (camel.getRoute(key).getConsumer() instanceof SuspendableService consumer) {
+                consumer.suspend();
+            }
             routes.stopRoute(key, 365, TimeUnit.DAYS);
             await(() -> camel.getInflightRepository().size(key) == 0);
         };
