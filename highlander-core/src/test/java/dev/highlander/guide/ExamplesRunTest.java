@@ -53,6 +53,18 @@ class ExamplesRunTest {
     }
 
     @Test
+    void the_receiver_accepts_orders_only_while_its_tree_runs() throws Exception {
+        OrderReceiver receiver = new OrderReceiver();
+        ChildSpec shop = ChildSpec.tree("shop", Supervisor.oneForOne(ChildSpec.component("orders", () -> receiver)));
+        try (Locks locks = LocalLocks.open(directory);
+                Singleton singleton = Highlander.with(locks).start(shop)) {
+            assertThat(singleton.awaitRunning(Duration.ofMinutes(2))).isTrue();
+            assertThat(receiver.accept("tea")).isTrue();
+        }
+        assertThat(receiver.accept("tea")).isFalse();
+    }
+
+    @Test
     void the_relay_client_finds_the_address_on_another_node() throws Exception {
         try (Locks here = LocalLocks.open(directory);
                 Locks there = LocalLocks.open(directory);
