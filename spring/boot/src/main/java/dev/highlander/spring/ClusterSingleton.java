@@ -36,7 +36,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  *   <li>On a {@link org.springframework.scheduling.annotation.Scheduled} method: that method, on its schedule. Each time at which it is due
  *       is a <em>tick</em>. On the class of a bean with such methods, or on its {@code @Bean} method: all of them, with one key. With
  *       Boot's single scheduler thread, one long run then holds up all these jobs, on all instances. A method with its own annotation has
- *       its own key.
+ *       its own key. Methods of one bean that name the same key take turns.
  *   <li>On a method with {@code @KafkaListener}, {@code @JmsListener} or {@code @RabbitListener}, on an {@code IntegrationFlow} or on an
  *       inbound adapter: that listener or flow. It is not interrupted, and its key leaves when its handlers have returned. It has a
  *       {@link #grace} of 25 s and an {@link #outageGrace} of 40 s, so <b>a takeover after a crash takes about a minute.</b>

@@ -190,7 +190,7 @@ class JobsOfMethodsTest extends ScheduledFixture {
                 refused(Attributes.class, "highlander.outlast=2d", "highlander.outlast"),
                 refused(Attributes.class, "highlander.outlast=long", "highlander.outlast"),
                 refused(Attributes.class, "anybody=yes", "startedByAnybody is \"yes\""),
-                refused(LimitedLoop.class, "loop", "are for @Scheduled methods"));
+                refused(LimitedLoop.class, "loop", "timeLimit is for @Scheduled methods"));
     }
 
     /** If an instance whose schedule is switched off by {@code cron = "-"} held the key, the job would run on no instance. */

@@ -10,10 +10,12 @@ import dev.highlander.spring.LeaderRoles;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ForkJoinWorkerThread;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.JRE;
@@ -32,6 +34,15 @@ class ChildFactoryTest {
 
     private final ApplicationContextRunner application =
             Fakes.complete().withBean(FakeLocks.class, () -> FakeLocks.withLease(Time.system(), Lease.DEFAULT));
+
+    @Test
+    void each_attribute_besides_the_key_has_a_row() {
+        assertThat(AttributeTable.ROWS.stream().map(AttributeTable.Row::attribute))
+                .containsExactlyInAnyOrderElementsOf(Stream.of(ClusterSingleton.class.getDeclaredMethods())
+                        .map(Method::getName)
+                        .filter(name -> !name.equals("value"))
+                        .toList());
+    }
 
     @Test
     void flows_and_only_roles_with_pollers_have_the_graces_of_a_component() {

@@ -173,6 +173,22 @@ class LifecycleBeansTest {
         }
     }
 
+    @Test
+    void an_unknown_listener_container_gets_a_warning() {
+        try (Log log = Log.of("dev.highlander.spring")) {
+            Fakes.on(locks)
+                    .withBean(ChannelListenerContainer.class)
+                    .run(context -> assertThat(context).hasNotFailed());
+
+            assertThat(log.all())
+                    .filteredOn(line -> line.contains("ChildSpec.component"))
+                    .hasSize(1);
+        }
+    }
+
+    @ClusterSingleton("channel")
+    static class ChannelListenerContainer extends Engine {}
+
     @ClusterSingleton("changes")
     static class Changes extends Engine implements MessageListenerContainer {}
 

@@ -6,6 +6,7 @@ import dev.highlander.Term;
 import dev.highlander.TermTask;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.Fakes;
+import dev.highlander.spring.Ran;
 import dev.highlander.spring.Refusals;
 import dev.highlander.spring.internal.SetupException;
 import dev.highlander.spring.internal.SetupFailureAnalyzer;
@@ -116,6 +117,36 @@ class UnguardedCallsTest {
                                             .contains("is a @ClusterSingleton")
                                             .contains(each.causes);
                                 })));
+    }
+
+    @Test
+    void the_listener_of_another_library_is_led_to_a_component() {
+        Refusals.assertRefused(
+                Fakes.granted().withUserConfiguration(ListeningToMessages.class),
+                "@KafkaListener",
+                "ChildSpec.component");
+    }
+
+    @Test
+    void a_second_schedule_gives_a_guarded_run_at_the_start() {
+        Refusals.assertRefused(
+                Fakes.granted().withUserConfiguration(ScheduledAtStart.class),
+                "@PostConstruct",
+                "@Scheduled(initialDelay = 0)");
+
+        Fakes.granted()
+                .withUserConfiguration(Ran.class, SecondSchedule.class)
+                .run(context -> assertThat(context.getBean(Ran.class).next()).isEqualTo("ran"));
+    }
+
+    @EnableScheduling
+    record SecondSchedule(Ran ran) {
+        @Scheduled(cron = "@yearly")
+        @Scheduled(initialDelay = 0)
+        @ClusterSingleton("relay")
+        void one() {
+            ran.tell("ran");
+        }
     }
 
     @Test

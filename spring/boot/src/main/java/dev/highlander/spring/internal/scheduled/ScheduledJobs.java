@@ -32,16 +32,16 @@ public final class ScheduledJobs {
     private final ScheduledProcessor processor;
     private final Highlander highlander;
     private final Key key;
-    private final JobSettings settings;
+    private final Function<ScheduledMethod, JobSettings> settings;
     private final List<ScheduledJob> jobs = new ArrayList<>();
 
-    /** At least one schedule of {@code methods} must be {@linkplain #areOn on}. */
+    /** At least one schedule of {@code methods} must be {@linkplain #isOn on}. */
     public ScheduledJobs(
             ScheduledProcessor processor,
             Highlander highlander,
             Key key,
             List<ScheduledMethod> methods,
-            JobSettings settings) {
+            Function<ScheduledMethod, JobSettings> settings) {
         this.processor = processor;
         this.highlander = highlander;
         this.key = key;
@@ -61,14 +61,13 @@ public final class ScheduledJobs {
     }
 
     /**
-     * Whether any schedule is on. A dash switches a cron expression off, perhaps on some instances only.
+     * Whether any schedule of {@code method} is on. A dash switches a cron expression off, perhaps on some instances only.
      *
      * @throws IllegalStateException if Spring refuses an annotation
      */
-    public static boolean areOn(ScheduledProcessor processor, List<Method> methods) {
-        return methods.stream()
-                .anyMatch(method -> ScheduledMethod.annotations(method).stream()
-                        .anyMatch(annotation -> ScheduledJob.isOn(processor, method, annotation)));
+    public static boolean isOn(ScheduledProcessor processor, Method method) {
+        return ScheduledMethod.annotations(method).stream()
+                .anyMatch(annotation -> ScheduledJob.isOn(processor, method, annotation));
     }
 
     /** An overload adds the type of its parameter. A private method with the signature of another adds its class. */
@@ -124,7 +123,7 @@ public final class ScheduledJobs {
         Set<String> formerIds = new HashSet<>();
         List<JobSpec> specs = new ArrayList<>();
         for (ScheduledJob job : jobs) {
-            JobSpec spec = job.spec(schedulers.apply(job.scheduler()), settings)
+            JobSpec spec = job.spec(schedulers.apply(job.scheduler()), settings.apply(job.method()))
                     .group(groups.getOrDefault(job.method().annotated(), ""));
             // Overloads can have the same id. Sharing its row, only one of them would get each tick.
             specs.add(job.formerId().filter(formerIds::add).map(spec::formerId).orElse(spec));
@@ -133,13 +132,14 @@ public final class ScheduledJobs {
                 key.toString(), specs.get(0), specs.stream().skip(1).toArray(JobSpec[]::new));
     }
 
-    /** Each method is a group. Methods that would share the single thread of a scheduler join their groups. */
+    /** Methods that name the same key are one group. Those of an annotated bean are one only if they would share a scheduler's thread. */
     private Map<Method, String> groups(Function<String, SchedulerSettings> schedulers) {
         Map<Method, String> groups = new HashMap<>();
         Map<SchedulerSettings, Method> firstOnThread = new HashMap<>();
         for (ScheduledJob job : jobs) {
             Method method = job.method().annotated();
-            String own = groups.computeIfAbsent(method, Method::toString);
+            String own = groups.computeIfAbsent(
+                    method, any -> job.method().namesItsKey() ? key.toString() : method.toString());
             SchedulerSettings scheduler = schedulers.apply(job.scheduler());
             if (scheduler.runsInTurn(job.isDelay())) {
                 String shared = groups.getOrDefault(firstOnThread.computeIfAbsent(scheduler, none -> method), own);

@@ -1,6 +1,7 @@
 package dev.highlander.spring.internal.scheduled;
 
 import dev.highlander.job.Run;
+import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.internal.Beans;
 import io.micrometer.observation.ObservationRegistry;
 import java.lang.reflect.Method;
@@ -28,6 +29,11 @@ public record ScheduledMethod(Object bean, Method annotated, Method invocable) {
     /** Returns the annotations by which Spring would schedule {@code method}, in the order of the source. */
     public static Set<Scheduled> annotations(Method method) {
         return AnnotatedElementUtils.getMergedRepeatableAnnotations(method, Scheduled.class, Schedules.class);
+    }
+
+    /** Whether it has a {@link ClusterSingleton} of its own, instead of that of its bean. */
+    public boolean namesItsKey() {
+        return AnnotatedElementUtils.hasAnnotation(annotated, ClusterSingleton.class);
     }
 
     /** Looks for the annotation by its name, because ShedLock is usually absent. */

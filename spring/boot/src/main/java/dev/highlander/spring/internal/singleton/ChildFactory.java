@@ -20,6 +20,7 @@ import dev.highlander.spring.internal.scheduled.JobSettings;
 import dev.highlander.spring.internal.scheduled.ScheduledJobs;
 import dev.highlander.spring.internal.scheduled.ScheduledMethod;
 import dev.highlander.spring.internal.scheduled.ScheduledProcessor;
+import dev.highlander.spring.internal.singleton.AttributeTable.Work;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Restart;
 import dev.highlander.supervisor.Shutdown;
@@ -31,10 +32,14 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.support.AopUtils;
@@ -59,6 +64,7 @@ final class ChildFactory {
     private final Duration timeoutOfSpring;
     private final boolean anewEachTerm;
     private final AttributeValues values;
+    private final AttributeTable attributes;
 
     ChildFactory(
             ConfigurableListableBeanFactory beans,
@@ -70,6 +76,7 @@ final class ChildFactory {
         this.timeoutOfSpring = timeoutOfSpring;
         this.anewEachTerm = anewEachTerm;
         this.values = new AttributeValues(beans);
+        this.attributes = new AttributeTable(values);
     }
 
     SingletonBean ofBean(String name, String origin, @Nullable ClusterSingleton annotation) {
@@ -80,17 +87,8 @@ final class ChildFactory {
                 return new SingletonBean(Key.of(spec.id()), withGracesOfRole(spec), origin, name, highlander, null);
             }
             Key key = values.key(annotation.value(), origin);
-            if (annotation.catchUp()) {
-                LOG.log(
-                        Level.WARNING,
-                        "{0} has catchUp = true, which has no effect without a @Scheduled method. Remove catchUp.",
-                        origin);
-            }
-            refuseSettingsOfJobs(annotation);
+            attributes.check(origin, annotation, bean instanceof ChildSpec ? Work.CHILD_SPEC : Work.BEAN);
             if (bean instanceof ChildSpec spec) {
-                if (saysMoreThanTheKey(annotation)) {
-                    throw SingletonProblems.overruled(origin);
-                }
                 return singleton(annotation, key, withGracesOfRole(spec), origin, name);
             }
             Receiver receiver = beans.getBean(Receivers.class).ofBean(name).orElse(null);
@@ -148,12 +146,11 @@ final class ChildFactory {
             return Optional.empty();
         }
         beans.getBean(name); // a lazy bean gets its container only now
-        Supplier<Receiver> container = beans.getBean(Receivers.class).ofMethod(method);
         try {
-            refuseCatchUp(annotation);
-            refuseSettingsOfJobs(annotation);
-            ChildSpec component =
-                    ChildSpec.component(values.key(annotation.value(), origin).toString(), container::get);
+            attributes.check(origin, annotation, Work.METHOD);
+            Key key = values.key(annotation.value(), origin);
+            Supplier<Receiver> container = beans.getBean(Receivers.class).ofMethod(method);
+            ChildSpec component = ChildSpec.component(key.toString(), container::get);
             return Optional.of(ofReceiver(name, origin, annotation, component, container));
         } catch (IllegalArgumentException e) {
             throw SingletonProblems.badSingleton(origin, e);
@@ -179,19 +176,21 @@ final class ChildFactory {
         return child.outageGrace(child.outageGrace().or(COMPONENT::outageGrace).orElseThrow());
     }
 
-    private static void warnOfChangeStream(Object bean, String origin) {
+    private static void warnOfUnknownContainer(Object bean, String origin) {
         if (Beans.isA(bean.getClass(), "org.springframework.data.mongodb.core.messaging.MessageListenerContainer")) {
             LOG.log(
                     Level.WARNING,
                     "{0} is a MessageListenerContainer of Spring Data, which says that it runs after its stream has died, and whose stop"
                             + " does not wait for its listener. Use a @ClusterSingleton method that calls collection.watch().forEach(...) instead.",
                     origin);
-        }
-    }
-
-    private static void refuseCatchUp(ClusterSingleton annotation) {
-        if (annotation.catchUp()) {
-            throw new IllegalArgumentException("catchUp is for @Scheduled methods, and it has no @Scheduled.");
+        } else if (Stream.<Class<?>>iterate(AopUtils.getTargetClass(bean), Objects::nonNull, Class::getSuperclass)
+                .anyMatch(type -> type.getSimpleName().endsWith("ListenerContainer"))) {
+            LOG.log(
+                    Level.WARNING,
+                    "{0} is a listener container that Highlander does not know, so a handler may still run when the next holder begins."
+                            + " Use a ChildSpec.component that stops it and awaits its executor, as \"Other listeners\" in"
+                            + " docs/reference/listeners.md shows. That covers only the handlers on that executor.",
+                    origin);
         }
     }
 
@@ -200,27 +199,6 @@ final class ChildFactory {
         if (!beans.containsBean("org.springframework.transaction.config.internalTransactionAspect")) {
             TransactionCheck.warn(origin, AopUtils.getTargetClass(bean), entry);
         }
-    }
-
-    private static void refuseSettingsOfJobs(ClusterSingleton annotation) {
-        if (!(annotation.timeLimit()
-                        + annotation.retries()
-                        + annotation.retryPause()
-                        + annotation.outlast()
-                        + annotation.anewEachTerm()
-                        + annotation.startedByAnybody())
-                .isBlank()) {
-            throw new IllegalArgumentException(
-                    "timeLimit, retries, retryPause, outlast, anewEachTerm and startedByAnybody are for"
-                            + " @Scheduled methods, and it has no @Scheduled.");
-        }
-    }
-
-    private static boolean saysMoreThanTheKey(ClusterSingleton annotation) {
-        return annotation.restart() != Restart.ALWAYS
-                || !annotation.grace().isBlank()
-                || !annotation.outageGrace().isBlank()
-                || !annotation.expectProgress().isBlank();
     }
 
     private ChildSpec childOf(String name, Object bean, String id, String origin) {
@@ -232,7 +210,7 @@ final class ChildFactory {
         }
         if (bean instanceof Lifecycle lifecycle) {
             refuseStartBySpring(name, lifecycle, origin);
-            warnOfChangeStream(bean, origin);
+            warnOfUnknownContainer(bean, origin);
             return ChildSpec.of(id, new OneCallStart<>(id, new LifecycleService(lifecycle), lifecycle::start));
         }
         if (bean instanceof Runnable runnable) {
@@ -260,8 +238,7 @@ final class ChildFactory {
         Method invocable = invocable(method, bean, origin);
         try {
             Key key = values.key(annotation.value(), origin);
-            refuseCatchUp(annotation);
-            refuseSettingsOfJobs(annotation);
+            attributes.check(origin, annotation, Work.METHOD);
             ChildSpec child = isHandedTerm(method)
                     ? highlander.task(key.toString(), term -> Beans.call(invocable, bean, term))
                     : ChildSpec.task(key.toString(), () -> Beans.call(invocable, bean));
@@ -315,8 +292,8 @@ final class ChildFactory {
      * Returns the singleton for scheduled methods that share a key. Empty if this instance does not run them, so that it leaves
      * the key to others.
      */
-    Optional<SingletonBean> ofSchedule(String name, String origin, List<Method> methods, ClusterSingleton annotation) {
-        for (Method method : methods) {
+    Optional<SingletonBean> ofSchedule(String name, String origin, Map<Method, ClusterSingleton> methods) {
+        for (Method method : methods.keySet()) {
             if (!hasParametersToGive(method)
                     && !Arrays.equals(method.getParameterTypes(), new Class<?>[] {Run.class})) {
                 throw SingletonProblems.badParameters(origin);
@@ -333,14 +310,18 @@ final class ChildFactory {
             return Optional.empty();
         }
         Object bean = beans.getBean(name);
-        List<ScheduledMethod> scheduled = methods.stream()
+        List<ScheduledMethod> scheduled = methods.keySet().stream()
                 .map(each -> new ScheduledMethod(bean, each, invocable(each, bean, origin)))
                 .toList();
-        boolean hasShedLock = scheduled.stream().anyMatch(ScheduledMethod::hasShedLock);
-        if (hasShedLock && shedLockWrapsScheduler()) {
+        Function<ScheduledMethod, ClusterSingleton> annotationOf =
+                each -> Objects.requireNonNull(methods.get(each.annotated()));
+        if (scheduled.stream().anyMatch(ScheduledMethod::hasShedLock) && shedLockWrapsScheduler()) {
             throw SingletonProblems.notLockedByShedLock(origin);
         }
-        if (annotation.catchUp() && hasShedLock) {
+        if (scheduled.stream()
+                .filter(ScheduledMethod::hasShedLock)
+                .map(annotationOf)
+                .anyMatch(ClusterSingleton::catchUp)) {
             LOG.log(
                     Level.WARNING,
                     "{0} has catchUp = true, which has no effect on a method with @SchedulerLock. Remove @SchedulerLock once all"
@@ -348,20 +329,22 @@ final class ChildFactory {
                     origin);
         }
         try {
-            if (annotation.restart() != Restart.ALWAYS
-                    || !annotation.expectProgress().isBlank()) {
-                throw new IllegalArgumentException("restart and expectProgress are not for @Scheduled methods.");
-            }
-            if (values.duration(annotation.outageGrace()).isPresent()) {
-                throw new IllegalArgumentException(
-                        "outageGrace is not for @Scheduled methods, whose runs go on through an outage. Set outlast instead.");
-            }
-            if (!ScheduledJobs.areOn(processor.get(), methods)) {
+            methods.values().forEach(each -> attributes.check(origin, each, Work.SCHEDULE));
+            List<ClusterSingleton> switchedOn = scheduled.stream()
+                    .filter(each -> ScheduledJobs.isOn(processor.get(), each.annotated()))
+                    .map(annotationOf)
+                    .toList();
+            if (switchedOn.isEmpty()) {
                 LOG.log(Level.INFO, "{0} does not run on this instance, because its schedule is off.", origin);
                 return Optional.empty();
             }
+            if (scheduled.get(0).namesItsKey()) {
+                checkSharedKey(origin, switchedOn, scheduled.size());
+            }
+            ClusterSingleton annotation = switchedOn.get(0);
             Key key = values.key(annotation.value(), origin);
-            ScheduledJobs jobs = new ScheduledJobs(processor.get(), highlander, key, scheduled, settings(annotation));
+            ScheduledJobs jobs = new ScheduledJobs(
+                    processor.get(), highlander, key, scheduled, annotationOf.andThen(this::settings));
             return Optional.of(new SingletonBean(
                     key,
                     with(annotation, jobs.draft().shutdown(shutdown(timeoutOfSpring))),
@@ -372,6 +355,17 @@ final class ChildFactory {
                             jobs, values.duration(annotation.grace()).isPresent())));
         } catch (IllegalArgumentException | IllegalStateException e) {
             throw SingletonProblems.badSingleton(origin, e);
+        }
+    }
+
+    private void checkSharedKey(String origin, List<ClusterSingleton> switchedOn, int methodCount) {
+        attributes.checkAgreement(origin, switchedOn);
+        if (switchedOn.size() < methodCount) {
+            LOG.log(
+                    Level.WARNING,
+                    "{0} has one key, but only some of these methods are switched on. While this instance holds the key, the others run"
+                            + " nowhere. Switch the same methods on everywhere, or give each a key of its own.",
+                    origin);
         }
     }
 

@@ -136,6 +136,6 @@ final class LoopCalls {
     private boolean isOn(Method entry) {
         return entry.getReturnType() == void.class
                 && beans.getBeansOfType(ScheduledProcessor.class).values().stream()
-                        .anyMatch(processor -> ScheduledJobs.areOn(processor, List.of(entry)));
+                        .anyMatch(processor -> ScheduledJobs.isOn(processor, entry));
     }
 }

@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -181,7 +182,14 @@ record SingletonAnnotations(
 
     /** Names a method of the bean in messages. */
     String origin(Method method) {
-        return "The method " + method.getName() + " of the bean \"" + name + "\"";
+        return origin(Set.of(method));
+    }
+
+    /** Names the methods that share a key in messages. */
+    String origin(Set<Method> methods) {
+        return (methods.size() == 1 ? "The method " : "The group of the methods ")
+                + methods.stream().map(Method::getName).sorted().collect(Collectors.joining(" and "))
+                + " of the bean \"" + name + "\"";
     }
 
     /** @throws SetupException if one of the singletons can run without Highlander */

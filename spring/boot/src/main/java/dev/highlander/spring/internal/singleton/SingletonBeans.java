@@ -13,14 +13,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.util.ReflectionUtils.MethodFilter;
 
 /**
  * Finds the singletons that an application defines: its {@link ChildSpec} beans, and the beans and methods that have {@link
@@ -86,12 +90,19 @@ final class SingletonBeans {
         }
         if (onBean != null && !annotations.scheduled().isEmpty()) {
             requireOne(name, annotations.origin());
-            addSchedule(name, annotations.origin(), annotations.scheduled(), onBean);
+            addSchedule(
+                    name,
+                    annotations.origin(),
+                    annotations.scheduled().stream().collect(Collectors.toMap(method -> method, method -> onBean)));
         } else if (onBean != null || ChildSpec.class.isAssignableFrom(annotations.type())) {
             requireOne(name, annotations.origin());
             warnOfRefresh(name, annotations.origin());
             found.add(children.ofBean(name, annotations.origin(), onBean));
         }
+        if (onBean != null && SingletonAnnotations.isOfApplication(annotations.type())) {
+            warnOfListeners(annotations);
+        }
+        Map<Object, Map<Method, ClusterSingleton>> schedulesByKey = new LinkedHashMap<>();
         annotations.onMethods().forEach((method, annotation) -> {
             String origin = annotations.origin(method);
             requireOne(name, origin);
@@ -101,17 +112,42 @@ final class SingletonBeans {
                 warnOfRefresh(name, origin);
                 found.add(children.ofMethod(name, origin, method, annotation));
             } else {
-                addSchedule(name, origin, List.of(method), annotation);
+                schedulesByKey
+                        .computeIfAbsent(keyOf(annotation, origin), key -> new LinkedHashMap<>())
+                        .put(method, annotation);
             }
         });
+        schedulesByKey.values().forEach(methods -> addSchedule(name, annotations.origin(methods.keySet()), methods));
     }
 
-    private void addSchedule(String name, String origin, List<Method> methods, ClusterSingleton annotation) {
-        Supplier<Optional<SingletonBean>> definition = () -> children.ofSchedule(name, origin, methods, annotation);
+    /** Returns the attribute's text if it is no valid key. That is refused later, and only if the schedule is on. */
+    private Object keyOf(ClusterSingleton annotation, String origin) {
+        try {
+            return new AttributeValues(beans).key(annotation.value(), origin);
+        } catch (IllegalArgumentException | SetupException e) {
+            return annotation.value();
+        }
+    }
+
+    private static void warnOfListeners(SingletonAnnotations bean) {
+        MethodFilter unguarded = method ->
+                UnguardedCalls.isMessageListener(method) && !bean.onMethods().containsKey(method);
+        for (Method listener : MethodIntrospector.selectMethods(bean.type(), unguarded)) {
+            LOG.log(
+                    Level.WARNING,
+                    "{0} is a listener that runs on every instance, because the @ClusterSingleton of its bean does not cover it. Give the"
+                            + " method a @ClusterSingleton with a key of its own. Another instance may hold that key, so share no state in memory.",
+                    bean.origin(listener));
+        }
+    }
+
+    private void addSchedule(String name, String origin, Map<Method, ClusterSingleton> methods) {
+        Supplier<Optional<SingletonBean>> definition = () -> children.ofSchedule(name, origin, methods);
         Optional<SingletonBean> first = definition.get();
         first.ifPresent(found::add);
         if (isRefreshed(name)) {
-            refreshed.add(new RefreshedSchedule(origin, methods, new EmbeddedValueResolver(beans), definition, first));
+            refreshed.add(new RefreshedSchedule(
+                    origin, List.copyOf(methods.keySet()), new EmbeddedValueResolver(beans), definition, first));
         }
     }
 

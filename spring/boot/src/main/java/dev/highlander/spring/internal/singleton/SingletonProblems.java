@@ -2,6 +2,7 @@ package dev.highlander.spring.internal.singleton;
 
 import dev.highlander.spring.internal.SetupException;
 import dev.highlander.supervisor.Restart;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Mistakes in the definition of a singleton, each with its remedy. */
@@ -12,7 +13,15 @@ final class SingletonProblems {
         return problem(
                 "Two singletons have the key \"" + key + "\": " + first + " and " + second
                         + ". They would exclude each other, so one of them would never run.",
-                "Give each a key of its own.");
+                "Give each a key of its own. If they are @Scheduled methods that must take turns, move them into one bean, and put"
+                        + " @ClusterSingleton with this key on each method.");
+    }
+
+    static SetupException disagreeAboutKey(String origin, String attribute, List<String> values) {
+        return problem(
+                origin + " has one key, but different values of " + attribute + ": \""
+                        + String.join("\" and \"", values) + "\".",
+                "Write the same " + attribute + " on each of these methods, because it applies to the whole key.");
     }
 
     static SetupException refreshedKey(String origin, String before, String after) {
@@ -118,18 +127,11 @@ final class SingletonProblems {
                 "Repeat @Scheduled on the override. For a loop, use a method of another name.");
     }
 
-    static SetupException calledBySpring(String origin, String method, String why, String remedy, boolean isScheduled) {
+    static SetupException calledBySpring(String origin, String method, String why, String remedy) {
         return problem(
                 origin + " is a @ClusterSingleton, but Spring also calls " + method + "() on every instance, because "
                         + why + ".",
-                isScheduled
-                        ? remedy
-                                + " The first run may then come only after the application is ready. If that is too late, add a"
-                                + " start-up method of its own that calls " + method
-                                + "(). That call runs unguarded on every instance."
-                        : remedy
-                                + " Highlander calls the method on one instance, and calls it again after it has returned. To repeat"
-                                + " work at intervals, use @Scheduled.");
+                remedy);
     }
 
     static SetupException loopInSchedule(String origin, String caller, Restart restart) {

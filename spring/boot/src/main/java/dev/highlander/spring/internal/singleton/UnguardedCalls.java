@@ -170,12 +170,34 @@ final class UnguardedCalls {
     private static void refuseCall(String origin, Method method, Optional<Call> call) {
         if (call.isPresent()) {
             throw SingletonProblems.calledBySpring(
-                    origin,
-                    method.getName(),
-                    call.get().why(),
-                    call.get().remedy(),
-                    !ScheduledMethod.annotations(method).isEmpty());
+                    origin, method.getName(), call.get().why(), remedy(method, call.get()));
         }
+    }
+
+    private static String remedy(Method method, Call call) {
+        if (!ScheduledMethod.annotations(method).isEmpty()) {
+            return call.remedy()
+                    + " For a guarded run whenever an instance gets the key, add a second @Scheduled(initialDelay = 0). It may come only"
+                    + " after the application is ready. If that is too late, add a start-up method of its own that calls "
+                    + method.getName() + "(). That call runs unguarded on every instance.";
+        }
+        if (isMessageListener(method)
+                && ListenerLibrary.ofListenerMethod(method).isEmpty()) {
+            return "Highlander starts only the listener methods of Kafka, JMS and RabbitMQ. Start and stop this listener's container"
+                    + " in a ChildSpec.component instead, as \"Other listeners\" in docs/reference/listeners.md shows.";
+        }
+        return call.remedy()
+                + " Highlander calls the method on one instance, and calls it again after it has returned. To repeat"
+                + " work at intervals, use @Scheduled.";
+    }
+
+    /** Whether any library calls {@code method} with messages, as opposed to the application's own events. */
+    static boolean isMessageListener(Method method) {
+        MergedAnnotations annotations = annotations(method);
+        return !annotations.isPresent(EventListener.class)
+                && annotations.stream()
+                        .map(UnguardedCalls::simpleName)
+                        .anyMatch(name -> name.endsWith("Listener") || HANDLERS.contains(name));
     }
 
     /** Whether Spring calls {@code method} of {@code bean} while the application starts. */
