@@ -12,11 +12,18 @@
   <artifactId>highlander-spring-boot</artifactId>
 
   <name>Highlander Spring Boot</name>
-  <description>What is the same in all lines of Spring Boot: singletons of beans, locks, endpoint, metrics. Its tests are in the modules of the lines.</description>
+  <description>What is the same in all lines of Spring Boot: singletons of beans, locks, endpoint, metrics. Most of its tests are in the modules of the lines.</description>
 
   <!-- Spring is provided by the application, in a version of its own. -->
   <dependencyManagement>
     <dependencies>
+      <dependency>
+        <groupId>org.junit</groupId>
+        <artifactId>junit-bom</artifactId>
+        <version>${junit.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
       <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-dependencies</artifactId>
@@ -199,6 +206,17 @@
       <groupId>org.springframework.amqp</groupId>
       <artifactId>spring-rabbit</artifactId>
       <scope>provided</scope>
+    </dependency>
+
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 

@@ -109,6 +109,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.mockito</groupId>
+      <artifactId>mockito-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>
@@ -154,6 +159,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <testExcludes>
+            <testExclude>**/RetriedOrders.java</testExclude>
             <testExclude>**/components/*Test.java</testExclude>
             <testExclude>**/guide/*.java</testExclude>
             <testExclude>**/PollerComparisonTest.java</testExclude>

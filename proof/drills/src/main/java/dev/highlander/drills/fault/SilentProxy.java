@@ -45,6 +45,7 @@ public final class SilentProxy implements AutoCloseable {
     private final AtomicLong roundTrips = new AtomicLong();
 
     private volatile Runnable beforeReply = () -> {};
+    private final Map<String, String> replaced = new ConcurrentHashMap<>();
     private volatile boolean refuses;
     private volatile boolean closed;
 
@@ -105,6 +106,11 @@ public final class SilentProxy implements AutoCloseable {
     /** Runs {@code action} once for each round trip, and holds the server's reply back until it returns. Each connection has its own thread. */
     public void beforeEachReply(Runnable action) {
         beforeReply = action;
+    }
+
+    /** Replaces bytes in the server's answers with as many others, such as an address in a binary protocol. */
+    public void replaceInReplies(byte[] original, byte[] replacement) {
+        replaced.put(new String(original, ISO_8859_1), new String(replacement, ISO_8859_1));
     }
 
     /** Closes each new connection at once, until healed. */
@@ -189,13 +195,16 @@ public final class SilentProxy implements AutoCloseable {
     }
 
     private byte[] translate(byte[] bytes, int length) {
-        if (translated.isEmpty()) {
+        if (translated.isEmpty() && replaced.isEmpty()) {
             return bytes;
         }
         String text = new String(bytes, 0, length, ISO_8859_1);
         for (Map.Entry<Integer, Integer> port : translated.entrySet()) {
             text = text.replaceAll(
                     "\\b" + port.getKey() + "\\b", port.getValue().toString());
+        }
+        for (Map.Entry<String, String> each : replaced.entrySet()) {
+            text = text.replace(each.getKey(), each.getValue());
         }
         return text.getBytes(ISO_8859_1);
     }

@@ -16,11 +16,22 @@ final class Handler {
     final AtomicInteger diesAt = new AtomicInteger(-1);
     volatile int holds = -1;
 
+    /** Each call fails until this many have. The second failure stays in progress until {@link #mayGoOn}. */
+    volatile int maxFailures;
+
+    final AtomicInteger calls = new AtomicInteger();
+
     void handle(String message) {
         int number = Integer.parseInt(message);
+        int call = calls.incrementAndGet();
+        if (call <= maxFailures) {
+            if (call == 2) {
+                hold();
+            }
+            throw new IllegalStateException("on purpose");
+        }
         if (number == holds) {
-            isHolding.countDown();
-            pass(mayGoOn);
+            hold();
         }
         if (diesAt.compareAndSet(number, -1)) {
             if (holds >= 0) {
@@ -29,6 +40,11 @@ final class Handler {
             throw new StackOverflowError("on purpose");
         }
         handled.add(number);
+    }
+
+    void hold() {
+        isHolding.countDown();
+        pass(mayGoOn);
     }
 
     static void pass(CountDownLatch signal) {

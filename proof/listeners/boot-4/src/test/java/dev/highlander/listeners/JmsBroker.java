@@ -1,11 +1,14 @@
 package dev.highlander.listeners;
 
+import dev.highlander.drills.fault.SilentProxy;
 import dev.highlander.embedded.Ports;
 import jakarta.jms.Session;
+import java.net.URI;
 import java.util.List;
 import java.util.UUID;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.command.ActiveMQQueue;
 
 /** ActiveMQ Classic, in the JVM of the tests. */
 final class JmsBroker implements Broker {
@@ -28,6 +31,19 @@ final class JmsBroker implements Broker {
     }
 
     @Override
+    public SilentProxy newWire() {
+        return new SilentProxy(URI.create(url).getPort());
+    }
+
+    @Override
+    public String[] propertiesThrough(SilentProxy wire) {
+        return new String[] {
+            "spring.activemq.broker-url=tcp://127.0.0.1:" + wire.port() + "?wireFormat.maxInactivityDuration=0",
+            "spring.activemq.close-timeout=1h"
+        };
+    }
+
+    @Override
     public String backlog(int count) throws Exception {
         String queue = "orders-" + UUID.randomUUID();
         try (var connection = new ActiveMQConnectionFactory(url).createConnection()) {
@@ -38,6 +54,10 @@ final class JmsBroker implements Broker {
             }
         }
         return queue;
+    }
+
+    boolean hasConsumer(String queue) throws Exception {
+        return !server.getDestination(new ActiveMQQueue(queue)).getConsumers().isEmpty();
     }
 
     void close() throws Exception {

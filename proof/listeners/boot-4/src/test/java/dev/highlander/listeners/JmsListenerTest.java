@@ -1,29 +1,44 @@
 package dev.highlander.listeners;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.highlander.Highlander;
+import dev.highlander.Request;
 import dev.highlander.Term;
 import dev.highlander.spring.ClusterSingleton;
+import dev.highlander.testkit.FakeLocks;
 import jakarta.jms.ConnectionFactory;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.mockito.Mockito;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.SpringBootVersion;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Scope;
+import org.springframework.context.annotation.ScopedProxyMode;
 import org.springframework.jms.annotation.JmsListener;
 import org.springframework.jms.annotation.JmsListenerConfigurer;
 import org.springframework.jms.config.DefaultJmsListenerContainerFactory;
 import org.springframework.jms.config.JmsListenerEndpointRegistrar;
 import org.springframework.jms.config.JmsListenerEndpointRegistry;
 import org.springframework.jms.config.SimpleJmsListenerContainerFactory;
+import org.springframework.jms.core.JmsTemplate;
+import org.springframework.jms.listener.DefaultMessageListenerContainer;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.backoff.FixedBackOff;
 
 class JmsListenerTest extends ListenerContract {
@@ -62,6 +77,89 @@ class JmsListenerTest extends ListenerContract {
     @Test
     void no_message_is_lost_if_it_is_acknowledged_on_receipt() {
         assertHandover(Orders.class, 4, "spring.jms.listener.session.transacted=false");
+    }
+
+    @Test
+    void retries_end_with_the_key(CapturedOutput log) {
+        assertRetriesEnd(retried());
+
+        assertThat(log.getAll()).doesNotContain("covers all attempts");
+    }
+
+    @Test
+    void retries_go_on_if_the_message_is_acknowledged(CapturedOutput log) {
+        Instance instance = loseKeyInSecondAttempt(retried(), "spring.jms.listener.session.transacted=false");
+
+        assertThat(instance.handler.handled).startsWith(0);
+        assertThat(log.getAll()).containsOnlyOnce("covers all attempts");
+    }
+
+    private static Class<?> retried() {
+        assumeFalse(SpringBootVersion.getVersion().startsWith("3."), "It needs Spring Framework 7.");
+        return ClassUtils.resolveClassName("dev.highlander.listeners.RetriedOrders", null);
+    }
+
+    @Test
+    void a_consumer_that_is_left_behind_returns_its_next_message() throws Exception {
+        queue = broker.backlog(0);
+        Instance first = start(List.of(Orders.class), "spring.jms.listener.receive-timeout=3m");
+        // A shared connection would be stopped, and so deliver nothing.
+        ((DefaultMessageListenerContainer) container(first)).setCacheLevel(DefaultMessageListenerContainer.CACHE_NONE);
+        FakeLocks.FakeHold hold = first.grant();
+        soon().until(() -> broker.hasConsumer(queue));
+
+        first.loseKey();
+
+        assertStopsWithoutBroker(hold);
+        first.context.getBean(JmsTemplate.class).convertAndSend(queue, "0");
+        Instance second = start(List.of(Orders.class));
+        second.grant();
+        soon().until(() -> second.handler.handled.contains(0));
+        assertThat(first.handler.handled).isEmpty();
+    }
+
+    @Test
+    void a_mock_claims_no_key_but_a_spy_without_a_container_is_refused() {
+        assertThat(startWithReplaced(Mockito.mock(Proxied.class)).locks.claimed())
+                .isZero();
+
+        assertThatThrownBy(() -> startWithReplaced(Mockito.spy(Proxied.class)))
+                .hasStackTraceContaining("default endpoint registry");
+    }
+
+    /** Registers a finished object, as {@code @MockitoBean} does. */
+    private Instance startWithReplaced(Object listener) {
+        return start(new SpringApplicationBuilder(Application.class)
+                .initializers(context -> context.getBeanFactory().registerSingleton("orders", listener)));
+    }
+
+    @Test
+    void a_refreshed_listener_is_refused_for_its_scope() {
+        assertRefused("@RefreshScope", Refreshed.class);
+    }
+
+    @Test
+    void the_remedies_of_the_warnings_switch_a_listener_off(CapturedOutput log) throws InterruptedException {
+        Instance noCandidate =
+                start(List.of(Orders.class), "spring.jms.listener.auto-startup=false", "highlander.candidate=false");
+        assertThat(start(List.of(Conditional.class)).locks.claimed()).isZero();
+        Instance paused = start(List.of(Orders.class));
+        FakeLocks.FakeHold hold = paused.grant();
+        soon().until(() -> paused.handler.handled.size() == BACKLOG);
+
+        var unused = paused.context.getBean(Highlander.class).request(Request.pause(ORDERS));
+
+        soon().until(() -> hold.isReleased() && !container(paused).isRunning());
+        assertThat(noCandidate.locks.waiting(ORDERS)).isZero();
+        assertThat(log.getAll()).doesNotContain("auto-startup");
+    }
+
+    @Test
+    void only_a_listener_without_a_key_of_its_own_gets_a_warning_in_an_annotated_class(CapturedOutput log) {
+        Instance instance = start(List.of(AnnotatedClass.class));
+
+        assertThat(log.getAll()).containsOnlyOnce("runs on every instance").contains("method everywhere");
+        assertThat(container(instance).isRunning()).isFalse();
     }
 
     @Test
@@ -192,5 +290,30 @@ class JmsListenerTest extends ListenerContract {
         public void configureJmsListeners(JmsListenerEndpointRegistrar registrar) {
             registrar.setEndpointRegistry(new JmsListenerEndpointRegistry());
         }
+    }
+
+    @ConditionalOnProperty("listens")
+    @Import(Orders.class)
+    static class Conditional {}
+
+    @Scope(value = "refresh", proxyMode = ScopedProxyMode.TARGET_CLASS)
+    static class Refreshed {
+        @JmsListener(destination = "${queue}")
+        @ClusterSingleton("orders")
+        void receive(String order) {}
+    }
+
+    @EnableScheduling
+    @ClusterSingleton("jobs")
+    static class AnnotatedClass {
+        @Scheduled(fixedDelay = 1000)
+        void store() {}
+
+        @JmsListener(destination = "other")
+        void everywhere(String order) {}
+
+        @JmsListener(id = "orders", destination = "${queue}")
+        @ClusterSingleton("orders")
+        void receive(String order) {}
     }
 }

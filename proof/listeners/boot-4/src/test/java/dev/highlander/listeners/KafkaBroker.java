@@ -1,5 +1,9 @@
 package dev.highlander.listeners;
 
+import dev.highlander.drills.fault.SilentProxy;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +32,28 @@ final class KafkaBroker implements Broker, AutoCloseable {
                 "spring.kafka.bootstrap-servers=" + server.getBrokersAsString(),
                 "spring.kafka.consumer.auto-offset-reset=earliest",
                 "spring.kafka.consumer.group-id=${queue}");
+    }
+
+    @Override
+    public SilentProxy newWire() {
+        SilentProxy wire =
+                new SilentProxy(URI.create("//" + server.getBrokersAsString()).getPort());
+        wire.replaceInReplies(
+                address(wire.target()), address(wire.port())); // or clients would go on to the broker itself
+        return wire;
+    }
+
+    private static byte[] address(int port) {
+        byte[] host = "localhost".getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(host.length + Integer.BYTES)
+                .put(host)
+                .putInt(port)
+                .array();
+    }
+
+    @Override
+    public String[] propertiesThrough(SilentProxy wire) {
+        return new String[] {"spring.kafka.bootstrap-servers=localhost:" + wire.port()};
     }
 
     @Override

@@ -8,10 +8,12 @@ import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.SingletonListener;
 import dev.highlander.State;
+import dev.highlander.drills.fault.SilentProxy;
 import dev.highlander.internal.health.NodeHealth;
 import dev.highlander.internal.request.Trouble;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
+import dev.highlander.lock.Loss;
 import dev.highlander.spring.LocksHealth;
 import dev.highlander.spring.internal.SetupException;
 import dev.highlander.testkit.FakeLocks;
@@ -19,6 +21,7 @@ import dev.highlander.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.awaitility.core.ConditionFactory;
@@ -30,6 +33,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.Lifecycle;
@@ -118,6 +122,113 @@ abstract class ListenerContract {
     }
 
     @Test
+    void an_idle_listener_stops_in_a_cut_from_broker_and_locks() {
+        try (SilentProxy wire = broker().newWire()) {
+            Instance instance = start(List.of(singleton()), broker().propertiesThrough(wire));
+            FakeLocks.FakeHold hold = instance.grant();
+            soon().until(() -> instance.handler.handled.size() == BACKLOG
+                    && instance.singleton().state() == State.RUNNING);
+
+            wire.silence(true, true);
+            instance.loseKey();
+
+            assertStopsWithoutBroker(hold);
+            wire.heal();
+            instance.grant();
+            soon().until(() -> instance.singleton().state() == State.RUNNING
+                    && container(instance).isRunning());
+            assertThat(instance.failures).isEmpty();
+            instance.context.close();
+        }
+    }
+
+    @Test
+    void a_cut_from_broker_and_locks_loses_no_message_and_the_old_holder_begins_no_further_one() {
+        try (SilentProxy wire = broker().newWire()) {
+            Instance first = start(List.of(singleton()), broker().propertiesThrough(wire));
+            first.handler.holds = 3;
+            FakeLocks.FakeHold hold = first.grant();
+            Handler.pass(first.handler.isHolding);
+
+            wire.silence(true, true);
+            first.loseKey();
+
+            Instance second = start(List.of(singleton()));
+            assertKept(hold, Duration.ofSeconds(1));
+            first.handler.mayGoOn.countDown();
+            assertStopsWithoutBroker(hold);
+            wire.heal();
+            second.grant();
+            soon().until(() -> second.handler.handled.containsAll(numbers(4, BACKLOG)));
+            first.context.close();
+            assertThat(first.handler.handled).isEqualTo(numbers(0, 4));
+        }
+    }
+
+    @Test
+    void a_start_ends_in_a_cut_from_broker_and_locks() {
+        try (SilentProxy wire = broker().newWire()) {
+            Instance instance = start(List.of(singleton()), broker().propertiesThrough(wire));
+            wire.silence(false, true);
+            FakeLocks.FakeHold hold = instance.grant();
+            soon().until(() -> wire.bytesToServer() > 0);
+
+            instance.loseKey();
+
+            assertStopsWithoutBroker(hold);
+            wire.heal();
+            instance.grant();
+            soon().until(() -> instance.handler.handled.containsAll(numbers(0, BACKLOG)));
+            instance.context.close();
+        }
+    }
+
+    /** A JVM with the default outage grace is halted after this time. */
+    static void assertStopsWithoutBroker(FakeLocks.FakeHold hold) {
+        soon().atMost(Duration.ofSeconds(43)).until(hold::isReleased);
+    }
+
+    /** Loses the key during the second of three attempts, and checks that the next term gets all messages. */
+    final void assertRetriesEnd(Class<?> listener, String... properties) {
+        Instance first = loseKeyInSecondAttempt(listener, properties);
+
+        assertThat(first.handler.calls).hasValue(2);
+        first.grant();
+        soon().until(() -> first.handler.handled.containsAll(numbers(0, BACKLOG)));
+    }
+
+    final Instance loseKeyInSecondAttempt(Class<?> listener, String... properties) {
+        Instance instance = start(List.of(listener), properties);
+        instance.handler.maxFailures = 2;
+        FakeLocks.FakeHold hold = instance.grant();
+        Handler.pass(instance.handler.isHolding);
+        instance.loseKey();
+        instance.handler.mayGoOn.countDown();
+        soon().until(hold::isReleased);
+        return instance;
+    }
+
+    @Test
+    void switches_that_have_no_effect_get_a_warning(CapturedOutput log) {
+        String[] off = {
+            "spring.kafka.listener.auto-startup=false",
+            "spring.jms.listener.auto-startup=false",
+            "spring.rabbitmq.listener.simple.auto-startup=false"
+        };
+        start(List.of(singleton(), ordinary()), "other=" + queue).context.close();
+        assertThat(log.getAll()).doesNotContain("has no effect");
+
+        Instance instance = start(List.of(singleton()), off);
+        instance.context.getBeansOfType(Lifecycle.class).forEach((name, bean) -> {
+            if (name.endsWith("ListenerEndpointRegistry")) {
+                bean.stop();
+            }
+        });
+
+        assertThat(log.getAll()).containsOnlyOnce("highlander.candidate").containsOnlyOnce("Request.pause");
+    }
+
+    @Test
     void a_container_that_others_start_on_a_standby_is_stopped_and_works_in_its_term() {
         Instance instance = start(List.of(singleton()), "spring.main.lazy-initialization=true");
 
@@ -165,7 +276,11 @@ abstract class ListenerContract {
 
     /** For longer than the 5 s after which a stop could give up. */
     static void assertKept(FakeLocks.FakeHold hold) {
-        soon().during(Duration.ofSeconds(6)).failFast(hold::isReleased).until(() -> true);
+        assertKept(hold, Duration.ofSeconds(6));
+    }
+
+    static void assertKept(FakeLocks.FakeHold hold, Duration time) {
+        soon().during(time).failFast(hold::isReleased).until(() -> true);
     }
 
     final void assertRefused(String reason, Class<?> listener, String... properties) {
@@ -187,7 +302,7 @@ abstract class ListenerContract {
                 new SpringApplicationBuilder(Application.class).sources(beans.toArray(Class<?>[]::new)), properties);
     }
 
-    private Instance start(SpringApplicationBuilder application, String... properties) {
+    final Instance start(SpringApplicationBuilder application, String... properties) {
         Instance instance = new Instance();
         instance.context = application
                 .properties(broker().properties().toArray(String[]::new))
@@ -220,6 +335,12 @@ abstract class ListenerContract {
         FakeLocks.FakeHold grant() {
             soon().until(() -> locks.waiting(ORDERS) == 1);
             return locks.grant(ORDERS);
+        }
+
+        void loseKey() {
+            locks.lose(ORDERS, Loss.DISCONNECTED);
+            soon().until(() ->
+                    !Set.of(State.STARTING, State.RUNNING).contains(singleton().state()));
         }
 
         Singleton singleton() {

@@ -2,38 +2,47 @@ package dev.highlander.listeners;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.State;
+import dev.highlander.drills.fault.SilentProxy;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.testkit.FakeLocks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.amqp.core.AmqpAdmin;
+import org.springframework.amqp.core.AmqpTemplate;
 import org.springframework.amqp.rabbit.annotation.Queue;
 import org.springframework.amqp.rabbit.annotation.RabbitListener;
+import org.springframework.amqp.rabbit.config.ContainerCustomizer;
+import org.springframework.amqp.rabbit.connection.ConnectionFactory;
+import org.springframework.amqp.rabbit.listener.AsyncConsumerStoppedEvent;
 import org.springframework.amqp.rabbit.listener.RabbitListenerEndpointRegistry;
 import org.springframework.amqp.rabbit.listener.SimpleMessageListenerContainer;
+import org.springframework.amqp.rabbit.transaction.RabbitTransactionManager;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.context.Lifecycle;
+import org.springframework.context.annotation.Bean;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-@Tag("drills")
 class RabbitListenerTest extends ListenerContract {
+    private static final String SIMPLE = "spring.rabbitmq.listener.simple.";
+
+    @AutoClose
     private static RabbitBroker broker;
 
     @BeforeAll
     static void startBroker(@TempDir Path folder) throws IOException {
         broker = new RabbitBroker(folder);
         broker.awaitReady();
-    }
-
-    @AfterAll
-    static void stopBroker() throws Exception {
-        broker.close();
     }
 
     @Override
@@ -62,11 +71,141 @@ class RabbitListenerTest extends ListenerContract {
 
     @Test
     void a_batch_is_finished() {
-        assertHandover(
-                Batches.class,
-                10,
-                "spring.rabbitmq.listener.simple.consumer-batch-enabled=true",
-                "spring.rabbitmq.listener.simple.batch-size=10");
+        assertHandover(Batches.class, 10, SIMPLE + "consumer-batch-enabled=true", SIMPLE + "batch-size=10");
+    }
+
+    @Test
+    void messages_that_share_an_acknowledgement_are_finished() {
+        assertHandover(Orders.class, 10, SIMPLE + "batch-size=10");
+    }
+
+    @Test
+    void a_batch_that_is_filling_returns_to_the_broker() {
+        Instance first = start(
+                List.of(Batches.class, PatientBatches.class),
+                SIMPLE + "consumer-batch-enabled=true",
+                SIMPLE + "batch-size=20",
+                SIMPLE + "default-requeue-rejected=false");
+        FakeLocks.FakeHold hold = first.grant();
+        soon().until(() -> first.handler.handled.size() == 20);
+
+        first.singleton().stepDown(Duration.ofHours(1));
+
+        soon().until(() -> !((SimpleMessageListenerContainer) container(first)).isActive());
+        first.context.getBean(AmqpTemplate.class).convertAndSend(queue, Integer.toString(BACKLOG));
+        assertStopsWithoutBroker(hold);
+        Instance second = start(List.of(Orders.class));
+        second.grant();
+        soon().until(() -> second.handler.handled.containsAll(numbers(20, BACKLOG + 1)));
+        assertThat(first.handler.handled).isEqualTo(numbers(0, 20));
+    }
+
+    @Test
+    void idle_consumers_end_while_another_still_works() {
+        Instance instance = start(List.of(Orders.class), SIMPLE + "concurrency=3", SIMPLE + "prefetch=1");
+        List<Object> events = new CopyOnWriteArrayList<>();
+        instance.context.addApplicationListener(events::add);
+        instance.handler.holds = 0;
+        FakeLocks.FakeHold hold = instance.grant();
+        soon().until(() ->
+                instance.singleton().state() == State.RUNNING && instance.handler.handled.size() == BACKLOG - 1);
+
+        instance.singleton().stepDown(Duration.ofHours(1));
+
+        soon().atMost(Duration.ofMinutes(1)) // before the handler gives up by itself
+                .until(() -> events.stream()
+                                .filter(AsyncConsumerStoppedEvent.class::isInstance)
+                                .count()
+                        == 2);
+        assertThat(hold.isReleased()).isFalse();
+    }
+
+    /** The queue drops a message that returns three times, and Boot's recoverer drops one that has used up its attempts. */
+    @Test
+    void retries_end_with_the_key_and_the_message_returns(CapturedOutput log) throws Exception {
+        queue = broker.backlog(BACKLOG, Map.of("x-queue-type", "quorum", "x-delivery-limit", 2));
+
+        assertRetriesEnd(Orders.class, SIMPLE + "retry.enabled=true", SIMPLE + "default-requeue-rejected=false");
+
+        assertThat(log.getAll()).doesNotContain("covers all attempts");
+    }
+
+    @Test
+    void retries_go_on_if_the_handler_may_have_acknowledged(CapturedOutput log) {
+        Instance instance =
+                loseKeyInSecondAttempt(Orders.class, SIMPLE + "retry.enabled=true", SIMPLE + "acknowledge-mode=manual");
+
+        assertThat(instance.handler.handled).containsExactly(0);
+        assertThat(log.getAll()).containsOnlyOnce("covers all attempts");
+    }
+
+    @Test
+    void a_single_active_consumer_keeps_the_order_in_a_cut() throws Exception {
+        queue = broker.backlog(BACKLOG, Map.of("x-single-active-consumer", true));
+        try (SilentProxy wire = broker.newWire()) {
+            Instance first = start(List.of(Orders.class), broker.propertiesThrough(wire)[0], SIMPLE + "prefetch=10");
+            first.handler.holds = 0;
+            FakeLocks.FakeHold hold = first.grant();
+            Handler.pass(first.handler.isHolding);
+            wire.silence(true, true);
+            first.loseKey();
+            first.handler.mayGoOn.countDown();
+            assertStopsWithoutBroker(hold);
+            Instance second = start(List.of(Orders.class));
+            second.grant();
+            soon().until(() -> second.singleton().state() == State.RUNNING);
+
+            wire.reset(true); // as the broker does after missed heartbeats
+
+            soon().until(() -> second.handler.handled.size() == BACKLOG);
+            assertThat(second.handler.handled).isSorted();
+        }
+    }
+
+    @Test
+    void with_a_prefetch_of_one_handovers_do_not_use_up_a_delivery_limit() throws Exception {
+        queue = broker.backlog(BACKLOG, Map.of("x-queue-type", "quorum", "x-delivery-limit", 1));
+        List<Integer> handled = new ArrayList<>();
+        for (int last : List.of(3, 15, BACKLOG - 1)) {
+            Instance instance = start(List.of(Orders.class), SIMPLE + "prefetch=1");
+            instance.handler.holds = last;
+            FakeLocks.FakeHold hold = instance.grant();
+            Handler.pass(instance.handler.isHolding);
+            instance.singleton().stepDown(Duration.ofHours(1));
+            soon().until(() -> !((SimpleMessageListenerContainer) container(instance)).isActive());
+            instance.handler.mayGoOn.countDown();
+            soon().until(hold::isReleased);
+            handled.addAll(instance.handler.handled);
+        }
+        assertThat(handled).isEqualTo(numbers(0, BACKLOG));
+    }
+
+    @Test
+    void a_stop_waits_for_an_error_handler() {
+        Instance instance = start(List.of(Orders.class));
+        instance.handler.maxFailures = 1;
+        ((SimpleMessageListenerContainer) container(instance)).setErrorHandler(failure -> instance.handler.hold());
+
+        assertKeptAfterLoss(instance);
+    }
+
+    @Test
+    void a_stop_waits_for_the_commit_of_the_containers_transaction() {
+        Instance instance = start(List.of(Committing.class));
+        var transactions = new RabbitTransactionManager(instance.context.getBean(ConnectionFactory.class));
+        transactions.setTransactionSynchronization(RabbitTransactionManager.SYNCHRONIZATION_ALWAYS);
+        ((SimpleMessageListenerContainer) container(instance)).setTransactionManager(transactions);
+
+        assertKeptAfterLoss(instance);
+    }
+
+    private static void assertKeptAfterLoss(Instance instance) {
+        FakeLocks.FakeHold hold = instance.grant();
+        Handler.pass(instance.handler.isHolding);
+        instance.loseKey();
+        assertKept(hold, Duration.ofSeconds(1));
+        instance.handler.mayGoOn.countDown();
+        soon().until(hold::isReleased);
     }
 
     @Test
@@ -103,7 +242,7 @@ class RabbitListenerTest extends ListenerContract {
 
     @Test
     void forms_that_cannot_be_protected_are_refused() {
-        assertRefused("NONE", Orders.class, "spring.rabbitmq.listener.simple.acknowledge-mode=none");
+        assertRefused("NONE", Orders.class, SIMPLE + "acknowledge-mode=none");
         assertRefused("DirectMessageListenerContainer", Orders.class, "spring.rabbitmq.listener.type=direct");
     }
 
@@ -131,10 +270,31 @@ class RabbitListenerTest extends ListenerContract {
     }
 
     record Batches(Handler handler) {
-        @RabbitListener(queues = "${queue}", batch = "true")
+        @RabbitListener(id = "orders", queues = "${queue}", batch = "true")
         @ClusterSingleton("orders")
         void receive(List<String> orders) {
             orders.forEach(handler::handle);
+        }
+    }
+
+    static class PatientBatches {
+        @Bean
+        ContainerCustomizer<SimpleMessageListenerContainer> longTimeout() {
+            return container ->
+                    container.setReceiveTimeout(Duration.ofMinutes(3).toMillis());
+        }
+    }
+
+    record Committing(Handler handler) implements TransactionSynchronization {
+        @RabbitListener(id = "orders", queues = "${queue}")
+        @ClusterSingleton("orders")
+        void receive(String order) {
+            TransactionSynchronizationManager.registerSynchronization(this);
+        }
+
+        @Override
+        public void beforeCommit(boolean readOnly) {
+            handler.hold();
         }
     }
 }

@@ -40,6 +40,10 @@ final class HandlerGate {
         isClosed = true;
     }
 
+    synchronized boolean isClosed() {
+        return isClosed;
+    }
+
     synchronized List<Thread> threads() {
         return List.copyOf(threadsInside);
     }

@@ -1,9 +1,15 @@
 package dev.highlander.spring.internal.messaging;
 
 import dev.highlander.spring.internal.PrivateFields;
+import jakarta.jms.Message;
+import jakarta.jms.MessageListener;
+import jakarta.jms.Session;
+import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.Advised;
 import org.springframework.context.Lifecycle;
 import org.springframework.jms.config.JmsListenerContainerFactory;
 import org.springframework.jms.config.JmsListenerEndpoint;
@@ -13,13 +19,15 @@ import org.springframework.jms.connection.CachingConnectionFactory;
 import org.springframework.jms.connection.SingleConnectionFactory;
 import org.springframework.jms.listener.DefaultMessageListenerContainer;
 import org.springframework.jms.listener.MessageListenerContainer;
+import org.springframework.jms.listener.SessionAwareMessageListener;
 
 /**
  * A container of Spring JMS. It is shut down between its terms, because a stopped one may keep its consumers and their prefetched
  * messages. So a start by other code receives nothing.
  */
-public final class JmsContainer extends ListenerContainer {
+public final class JmsContainer extends GatedContainer {
     private final DefaultMessageListenerContainer container;
+    private volatile @Nullable Object gatedListener;
 
     JmsContainer(Object bean) {
         super((Lifecycle) bean);
@@ -56,17 +64,75 @@ public final class JmsContainer extends ListenerContainer {
         return container.isPubSubDomain() && !container.isSubscriptionDurable();
     }
 
+    /** Without a transaction, the handler may have acknowledged the message before it failed. */
     @Override
-    void startContainer() {
+    boolean endRetriesWithKey(Object bean, Method listener) {
+        return canBeGated()
+                && container.isSessionTransacted()
+                && bean instanceof Advised proxy
+                && new ListenerRetries(this).surround(proxy, listener);
+    }
+
+    /** Other modes acknowledge on receipt. A subclass may call its listener in a way of its own. */
+    private boolean canBeGated() {
+        return container.getClass() == DefaultMessageListenerContainer.class
+                && (container.isSessionTransacted()
+                        || container.getSessionAcknowledgeMode() == Session.CLIENT_ACKNOWLEDGE);
+    }
+
+    @Override
+    void startConsumers() {
+        Object listener = container.getMessageListener();
+        if (listener != null && canBeGated() && !isGated()) {
+            gatedListener = behindGate(listener);
+            container.setMessageListener(gatedListener);
+        }
         container.initialize();
         container.start();
     }
 
+    /** Keeps the kind of the listener, because the container may open and commit a session for one that takes it. */
+    @SuppressWarnings("unchecked")
+    private Object behindGate(Object listener) {
+        if (listener instanceof SessionAwareMessageListener<?>) {
+            return (SessionAwareMessageListener<Message>) (message, session) -> {
+                enterGate();
+                try {
+                    ((SessionAwareMessageListener<Message>) listener).onMessage(message, session);
+                } finally {
+                    gate.leave();
+                }
+            };
+        }
+        return (MessageListener) message -> {
+            enterGate();
+            try {
+                ((MessageListener) listener).onMessage(message);
+            } finally {
+                gate.leave();
+            }
+        };
+    }
+
     @Override
-    void stopAndWait() {
+    boolean isGated() {
+        return gatedListener != null && gatedListener.equals(container.getMessageListener());
+    }
+
+    @Override
+    boolean isConsuming() {
+        return container.isRunning();
+    }
+
+    @Override
+    RuntimeException refusal() {
+        return new IllegalStateException("The listener leaves this message to the instance that holds its key.");
+    }
+
+    @Override
+    void stopConsumers() {
         container.stop();
         container.shutdown();
-        awaitUninterruptibly(this::haveConsumersEnded);
     }
 
     /** Leaves the containers of singletons out of its list, because Spring and many applications start all that it lists. */
@@ -93,6 +159,18 @@ public final class JmsContainer extends ListenerContainer {
         @Override
         public Collection<MessageListenerContainer> getListenerContainers() {
             return receivers.withoutSingletons(super.getListenerContainers());
+        }
+
+        @Override
+        public void stop() {
+            receivers.warnOfStop(super.getListenerContainers());
+            super.stop();
+        }
+
+        @Override
+        public void stop(Runnable callback) {
+            receivers.warnOfStop(super.getListenerContainers());
+            super.stop(callback);
         }
     }
 }

@@ -54,7 +54,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         settings.setListenerTaskExecutor(countingExecutor(Objects.requireNonNullElseGet(
                 settings.getListenerTaskExecutor(),
                 () -> new SimpleAsyncTaskExecutor(container.getBeanName() + "-C-"))));
-        container.setApplicationEventPublisher(observingPublisher(container, event -> {
+        container.setApplicationEventPublisher(observingPublisher(container.getApplicationEventPublisher(), event -> {
             if (event instanceof ConsumerStoppedEvent stopped && FATAL_STOP_REASONS.contains(stopped.getReason())) {
                 fail("a consumer has stopped with the reason " + stopped.getReason(), null);
             }
@@ -224,6 +224,18 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         @Override
         public Collection<MessageListenerContainer> getListenerContainers() {
             return receivers.withoutSingletons(super.getListenerContainers());
+        }
+
+        @Override
+        public void stop() {
+            receivers.warnOfStop(super.getListenerContainers());
+            super.stop();
+        }
+
+        @Override
+        public void stop(Runnable callback) {
+            receivers.warnOfStop(super.getListenerContainers());
+            super.stop(callback);
         }
     }
 }

@@ -1,12 +1,15 @@
 package dev.highlander.spring.internal.messaging;
 
 import dev.highlander.internal.supervisor.DeadComponentException;
-import dev.highlander.spring.internal.PrivateFields;
+import java.lang.reflect.Method;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.Lifecycle;
@@ -17,6 +20,7 @@ import org.springframework.util.backoff.BackOffExecution;
 /** The base for the containers of all libraries. It counts their consumer threads, and tells a failure from a stop on purpose. */
 public abstract class ListenerContainer extends Receiver {
     private final AtomicInteger activeConsumers = new AtomicInteger();
+    private final Set<Thread> consumerThreads = ConcurrentHashMap.newKeySet();
     private volatile @Nullable RuntimeException failure;
 
     ListenerContainer(Lifecycle container) {
@@ -29,6 +33,16 @@ public abstract class ListenerContainer extends Receiver {
 
     /** Whether the broker drops the messages that arrive while no instance listens. */
     boolean hasTemporarySubscription() {
+        return false;
+    }
+
+    /** Whether the container itself retries a message, and must go on with that after a lost key. */
+    boolean retriesWithoutKey() {
+        return false;
+    }
+
+    /** Makes the retries of an annotated method end with the key. Returns false if that could lose the message. */
+    boolean endRetriesWithKey(Object bean, Method listener) {
         return false;
     }
 
@@ -68,7 +82,7 @@ public abstract class ListenerContainer extends Receiver {
             public CompletableFuture<Void> submitCompletable(Runnable consumer) {
                 activeConsumers.incrementAndGet();
                 try {
-                    return CompletableFuture.runAsync(consumer, threads)
+                    return CompletableFuture.runAsync(() -> runListed(consumer), threads)
                             .whenComplete((none, thrown) -> onConsumerEnded(thrown));
                 } catch (RuntimeException | Error rejected) {
                     if (activeConsumers.decrementAndGet() == 0) {
@@ -78,6 +92,19 @@ public abstract class ListenerContainer extends Receiver {
                 }
             }
         };
+    }
+
+    private void runListed(Runnable consumer) {
+        consumerThreads.add(Thread.currentThread());
+        try {
+            consumer.run();
+        } finally {
+            consumerThreads.remove(Thread.currentThread());
+        }
+    }
+
+    final Stream<Thread> consumerThreads() {
+        return consumerThreads.stream();
     }
 
     private void onConsumerEnded(@Nullable Throwable thrown) {
@@ -109,12 +136,14 @@ public abstract class ListenerContainer extends Receiver {
         };
     }
 
-    /** Returns a publisher for {@code container} that shows each event to {@code observer} first. */
-    static ApplicationEventPublisher observingPublisher(Object container, Consumer<Object> observer) {
-        Optional<ApplicationEventPublisher> own = PrivateFields.get(container, "applicationEventPublisher");
+    /** Returns a publisher that shows each event to {@code observer}, and then passes it to the container's {@code own}. */
+    static ApplicationEventPublisher observingPublisher(
+            @Nullable ApplicationEventPublisher own, Consumer<Object> observer) {
         return event -> {
             observer.accept(event);
-            own.ifPresent(publisher -> publisher.publishEvent(event));
+            if (own != null) {
+                own.publishEvent(event);
+            }
         };
     }
 }

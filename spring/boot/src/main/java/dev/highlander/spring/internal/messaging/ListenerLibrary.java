@@ -39,6 +39,12 @@ public enum ListenerLibrary {
                 .findFirst();
     }
 
+    /** Whether the annotation of a listener method says {@code autoStartup = "false"}, so that no instance starts it by itself. */
+    static boolean hasAutoStartupFalse(Method method) {
+        return MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY).stream()
+                .anyMatch(each -> each.getValue("autoStartup").equals(Optional.of("false")));
+    }
+
     /** The full name of the annotation for listeners. */
     public String annotation() {
         return annotation;

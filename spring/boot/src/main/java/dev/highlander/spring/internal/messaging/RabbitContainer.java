@@ -7,6 +7,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import org.aopalliance.aop.Advice;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.amqp.core.AcknowledgeMode;
 import org.springframework.amqp.core.Queue;
 import org.springframework.amqp.rabbit.listener.ListenerContainerConsumerFailedEvent;
 import org.springframework.amqp.rabbit.listener.MethodRabbitListenerEndpoint;
@@ -14,13 +19,23 @@ import org.springframework.amqp.rabbit.listener.RabbitListenerContainerFactory;
 import org.springframework.amqp.rabbit.listener.RabbitListenerEndpoint;
 import org.springframework.amqp.rabbit.listener.RabbitListenerEndpointRegistry;
 import org.springframework.amqp.rabbit.listener.SimpleMessageListenerContainer;
+import org.springframework.amqp.rabbit.support.ActiveObjectCounter;
+import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.Lifecycle;
+import org.springframework.util.ClassUtils;
 
 /** A container of Spring AMQP. After 5 s, its own stop interrupts the handler, closes its channel and returns. */
-public final class RabbitContainer extends ListenerContainer {
+public final class RabbitContainer extends GatedContainer {
+    private static final String REFUSAL = "org.springframework.amqp.listener.MessageRejectedWhileStoppingException";
+    private static final String REFUSAL_BEFORE_4_1 =
+            "org.springframework.amqp.rabbit.listener.exception.MessageRejectedWhileStoppingException";
+
     private final SimpleMessageListenerContainer container;
     private final ListableBeanFactory beans;
+    private final ActiveObjectCounter<?> consumerCounter;
+    private final MethodInterceptor gateAdvice = this::passGate;
 
     RabbitContainer(Object bean, ListableBeanFactory beans) {
         super((Lifecycle) bean);
@@ -28,7 +43,9 @@ public final class RabbitContainer extends ListenerContainer {
         container = (SimpleMessageListenerContainer) bean;
         container.setTaskExecutor(countingExecutor(PrivateFields.require(container, "taskExecutor")));
         container.setRecoveryBackOff(failWhenExhausted(PrivateFields.require(container, "recoveryBackOff")));
-        container.setApplicationEventPublisher(observingPublisher(container, event -> {
+        consumerCounter = PrivateFields.require(container, "cancellationLock");
+        Optional<ApplicationEventPublisher> publisher = PrivateFields.get(container, "applicationEventPublisher");
+        container.setApplicationEventPublisher(observingPublisher(publisher.orElse(null), event -> {
             if (event instanceof ListenerContainerConsumerFailedEvent failed && failed.isFatal()) {
                 fail(String.valueOf(failed.getReason()), failed.getThrowable());
             }
@@ -55,9 +72,75 @@ public final class RabbitContainer extends ListenerContainer {
                         names.contains(queue.getActualName()) && (queue.isAutoDelete() || queue.isExclusive()));
     }
 
+    private List<Advice> adviceChain() {
+        return List.of(PrivateFields.<Advice[]>require(container, "adviceChain"));
+    }
+
     @Override
-    void startContainer() {
+    boolean retriesWithoutKey() {
+        return adviceChain().stream().anyMatch(ListenerRetries::isRetry) && !canEndRetries();
+    }
+
+    /** In other modes, the message may already be acknowledged. Other advice could swallow its refusal. */
+    private boolean canEndRetries() {
+        List<Advice> chain = adviceChain();
+        return container.getAcknowledgeMode() == AcknowledgeMode.AUTO
+                && chain.size() == 1
+                && ListenerRetries.isRetry(chain.get(0));
+    }
+
+    @Override
+    void startConsumers() {
+        if (!isGated() && !container.getAcknowledgeMode().isAutoAck()) {
+            installGate();
+        }
         container.start();
+    }
+
+    private void installGate() {
+        if (isConsuming()) { // other code has started it, so a handler may be at work outside the gate
+            endConsumers();
+        }
+        List<Advice> chain = new ArrayList<>(adviceChain());
+        if (canEndRetries()) {
+            chain.replaceAll(new ListenerRetries(this)::wrap);
+        }
+        chain.add(0, gateAdvice);
+        container.setAdviceChain(chain.toArray(Advice[]::new));
+        container.shutdown(); // or the next line would ignore the new chain
+        container.initialize();
+        if (container.isConsumerBatchEnabled()) {
+            container.addAfterReceivePostProcessors(message -> {
+                refuseIfStopped(); // or the batch would go on filling
+                return message;
+            });
+        }
+    }
+
+    private @Nullable Object passGate(MethodInvocation call) throws Throwable {
+        enterGate();
+        try {
+            return call.proceed();
+        } finally {
+            gate.leave();
+        }
+    }
+
+    @Override
+    boolean isGated() {
+        return adviceChain().indexOf(gateAdvice) == 0;
+    }
+
+    @Override
+    boolean isConsuming() {
+        return container.isActive();
+    }
+
+    @Override
+    RuntimeException refusal() {
+        ClassLoader loader = SimpleMessageListenerContainer.class.getClassLoader();
+        String type = ClassUtils.isPresent(REFUSAL, loader) ? REFUSAL : REFUSAL_BEFORE_4_1;
+        return (RuntimeException) BeanUtils.instantiateClass(ClassUtils.resolveClassName(type, loader));
     }
 
     /**
@@ -65,12 +148,19 @@ public final class RabbitContainer extends ListenerContainer {
      * the default stays, because the application then relies on the interrupt to end a handler before the JVM halts.
      */
     @Override
-    void stopAndWait() {
+    void stopConsumers() {
+        if (isGated()) {
+            consumerCounter.deactivate(); // or idle consumers would spin until the last handler has ended
+            // Other consumers may share one acknowledgement among several calls, so a refusal would repeat handled
+            // messages.
+            if (container.isConsumerBatchEnabled()) {
+                gate.close();
+            }
+        }
         long timeoutMillis = PrivateFields.<Long>require(container, "shutdownTimeout");
         container.setShutdownTimeout(timeoutMillis < DEFAULT_SHUTDOWN_TIMEOUT ? timeoutMillis : Integer.MAX_VALUE);
         container.stop();
         container.setShutdownTimeout(timeoutMillis);
-        awaitUninterruptibly(this::haveConsumersEnded);
     }
 
     /**
@@ -103,6 +193,18 @@ public final class RabbitContainer extends ListenerContainer {
         @SuppressWarnings({"rawtypes", "unchecked"})
         public Collection getListenerContainers() {
             return receivers.withoutSingletons(super.getListenerContainers());
+        }
+
+        @Override
+        public void stop() {
+            receivers.warnOfStop(super.getListenerContainers());
+            super.stop();
+        }
+
+        @Override
+        public void stop(Runnable callback) {
+            receivers.warnOfStop(super.getListenerContainers());
+            super.stop(callback);
         }
     }
 }

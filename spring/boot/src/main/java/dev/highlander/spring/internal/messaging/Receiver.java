@@ -48,7 +48,7 @@ public abstract class Receiver implements ManagedComponent {
     }
 
     /** Returns the answer of the library. A handler may still be in progress when this is false. */
-    public final boolean isRunning() {
+    public boolean isRunning() {
         return source.isRunning();
     }
 
@@ -69,8 +69,8 @@ public abstract class Receiver implements ManagedComponent {
         }
     }
 
-    static boolean hasStackFrameIn(Thread thread, String packagePrefix) {
+    static boolean hasStackFrameIn(Thread thread, String prefix) {
         return Stream.of(thread.getStackTrace())
-                .anyMatch(frame -> frame.getClassName().startsWith(packagePrefix));
+                .anyMatch(frame -> (frame.getClassName() + "." + frame.getMethodName()).startsWith(prefix));
     }
 }

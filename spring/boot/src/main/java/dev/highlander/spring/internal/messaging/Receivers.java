@@ -1,5 +1,6 @@
 package dev.highlander.spring.internal.messaging;
 
+import dev.highlander.lock.Key;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.internal.Beans;
 import java.lang.reflect.Method;
@@ -10,17 +11,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.env.Environment;
 
 /** Takes annotated listeners and flows from Spring before it starts them, even if Highlander is switched off. */
 public final class Receivers implements BeanFactoryPostProcessor, SmartInitializingSingleton, SmartLifecycle {
@@ -29,10 +35,17 @@ public final class Receivers implements BeanFactoryPostProcessor, SmartInitializ
             "org.springframework.integration.endpoint.AbstractEndpoint",
             "org.springframework.integration.core.MessageSource");
 
+    private static final UnprotectedReason RETRIES_WITHOUT_KEY = new UnprotectedReason(
+            "its retries go on after a lost key, because ending them could lose the message",
+            "Set an outageGrace that covers all attempts and their pauses, or an outage of the lock service can halt the JVM.");
+
     private final Map<Method, ListenerContainer> byMethod = new ConcurrentHashMap<>();
     private final Map<String, Optional<Receiver>> byBeanName = new HashMap<>();
-    private final Set<Object> containers = ConcurrentHashMap.newKeySet();
-    private final List<Method> expectedMethods = new ArrayList<>();
+    private final Map<Object, Method> methodsByContainer = new ConcurrentHashMap<>();
+    private final List<Listener> listeners = new ArrayList<>();
+
+    /** A listener method that is to run as a singleton. */
+    private record Listener(Key key, Object bean, Method method) {}
 
     @SuppressWarnings("NullAway.Init") // Spring sets it before it calls any other method
     private ConfigurableListableBeanFactory beans;
@@ -64,19 +77,37 @@ public final class Receivers implements BeanFactoryPostProcessor, SmartInitializ
             return ListenerLibrary.wrapContainer(bean, beans).map(container -> {
                 container.unprotectedReason().ifPresent(obstacle -> obstacle.warn(origin));
                 warnOfSubscription(container, origin);
+                if (container.retriesWithoutKey()) {
+                    RETRIES_WITHOUT_KEY.warn(origin);
+                }
                 return container;
             });
         });
     }
 
     /** Supplies the container of a listener method once the context starts. The library may not have created it before. */
-    public Supplier<Receiver> ofMethod(Method method) {
-        expectedMethods.add(method);
-        return () -> containerOf(method);
+    public Supplier<Receiver> ofMethod(Key key, Object bean, Method method) {
+        Listener listener = new Listener(key, bean, method);
+        listeners.add(listener);
+        return () -> containerOf(listener);
     }
 
-    private Receiver containerOf(Method method) {
+    /** Whether a test has replaced the listener of {@code key} with a mock that got no container. Known once the context starts. */
+    public boolean isMocked(Key key) {
+        return listeners.stream()
+                .anyMatch(each ->
+                        each.key().equals(key) && !byMethod.containsKey(each.method()) && Beans.isMock(each.bean()));
+    }
+
+    private Receiver containerOf(Listener listener) {
+        Method method = listener.method();
         ListenerContainer container = byMethod.get(method);
+        if (container == null && listener.bean() instanceof ScopedObject) {
+            throw new UnprotectedReason(
+                            "its bean has a scope such as @RefreshScope, so each new bean would get another container",
+                            "Remove that scope, and read the settings that change from another bean.")
+                    .refusal(describeMethod(method));
+        }
         if (container == null) {
             throw new UnprotectedReason(
                             "its container is not in Spring's default endpoint registry, so Highlander can't keep it from starting",
@@ -113,7 +144,42 @@ public final class Receivers implements BeanFactoryPostProcessor, SmartInitializ
             throw obstacle.refusal(origin);
         });
         warnOfSubscription(container, origin);
-        containers.add(raw);
+        boolean isRetried = Beans.isRetried(method, AopProxyUtils.ultimateTargetClass(bean));
+        if (container.retriesWithoutKey() || (isRetried && !container.endRetriesWithKey(bean, method))) {
+            RETRIES_WITHOUT_KEY.warn(origin);
+        }
+        if (!((SmartLifecycle) raw).isAutoStartup() && !ListenerLibrary.hasAutoStartupFalse(method) && isCandidate()) {
+            new UnprotectedReason(
+                            "its auto-startup is off, which has no effect: it listens whenever this instance has its key",
+                            "To switch it off here, put a condition such as @ConditionalOnProperty on its bean, which removes the whole"
+                                    + " bean. Or set highlander.candidate=false, with which this instance runs no singleton at all.")
+                    .warn(origin);
+        }
+        methodsByContainer.put(raw, method);
+    }
+
+    private boolean isCandidate() {
+        Binder settings =
+                Binder.get(beans.getBean(ConfigurableApplicationContext.ENVIRONMENT_BEAN_NAME, Environment.class));
+        return Stream.of("highlander.enabled", "highlander.candidate")
+                .allMatch(name -> settings.bind(name, Boolean.class).orElseGet(() -> true));
+    }
+
+    /** Called when the registry of {@code containers} is stopped. If Spring does that, it stops the singletons too. */
+    void warnOfStop(Collection<?> containers) {
+        if (Receiver.hasStackFrameIn(Thread.currentThread(), DefaultLifecycleProcessor.class.getName() + ".doStop")) {
+            return;
+        }
+        for (Listener listener : listeners) {
+            if (containers.stream().map(methodsByContainer::get).anyMatch(listener.method()::equals)) {
+                new UnprotectedReason(
+                                "the application has stopped its registry, which has no effect on it",
+                                "To stop it, pause its key " + listener.key()
+                                        + ", as with highlander.request(Request.pause(key))."
+                                        + " That stops it on all instances, until you resume the key.")
+                        .warn(describeMethod(listener.method()));
+            }
+        }
     }
 
     private static void warnOfSubscription(ListenerContainer container, String origin) {
@@ -126,7 +192,9 @@ public final class Receivers implements BeanFactoryPostProcessor, SmartInitializ
     }
 
     <C> List<C> withoutSingletons(Collection<C> all) {
-        return all.stream().filter(each -> !containers.contains(each)).toList();
+        return all.stream()
+                .filter(each -> !methodsByContainer.containsKey(each))
+                .toList();
     }
 
     private static Method declaredMethod(Object bean, Method method) {
@@ -141,7 +209,7 @@ public final class Receivers implements BeanFactoryPostProcessor, SmartInitializ
     /** Refuses a listener whose container is unknown, in the first phase, so before any registry starts it. */
     @Override
     public void start() {
-        expectedMethods.forEach(this::containerOf);
+        listeners.stream().filter(each -> !isMocked(each.key())).forEach(this::containerOf);
         byBeanName.values().forEach(bean -> bean.ifPresent(Receiver::checkLateSetup));
     }
 

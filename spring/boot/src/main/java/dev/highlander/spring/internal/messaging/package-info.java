@@ -3,6 +3,7 @@
  *
  * <p>These libraries start by themselves, and their stops can return while a handler still works. So a {@code Receiver} takes over the
  * start, and sees for itself when the work has ended. {@code Receivers} finds the one for a bean or a method.
+ * {@code GatedContainer} keeps a silent broker from holding up a stop, and {@code ListenerRetries} ends retries after a lost key.
  *
  * <p>All these libraries are optional, so a class that imports one must be used only after a check by name.
  */

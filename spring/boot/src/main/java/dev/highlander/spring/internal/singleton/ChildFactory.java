@@ -145,11 +145,11 @@ final class ChildFactory {
                     library.annotation());
             return Optional.empty();
         }
-        beans.getBean(name); // a lazy bean gets its container only now
+        Object bean = beans.getBean(name); // a lazy bean gets its container only now
         try {
             attributes.check(origin, annotation, Work.METHOD);
             Key key = values.key(annotation.value(), origin);
-            Supplier<Receiver> container = beans.getBean(Receivers.class).ofMethod(method);
+            Supplier<Receiver> container = beans.getBean(Receivers.class).ofMethod(key, bean, method);
             ChildSpec component = ChildSpec.component(key.toString(), container::get);
             return Optional.of(ofReceiver(name, origin, annotation, component, container));
         } catch (IllegalArgumentException e) {

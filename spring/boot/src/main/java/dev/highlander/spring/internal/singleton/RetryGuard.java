@@ -1,10 +1,9 @@
 package dev.highlander.spring.internal.singleton;
 
 import dev.highlander.Term;
+import dev.highlander.spring.internal.Beans;
 import java.lang.System.Logger.Level;
-import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -18,8 +17,6 @@ import org.springframework.aop.support.StaticMethodMatcherPointcut;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
 import org.springframework.core.NestedExceptionUtils;
-import org.springframework.core.annotation.MergedAnnotations;
-import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 
 /**
  * Keeps retry advice from swallowing the interrupt of a singleton. A retry library treats the interrupt as a failure, waits,
@@ -30,12 +27,6 @@ import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
  */
 public final class RetryGuard implements SmartInstantiationAwareBeanPostProcessor {
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
-
-    /**
-     * The retry annotations of Spring Framework, Spring Retry and Resilience4j. Simple names, because the libraries may be
-     * absent.
-     */
-    private static final Set<String> RETRIES = Set.of("Retryable", "Retry");
 
     private final ConfigurableListableBeanFactory beans;
 
@@ -87,14 +78,7 @@ public final class RetryGuard implements SmartInstantiationAwareBeanPostProcesso
 
         @Override
         public boolean matches(Method method, Class<?> type) {
-            return annotations.isEntry(method)
-                    || isRetried(AopUtils.getMostSpecificMethod(method, annotations.type()))
-                    || isRetried(annotations.type());
-        }
-
-        private static boolean isRetried(AnnotatedElement element) {
-            return MergedAnnotations.from(element, SearchStrategy.TYPE_HIERARCHY).stream()
-                    .anyMatch(each -> RETRIES.contains(each.getType().getSimpleName()));
+            return annotations.isEntry(method) || Beans.isRetried(method, annotations.type());
         }
     }
 

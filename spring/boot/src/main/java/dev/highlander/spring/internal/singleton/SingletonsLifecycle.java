@@ -9,6 +9,7 @@ import dev.highlander.lock.StuckChildException;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.internal.actuator.LocksWatch;
 import dev.highlander.spring.internal.connections.PoolWaitCheck;
+import dev.highlander.spring.internal.messaging.Receivers;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -250,6 +251,9 @@ public final class SingletonsLifecycle
     public synchronized void start() {
         if (!running) {
             running = true;
+            defined = defined.stream()
+                    .filter(each -> !beans.getBean(Receivers.class).isMocked(each.key()))
+                    .toList();
             openMissing();
         }
     }

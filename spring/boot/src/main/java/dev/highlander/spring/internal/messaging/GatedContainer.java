@@ -1,0 +1,174 @@
+package dev.highlander.spring.internal.messaging;
+
+import static java.util.Collections.max;
+import static java.util.Collections.min;
+
+import dev.highlander.Term;
+import dev.highlander.internal.supervisor.ServiceChild;
+import dev.highlander.internal.supervisor.StopDeadline;
+import dev.highlander.spring.internal.PrivateFields;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.Lifecycle;
+import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * A container of RabbitMQ or JMS. Its own start and stop can wait minutes for a silent broker, so they run on another thread. A stop waits
+ * for the application's code, and may leave consumers behind a closed gate. The gate opens again only after these have ended.
+ */
+abstract class GatedContainer extends ListenerContainer {
+    private static final Duration BROKER_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration SHORT_BROKER_TIMEOUT = Duration.ofSeconds(2);
+
+    /** The time that a thread gets to go from the handler to its commit or error handler. */
+    private static final Duration AFTER_HANDLER = Duration.ofMillis(100);
+
+    final HandlerGate gate = new HandlerGate();
+    private final Lifecycle container;
+    private final ExecutorService brokerCalls;
+    private volatile CompletableFuture<Void> latestStop = CompletableFuture.completedFuture(null);
+    private volatile @Nullable Term term;
+
+    GatedContainer(Lifecycle container) {
+        super(container);
+        this.container = container;
+        CustomizableThreadFactory threads = new CustomizableThreadFactory("highlander-listener-");
+        threads.setDaemon(true);
+        brokerCalls = new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
+    }
+
+    /** Installs the gate if a refused message would return to the broker, and starts the container. */
+    abstract void startConsumers();
+
+    /** May be called again while consumers are left. */
+    abstract void stopConsumers();
+
+    /** Whether each message passes the gate. Otherwise a stop must wait for the consumers. */
+    abstract boolean isGated();
+
+    /** Whether a message that is refused now would be received again, or be dropped by an error handler. */
+    abstract boolean isConsuming();
+
+    /** The exception that makes the container return a message to the broker. */
+    abstract RuntimeException refusal();
+
+    @Override
+    final void startContainer() {
+        term = Term.current().orElse(null);
+        if (!latestStop.isDone()) {
+            warn("starts when the consumers of its last term have ended. They wait for the broker.");
+        }
+        await(brokerCalls.submit(() -> {})); // runs after the latest stop
+        gate.open();
+        await(brokerCalls.submit(this::startConsumers));
+    }
+
+    private static void await(Future<?> call) {
+        try {
+            call.get();
+        } catch (InterruptedException e) {
+            call.cancel(true);
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("The start of the listener was called off.", e);
+        } catch (ExecutionException e) {
+            ReflectionUtils.rethrowRuntimeException(Objects.requireNonNull(e.getCause()));
+        }
+    }
+
+    @Override
+    final void stopAndWait() {
+        long began = System.nanoTime();
+        StopDeadline deadline = ServiceChild.currentDeadline();
+        Duration orderly = BROKER_TIMEOUT.plusMillis(PrivateFields.<Long>require(container, "receiveTimeout"));
+        CompletableFuture<Void> stop = CompletableFuture.runAsync(this::endConsumers, brokerCalls);
+        latestStop = stop;
+        awaitUninterruptibly(
+                () -> stop.isDone() || (isGated() && gate.isIdleFor(brokerTimeout(orderly, deadline), began)));
+        gate.close();
+        awaitUninterruptibly(() -> stop.isDone()
+                || (gate.isIdleFor(AFTER_HANDLER, began - AFTER_HANDLER.toNanos())
+                        && consumerThreads().noneMatch(GatedContainer::isFinishingMessage)));
+        if (stop.isDone()) {
+            stop.join();
+        } else {
+            warn("has stopped without an answer from its broker, so its last messages may be delivered again or late.");
+        }
+    }
+
+    /**
+     * How long to wait for the broker after the last handler, so that the next holder gets the messages in order. The time left shrinks
+     * meanwhile, so the wait takes at most half of it.
+     */
+    private Duration brokerTimeout(Duration orderly, StopDeadline deadline) {
+        Duration left = deadline.timeLeft();
+        if (!isKeyLost()) { // nothing halts, so even a handler that has overrun its grace gets its acknowledgement
+            return max(List.of(SHORT_BROKER_TIMEOUT, min(List.of(orderly, left))));
+        }
+        return deadline.isAfterLoss() ? min(List.of(SHORT_BROKER_TIMEOUT, left)) : Duration.ZERO;
+    }
+
+    final void endConsumers() {
+        stopConsumers();
+        awaitUninterruptibly(() -> {
+            if (isConsuming()) { // other code has started it meanwhile
+                stopConsumers();
+            }
+            return haveConsumersEnded();
+        });
+    }
+
+    /** An error handler and the commit of the container's transaction are the application's work too, but run outside the gate. */
+    private static boolean isFinishingMessage(Thread consumer) {
+        return Stream.of(consumer.getStackTrace())
+                .map(frame -> frame.getClassName() + "." + frame.getMethodName())
+                .takeWhile(method -> !method.matches(".*\\.((Jms|Rabbit)ResourceHolder|JmsTransactionManager)\\.\\w+"))
+                .anyMatch(method -> method.endsWith("Container.invokeErrorHandler")
+                        || method.endsWith("TransactionManager.commit"));
+    }
+
+    /** Consumers that were left behind handle nothing, although the library may count them as running. */
+    @Override
+    public final boolean isRunning() {
+        return latestStop.isDone() && super.isRunning();
+    }
+
+    final boolean isKeyLost() {
+        Term present = term;
+        return present != null && !present.isHeld();
+    }
+
+    final void enterGate() {
+        while (isKeyLost() || !gate.tryEnter()) {
+            refuseIfStopped();
+        }
+    }
+
+    /** Holds the message back until the container's own stop has begun, so that it is not requeued again and again. */
+    final void refuseIfStopped() {
+        awaitUninterruptibly(() -> mayHandle() || !isConsuming());
+        if (!mayHandle()) {
+            throw refusal();
+        }
+    }
+
+    private boolean mayHandle() {
+        return !isKeyLost() && !gate.isClosed();
+    }
+
+    final void warn(String predicate) {
+        Term present = term;
+        LOG.log(Level.WARNING, "The listener " + (present == null ? "" : present.key() + " ") + predicate);
+    }
+}
