@@ -22,6 +22,9 @@ final class KafkaBroker implements Broker, AutoCloseable {
     KafkaBroker() {
         server.brokerProperties(Map.of("offsets.topic.num.partitions", "1", "group.initial.rebalance.delay.ms", "0"));
         server.brokerListProperty("unused"); // or a system property would lead all applications to the latest broker
+        for (String setting : List.of("replication.factor", "min.isr", "num.partitions")) {
+            server.brokerProperty("transaction.state.log." + setting, "1");
+        }
         server.setAdminTimeout(120);
         server.afterPropertiesSet();
     }

@@ -4,11 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.State;
 import dev.highlander.internal.request.Trouble;
+import dev.highlander.lock.Loss;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.testkit.FakeLocks;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerInterceptor;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -23,7 +32,11 @@ import org.springframework.kafka.annotation.TopicPartition;
 import org.springframework.kafka.config.ConcurrentKafkaListenerContainerFactory;
 import org.springframework.kafka.config.ContainerCustomizer;
 import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
+import org.springframework.kafka.core.ConsumerFactory;
 import org.springframework.kafka.listener.ConcurrentMessageListenerContainer;
+import org.springframework.kafka.listener.ConsumerAwareRebalanceListener;
+import org.springframework.kafka.listener.ContainerProperties;
+import org.springframework.kafka.listener.KafkaMessageListenerContainer;
 import org.springframework.kafka.listener.MessageListener;
 import org.springframework.kafka.listener.MessageListenerContainer;
 
@@ -104,22 +117,73 @@ class KafkaListenerTest extends ListenerContract {
 
     @Test
     void a_stop_does_not_wait_for_a_broker_that_is_away(CapturedOutput log) throws Exception {
-        Instance instance;
-        FakeLocks.FakeHold hold;
+        List<Instance> all = new ArrayList<>();
         try (KafkaBroker doomed = new KafkaBroker()) {
-            queue = doomed.backlog(BACKLOG);
-            instance = start(List.of(Orders.class), doomed.properties().toArray(String[]::new));
-            instance.handler.holds = 3;
-            hold = instance.grant();
-            Handler.pass(instance.handler.isHolding);
+            all.add(busyOn(doomed, Orders.class, "spring.kafka.listener.ack-mode=batch"));
+            all.add(busyOn(doomed, Orders.class, "spring.kafka.listener.ack-mode=record"));
+            all.add(busyOn(doomed, Orders.class, "spring.kafka.producer.transaction-id-prefix=orders"));
+            all.add(busyOn(doomed, SingleConsumer.class, "commits=never"));
+            all.add(busyOn(doomed, Committing.class, "commits=first"));
         }
 
-        instance.singleton().stepDown(Duration.ofHours(1));
-        soon().until(() -> !container(instance).isRunning());
-        instance.handler.mayGoOn.countDown();
+        all.get(0).singleton().stepDown(Duration.ofHours(1));
+        all.stream().skip(1).forEach(each -> each.locks.holds().get(0).lose(Loss.DISCONNECTED));
+        all.forEach(this::goOnOnceStopped);
 
-        soon().until(hold::isReleased);
-        assertThat(log.getAll()).contains("without an answer from Kafka");
+        soon().until(() ->
+                all.stream().allMatch(each -> each.locks.holds().get(0).isReleased()));
+        assertThat(log.getAll()).contains("without an answer from Kafka", queue + "-0=4");
+    }
+
+    private Instance busyOn(KafkaBroker server, Class<?> listener, String property) throws Exception {
+        queue = server.backlog(BACKLOG);
+        List<String> properties = new ArrayList<>(server.properties());
+        properties.addAll(List.of(property, "spring.kafka.consumer.properties.default.api.timeout.ms=150000"));
+        properties.add("spring.kafka.producer.properties.max.block.ms=150000");
+        return busy(start(List.of(listener), properties.toArray(String[]::new)), 3);
+    }
+
+    private static Instance busy(Instance instance, int number) {
+        instance.handler.holds = number;
+        instance.grant();
+        Handler.pass(instance.handler.isHolding);
+        return instance;
+    }
+
+    private void goOnOnceStopped(Instance instance) {
+        Lifecycle container = Objects.requireNonNullElseGet(
+                container(instance), () -> instance.context.getBean(MessageListenerContainer.class));
+        soon().until(() -> !container.isRunning());
+        instance.handler.mayGoOn.countDown();
+    }
+
+    @Test
+    void a_listener_that_commits_its_position_skips_no_record_of_any_partition() throws Exception {
+        for (String when : List.of("first", "async", "revoked")) {
+            assertNothingSkipped(when, instance -> instance.singleton().stepDown(Duration.ZERO));
+        }
+    }
+
+    @Test
+    void neither_does_it_after_a_lost_key() throws Exception {
+        assertNothingSkipped("first", instance -> instance.locks.holds().get(0).lose(Loss.DISCONNECTED));
+    }
+
+    private void assertNothingSkipped(String when, java.util.function.Consumer<Instance> stop) throws Exception {
+        queue = broker.backlog(BACKLOG, 3);
+        OwnInterceptor.hasSeenRecords = false;
+        String interceptor = "spring.kafka.consumer.properties.interceptor.classes=" + OwnInterceptor.class.getName();
+        Instance instance = busy(start(List.of(Committing.class), "commits=" + when, interceptor), 1);
+
+        stop.accept(instance);
+        goOnOnceStopped(instance);
+
+        soon().until(instance.locks.holds().get(0)::isReleased);
+        assertThat(instance.handler.handled).endsWith(1);
+        instance.grant();
+        soon().alias(when).until(() -> instance.handler.handled.containsAll(numbers(0, BACKLOG)));
+        assertThat(instance.handler.handled).hasSize(BACKLOG);
+        assertThat(OwnInterceptor.hasSeenRecords).isTrue();
     }
 
     @Test
@@ -137,6 +201,62 @@ class KafkaListenerTest extends ListenerContract {
         @ClusterSingleton("orders")
         void receive(String order) {
             handler.handle(order);
+        }
+    }
+
+    record Committing(Handler handler, Environment settings) implements ConsumerAwareRebalanceListener {
+        @KafkaListener(id = "orders", idIsGroup = false, topics = "${queue}")
+        @ClusterSingleton("orders")
+        void receive(String order, Consumer<?, ?> consumer) {
+            commitIf("first", consumer::commitSync);
+            handler.handle(order);
+            if (order.equals("1")) {
+                commitIf("async", consumer::commitAsync);
+            }
+        }
+
+        @Override
+        public void onPartitionsRevokedAfterCommit(
+                Consumer<?, ?> consumer, Collection<org.apache.kafka.common.TopicPartition> partitions) {
+            commitIf("revoked", consumer::commitSync);
+        }
+
+        private void commitIf(String when, Runnable commit) {
+            if (when.equals(settings.getProperty("commits"))) {
+                commit.run();
+            }
+        }
+    }
+
+    public static final class OwnInterceptor implements ConsumerInterceptor<Object, Object> {
+        static volatile boolean hasSeenRecords;
+
+        @Override
+        public ConsumerRecords<Object, Object> onConsume(ConsumerRecords<Object, Object> records) {
+            hasSeenRecords = true;
+            return records;
+        }
+
+        @Override
+        public void onCommit(Map<org.apache.kafka.common.TopicPartition, OffsetAndMetadata> offsets) {}
+
+        @Override
+        public void configure(Map<String, ?> settings) {}
+
+        @Override
+        public void close() {}
+    }
+
+    static class SingleConsumer {
+        @Bean
+        @ClusterSingleton(value = "orders", outageGrace = "0")
+        MessageListenerContainer orders(
+                ConsumerFactory<Object, Object> consumers, Handler handler, Environment settings) {
+            MessageListenerContainer container = new KafkaMessageListenerContainer<>(
+                    consumers, new ContainerProperties(settings.getRequiredProperty("queue")));
+            container.setAutoStartup(false);
+            container.setupMessageListener((MessageListener<String, String>) order -> handler.handle(order.value()));
+            return container;
         }
     }
 

@@ -1,18 +1,26 @@
 package dev.highlander.spring.internal.messaging;
 
+import dev.highlander.Term;
+import dev.highlander.internal.supervisor.ServiceChild;
+import dev.highlander.internal.supervisor.StopDeadline;
 import dev.highlander.spring.internal.PrivateFields;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.common.config.ConfigDef;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.kafka.config.KafkaListenerContainerFactory;
 import org.springframework.kafka.config.KafkaListenerEndpoint;
@@ -21,6 +29,7 @@ import org.springframework.kafka.config.MethodKafkaListenerEndpoint;
 import org.springframework.kafka.core.ConsumerFactory;
 import org.springframework.kafka.event.ConsumerStoppedEvent;
 import org.springframework.kafka.event.ConsumerStoppedEvent.Reason;
+import org.springframework.kafka.event.ConsumerStoppingEvent;
 import org.springframework.kafka.listener.AbstractMessageListenerContainer;
 import org.springframework.kafka.listener.BatchInterceptor;
 import org.springframework.kafka.listener.CompositeBatchInterceptor;
@@ -39,8 +48,10 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
             Set.of(Reason.ERROR, Reason.AUTH, Reason.FENCED, Reason.NO_OFFSET);
 
     private final AbstractMessageListenerContainer<K, V> container;
+    private final ConsumerFactory<?, ?> factory;
     private final HandlerGate handlerGate = new HandlerGate();
-    private final Set<Thread> threadsInErrorHandler = ConcurrentHashMap.newKeySet();
+    private final Set<KafkaPositions> allPositions = ConcurrentHashMap.newKeySet();
+    private Optional<Term> term = Optional.empty();
     private List<Optional<Object>> ownInterceptors = List.of();
 
     static ListenerContainer of(Object container) {
@@ -50,12 +61,16 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
     private KafkaContainer(AbstractMessageListenerContainer<K, V> container) {
         super(container);
         this.container = container;
+        this.factory = PrivateFields.require(container, "consumerFactory");
         ContainerProperties settings = container.getContainerProperties();
         settings.setListenerTaskExecutor(countingExecutor(Objects.requireNonNullElseGet(
                 settings.getListenerTaskExecutor(),
                 () -> new SimpleAsyncTaskExecutor(container.getBeanName() + "-C-"))));
         container.setApplicationEventPublisher(observingPublisher(container.getApplicationEventPublisher(), event -> {
-            if (event instanceof ConsumerStoppedEvent stopped && FATAL_STOP_REASONS.contains(stopped.getReason())) {
+            if (event instanceof ConsumerStoppingEvent stopping) {
+                rewind(stopping.getConsumer());
+            } else if (event instanceof ConsumerStoppedEvent stopped
+                    && FATAL_STOP_REASONS.contains(stopped.getReason())) {
                 fail("a consumer has stopped with the reason " + stopped.getReason(), null);
             }
         }));
@@ -67,14 +82,13 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
     }
 
     private void installInterceptors() {
-        RecordInterceptor<K, V> records = new RecordGuard();
-        BatchInterceptor<K, V> batches = new BatchGuard();
+        Guard guard = new Guard();
         Optional<RecordInterceptor<K, V>> otherRecords = PrivateFields.get(container, "recordInterceptor");
         Optional<BatchInterceptor<K, V>> otherBatches = PrivateFields.get(container, "batchInterceptor");
         container.setRecordInterceptor(
-                otherRecords.isEmpty() ? records : new CompositeRecordInterceptor<>(records, otherRecords.get()));
+                otherRecords.isEmpty() ? guard : new CompositeRecordInterceptor<>(guard, otherRecords.get()));
         container.setBatchInterceptor(
-                otherBatches.isEmpty() ? batches : new CompositeBatchInterceptor<>(batches, otherBatches.get()));
+                otherBatches.isEmpty() ? guard : new CompositeBatchInterceptor<>(guard, otherBatches.get()));
         ownInterceptors = interceptors();
         handlerGate.close();
     }
@@ -86,7 +100,6 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
 
     private boolean commitsAutomatically() {
         String name = ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG;
-        ConsumerFactory<?, ?> factory = PrivateFields.require(container, "consumerFactory");
         String own =
                 container.getContainerProperties().getKafkaConsumerProperties().getProperty(name);
         return own != null
@@ -121,35 +134,104 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
 
     @Override
     void startContainer() {
+        // Only a concurrent container has new consumers at each start. Another would revive one that was left behind.
+        if (!(container instanceof ConcurrentMessageListenerContainer)
+                && !container.isRunning()
+                && !haveConsumersEnded()) {
+            throw new IllegalStateException(
+                    "The listener can't start while its earlier consumer still waits for Kafka.");
+        }
+        term = Term.current();
+        if (!ownInterceptors.isEmpty()) {
+            observePolls();
+        }
         handlerGate.open();
         container.start();
     }
 
+    /** Comes after the application's own interceptors, so that it sees the records that the listener gets. */
+    private void observePolls() {
+        String name = ConsumerConfig.INTERCEPTOR_CLASSES_CONFIG;
+        Properties own = container.getContainerProperties().getKafkaConsumerProperties();
+        Object present = own.getOrDefault(name, own.getProperty(name));
+        if (present == null) {
+            present = factory.getConfigurationProperties().getOrDefault(name, "");
+        }
+        Set<String> classes = new LinkedHashSet<>();
+        for (Object each : (List<?>) ConfigDef.parseType(name, present, ConfigDef.Type.LIST)) {
+            classes.add(each instanceof Class<?> type ? type.getName() : each.toString());
+        }
+        classes.add(KafkaPositions.Observer.class.getName());
+        own.setProperty(name, String.join(",", classes));
+    }
+
     @Override
     void stopAndWait() {
-        // Only a concurrent container has new consumers at each start. Another would revive one that was left behind.
-        boolean mayLeaveConsumers = container instanceof ConcurrentMessageListenerContainer
-                && interceptors().equals(ownInterceptors);
-        long began = System.nanoTime();
+        boolean mayLeaveConsumers = interceptors().equals(ownInterceptors);
+        StopDeadline deadline = ServiceChild.currentDeadline();
+        AtomicLong lastWork = new AtomicLong(System.nanoTime());
         awaitUninterruptibly(() -> {
             container.stop(false); // repeated, because it may restart itself after a failed authentication
-            return haveConsumersEnded()
-                    || (mayLeaveConsumers && handlerGate.isIdleFor(COMMIT_TIMEOUT, began) && !isRecovering());
+            if (isHandlerAtWork()) {
+                lastWork.set(System.nanoTime());
+            }
+            Duration waited = Duration.ofNanos(System.nanoTime() - lastWork.get());
+            return haveConsumersEnded() || (mayLeaveConsumers && waited.compareTo(commitTimeout(deadline)) > 0);
         });
         handlerGate.close();
-        awaitUninterruptibly(() -> handlerGate.threads().isEmpty());
+        awaitUninterruptibly(() -> !isHandlerAtWork());
         if (!haveConsumersEnded()) {
             LOG.log(
                     Level.WARNING,
                     "The listener {0} has stopped without an answer from Kafka, so its last records may be delivered again.",
                     container.getListenerId());
+            allPositions.forEach(this::reportSkipped);
         }
     }
 
-    /** Whether an error handler may be at work, as opposed to a commit before or after it. */
-    private boolean isRecovering() {
-        return threadsInErrorHandler.stream()
-                .anyMatch(thread -> !hasStackFrameIn(thread, "org.apache.kafka.clients.consumer."));
+    /** The time left shrinks while the wait grows, so a wait that it limits takes half of it. */
+    private Duration commitTimeout(StopDeadline deadline) {
+        if (deadline.isAfterLoss() || term.filter(Term::isHeld).isEmpty()) {
+            return Collections.min(List.of(COMMIT_TIMEOUT, deadline.timeLeft()));
+        }
+        boolean wouldSkip =
+                allPositions.stream().anyMatch(each -> !each.skipped().isEmpty());
+        return wouldSkip ? Collections.max(List.of(COMMIT_TIMEOUT, deadline.timeLeft())) : COMMIT_TIMEOUT;
+    }
+
+    /** Includes error handlers, but not a commit before or after them. */
+    private boolean isHandlerAtWork() {
+        return !handlerGate.threads().stream().map(Thread::getStackTrace).allMatch(Stacks::waitsForKafka);
+    }
+
+    private KafkaPositions positions() {
+        KafkaPositions positions = KafkaPositions.OF_THREAD.get();
+        if (positions == null) {
+            positions = new KafkaPositions();
+            KafkaPositions.OF_THREAD.set(positions);
+            allPositions.add(positions);
+        }
+        return positions;
+    }
+
+    private void rewind(Consumer<?, ?> consumer) {
+        try {
+            positions().rewind(consumer);
+        } catch (RuntimeException e) {
+            LOG.log(Level.WARNING, "The listener " + container.getListenerId() + " could not seek back.", e);
+        }
+        reportSkipped(positions());
+        KafkaPositions.OF_THREAD.remove();
+    }
+
+    private void reportSkipped(KafkaPositions positions) {
+        if (allPositions.remove(positions) && !positions.skipped().isEmpty()) {
+            LOG.log(
+                    Level.ERROR,
+                    "The listener {0} has committed records that it has not handled. To handle them, reset its group to the offsets {1}.",
+                    container.getListenerId(),
+                    positions.skipped());
+        }
     }
 
     /** Only an Error ends a consumer without a commit and without the error handler, so that the holder gets the record. */
@@ -162,36 +244,43 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         return records;
     }
 
-    private final class RecordGuard implements RecordInterceptor<K, V> {
+    /** A failed record or batch stays in progress until the next, because the error handler runs without an interceptor. */
+    private final class Guard implements RecordInterceptor<K, V>, BatchInterceptor<K, V> {
+        @Override
+        public void setupThreadState(Consumer<?, ?> consumer) {
+            positions().forgetRevokedPartitions(consumer);
+        }
+
         @Override
         public ConsumerRecord<K, V> intercept(ConsumerRecord<K, V> record, Consumer<K, V> consumer) {
+            positions().begin(record);
             return enterGateOrEndConsumer(record);
         }
 
-        /** Leaves now, because the container commits before it calls the error handler. */
-        @Override
-        public void failure(ConsumerRecord<K, V> record, Exception failure, Consumer<K, V> consumer) {
-            threadsInErrorHandler.add(Thread.currentThread());
-            handlerGate.leave();
-        }
-
-        @Override
-        public void clearThreadState(Consumer<?, ?> consumer) {
-            threadsInErrorHandler.remove(Thread.currentThread());
-            handlerGate.leave();
-        }
-    }
-
-    /** A failed batch stays in progress, because the error handler calls the listener again without an interceptor. */
-    private final class BatchGuard implements BatchInterceptor<K, V> {
         @Override
         public ConsumerRecords<K, V> intercept(ConsumerRecords<K, V> records, Consumer<K, V> consumer) {
+            records.forEach(positions()::begin);
             return enterGateOrEndConsumer(records);
         }
 
         @Override
+        public void success(ConsumerRecord<K, V> record, Consumer<K, V> consumer) {
+            positions().finish(record);
+        }
+
+        @Override
         public void success(ConsumerRecords<K, V> records, Consumer<K, V> consumer) {
+            records.forEach(positions()::finish);
             handlerGate.leave();
+        }
+
+        /** A record that can't be deserialized fails before it is intercepted. */
+        @Override
+        public void failure(ConsumerRecord<K, V> record, Exception failure, Consumer<K, V> consumer) {
+            positions().begin(record);
+            if (!handlerGate.threads().contains(Thread.currentThread())) {
+                handlerGate.enterEvenIfClosed();
+            }
         }
 
         @Override
