@@ -38,7 +38,8 @@ import org.springframework.util.ErrorHandler;
  * after all listeners of the revocation have returned, so these listeners must stop the work that they started. If a listener
  * of either event fails, all listeners still get the {@link OnRevokedEvent}.
  *
- * <p>If the role is a bean and has polling endpoints, it is revoked after their polls or its grace have ended. It then has the graces of a
+ * <p>If the role is a bean and has polling endpoints or an adapter for IMAP IDLE, it is revoked once these have handed over what they
+ * have taken, or its grace has ended. It then has the graces of a
  * {@linkplain ChildSpec#component(String, java.util.concurrent.Callable) component}, so <b>a takeover after a crash takes about a minute.</b>
  *
  * <p>After {@link Context#yield()}, the instance leaves the role to others for half a lease, or for {@code highlander.stand-aside} if

@@ -2,10 +2,15 @@ package dev.highlander.spring.internal;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.InaccessibleObjectException;
+import java.lang.reflect.Method;
+import java.util.Collections;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.util.ReflectionUtils;
 
-/** Reads settings for which Spring has a setter and no getter. */
+/** Reaches what Spring keeps private, mostly settings that have a setter and no getter. */
 public final class PrivateFields {
     private PrivateFields() {}
 
@@ -27,6 +32,22 @@ public final class PrivateFields {
     @SuppressWarnings("TypeParameterUnusedInFormals")
     public static <T> T require(Object object, String name) {
         return PrivateFields.<T>get(object, name).orElseThrow();
+    }
+
+    public static boolean has(Object object, String name) {
+        return ReflectionUtils.findField(object.getClass(), name) != null;
+    }
+
+    public static void set(Object object, String name, Object value) {
+        new DirectFieldAccessor(object).setPropertyValue(name, value);
+    }
+
+    /** Calls a method whose parameters, if any, are generic. */
+    public static @Nullable Object call(Object object, String name, Object... arguments) {
+        Class<?>[] types = Collections.nCopies(arguments.length, Object.class).toArray(Class<?>[]::new);
+        Method method = Objects.requireNonNull(ReflectionUtils.findMethod(object.getClass(), name, types), name);
+        ReflectionUtils.makeAccessible(method);
+        return ReflectionUtils.invokeMethod(method, object, arguments);
     }
 
     /**

@@ -27,11 +27,16 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -39,6 +44,7 @@ import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
 import org.springframework.integration.annotation.InboundChannelAdapter;
 import org.springframework.integration.annotation.Poller;
+import org.springframework.integration.channel.QueueChannel;
 import org.springframework.integration.config.EnableIntegration;
 import org.springframework.integration.core.MessageSource;
 import org.springframework.integration.dsl.IntegrationFlow;
@@ -49,6 +55,7 @@ import org.springframework.integration.endpoint.SourcePollingChannelAdapter;
 import org.springframework.integration.leader.event.OnRevokedEvent;
 import org.springframework.messaging.support.GenericMessage;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.util.function.ThrowingSupplier;
 
 /** Flows, inbound adapters and roles of Spring Integration. */
 @Tag("thorough")
@@ -76,6 +83,23 @@ class InboundFlowTest {
     @Test
     void so_does_a_role() {
         assertFinishesItsRows(InRole.class);
+    }
+
+    @Test
+    void so_does_a_source_that_waits_for_the_answer_to_its_claim() {
+        assertFinishesItsRows(Claiming.class);
+    }
+
+    @Test
+    void so_does_a_source_whose_channel_spring_creates_later() {
+        assertFinishesItsRows(WithLateChannel.class);
+    }
+
+    @Test
+    void a_channel_that_is_created_later_is_checked_too() {
+        application(WithLateChannel.class)
+                .withPropertyValues("late=queue")
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("QueueChannel passes"));
     }
 
     private void assertFinishesItsRows(Class<?> flow) {
@@ -172,6 +196,11 @@ class InboundFlowTest {
     @Test
     void a_source_that_waits_for_a_message_does_not_keep_the_key() {
         assertReleases(Blocking.class);
+    }
+
+    @Test
+    void neither_does_a_source_that_waits_for_something_else() {
+        assertReleases(Parked.class);
     }
 
     @Test
@@ -290,9 +319,57 @@ class InboundFlowTest {
         }
     }
 
+    static class Claiming {
+        @Bean
+        @ClusterSingleton("orders")
+        IntegrationFlow orders(Rows rows) {
+            return IntegrationFlow.fromSupplier(
+                            () -> rows.poll().stream().filter(rows::handle).toList(),
+                            adapter -> adapter.poller(poller -> poller.fixedDelay(10)))
+                    .nullChannel();
+        }
+    }
+
+    static class WithLateChannel {
+        @Bean
+        @ClusterSingleton("orders")
+        @InboundChannelAdapter(channel = "late", poller = @Poller(fixedDelay = "10"))
+        MessageSource<?> orders(Rows rows) {
+            return () -> new GenericMessage<>(rows.poll());
+        }
+
+        @Bean
+        QueueChannel queue() {
+            return new QueueChannel();
+        }
+
+        /** Acts after Highlander's beans, as Spring Integration does if Boot configures it. */
+        @Bean
+        static BeanDefinitionRegistryPostProcessor lastBean(
+                ConfigurableListableBeanFactory beans, Environment settings) {
+            SmartInitializingSingleton creator =
+                    () -> beans.registerAlias(settings.getProperty("late", "batches"), "late");
+            return registry -> registry.registerBeanDefinition(
+                    "creator", new RootBeanDefinition(SmartInitializingSingleton.class, () -> creator));
+        }
+    }
+
     static class Blocking {
         @Bean
         @ClusterSingleton("orders")
+        IntegrationFlow orders(Rows rows) {
+            ThrowingSupplier<Object> take = () -> {
+                rows.isBusy = true;
+                return new LinkedBlockingQueue<>().take();
+            };
+            return IntegrationFlow.fromSupplier(take, adapter -> adapter.poller(poller -> poller.fixedDelay(10)))
+                    .nullChannel();
+        }
+    }
+
+    static class Parked {
+        @Bean
+        @ClusterSingleton(value = "orders", grace = "1s")
         IntegrationFlow orders(Rows rows) {
             return IntegrationFlow.fromSupplier(
                             () -> rows.handle(0), adapter -> adapter.poller(poller -> poller.fixedDelay(10)))
@@ -302,7 +379,7 @@ class InboundFlowTest {
 
     static class Reading {
         @Bean
-        @ClusterSingleton("orders")
+        @ClusterSingleton(value = "orders", grace = "1s")
         IntegrationFlow orders(Rows rows) {
             return IntegrationFlow.fromSupplier(
                             () -> read(rows), adapter -> adapter.poller(poller -> poller.fixedDelay(10)))

@@ -1,11 +1,12 @@
 package dev.highlander.spring.internal.messaging;
 
-import dev.highlander.Term;
 import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.spring.internal.PrivateFields;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.FactoryBean;
@@ -26,6 +27,7 @@ import org.springframework.integration.endpoint.SourcePollingChannelAdapter;
 import org.springframework.integration.handler.AbstractMessageProducingHandler;
 import org.springframework.integration.handler.DelayHandler;
 import org.springframework.messaging.MessageChannel;
+import org.springframework.messaging.core.DestinationResolutionException;
 
 /** A flow or inbound adapter of Spring Integration. A flow says that it does not start by itself, but each of its endpoints does. */
 final class InboundFlow extends Receiver {
@@ -36,7 +38,8 @@ final class InboundFlow extends Receiver {
     private final AbstractEndpoint source;
     private final Pollers pollers;
     private final HandlerGate sends = new HandlerGate();
-    private volatile Optional<Term> term = Optional.empty();
+    private final Consumer<UnprotectedReason> obstacles;
+    private volatile boolean areChannelsChecked;
 
     /** Empty if the flow has no source that Highlander can control. It then runs as any other lifecycle bean. */
     static Optional<Receiver> of(String name, String origin, ListableBeanFactory beans) {
@@ -49,30 +52,28 @@ final class InboundFlow extends Receiver {
             return Optional.empty();
         }
         AbstractEndpoint first = endpoints.get(0);
-        boolean hasSource = first instanceof AbstractPollingEndpoint || first instanceof MessageProducerSupport;
-        Optional<UnprotectedReason> obstacle = hasSource
-                ? endpoints.stream()
-                        .flatMap(each -> asyncStepOf(each).stream())
-                        .findFirst()
-                        .map(
-                                step -> new UnprotectedReason(
-                                        "its " + step.getClass().getSimpleName()
-                                                + " passes messages to other threads, for which a stop can't wait",
-                                        "Use direct channels and synchronous handlers. To accept an overlap, set autoStartup(false) on the inbound adapter."))
-                : Optional.of(new UnprotectedReason(
-                        "it does not begin with a poller or an inbound adapter, so it runs wherever a message is sent to it",
-                        "Move @ClusterSingleton to the flow or method that sends the messages."));
-        if (obstacle.isPresent() && first.isAutoStartup()) {
-            throw obstacle.get().refusal(origin);
+        boolean startsByItself = first.isAutoStartup();
+        Consumer<UnprotectedReason> obstacles = obstacle -> {
+            if (startsByItself) {
+                throw obstacle.refusal(origin);
+            }
+            obstacle.warn(origin);
+        };
+        if (!(first instanceof AbstractPollingEndpoint || first instanceof MessageProducerSupport)) {
+            obstacles.accept(new UnprotectedReason(
+                    "it does not begin with a poller or an inbound adapter, so it runs wherever a message is sent to it",
+                    "Move @ClusterSingleton to the flow or method that sends the messages."));
+            return Optional.empty();
         }
-        obstacle.ifPresent(present -> present.warn(origin));
         if (first instanceof MessageProducerSupport) {
             new UnprotectedReason(
                             "its adapter has threads of its own, so Highlander sees neither their death nor their retries and error flows",
                             "Prefer an annotated listener method or a poller, and do not call context.start(), which starts the adapter without its key.")
                     .warn(origin);
         }
-        return hasSource ? Optional.of(new InboundFlow((Lifecycle) whole, first)) : Optional.empty();
+        InboundFlow flow = new InboundFlow(name, (Lifecycle) whole, first, obstacles);
+        flow.checkLateSetup();
+        return Optional.of(flow);
     }
 
     /** Returns the endpoint that {@code @InboundChannelAdapter} has created for a source, or else the source. */
@@ -127,13 +128,39 @@ final class InboundFlow extends Receiver {
         return type.isInstance(whole) ? List.of(type.cast(whole)) : List.of();
     }
 
-    private InboundFlow(Lifecycle whole, AbstractEndpoint source) {
+    private InboundFlow(String name, Lifecycle whole, AbstractEndpoint source, Consumer<UnprotectedReason> obstacles) {
         super(source);
         this.flowOrAdapter = whole;
         this.source = source;
+        this.obstacles = obstacles;
         source.setAutoStartup(false);
-        pollers = new Pollers(partsOf(whole, AbstractPollingEndpoint.class));
-        pollers.pauseAndWait();
+        pollers = new Pollers(name, partsOf(whole, AbstractEndpoint.class));
+        pollers.pause();
+    }
+
+    @Override
+    void checkLateSetup() {
+        try {
+            checkChannels();
+        } catch (DestinationResolutionException e) {
+            LOG.log(Level.DEBUG, "A channel does not exist yet, so it is checked before the first start.", e);
+        }
+    }
+
+    private void checkChannels() {
+        if (areChannelsChecked) {
+            return;
+        }
+        partsOf(flowOrAdapter, AbstractEndpoint.class).stream()
+                .flatMap(each -> asyncStepOf(each).stream())
+                .findFirst()
+                .ifPresent(
+                        step -> obstacles.accept(
+                                new UnprotectedReason(
+                                        "its " + step.getClass().getSimpleName()
+                                                + " passes messages to other threads, for which a stop can't wait",
+                                        "Use direct channels and synchronous handlers. To accept an overlap, set autoStartup(false) on the inbound adapter.")));
+        areChannelsChecked = true;
         if (source instanceof MessageProducerSupport adapter) {
             MessageChannel channel = adapter.getOutputChannel();
             if (channel != null && !isAsync(channel)) {
@@ -155,7 +182,7 @@ final class InboundFlow extends Receiver {
 
     @Override
     void startReceiving() {
-        term = Term.current();
+        checkChannels();
         pollers.resume();
         flowOrAdapter.start();
     }
@@ -163,16 +190,13 @@ final class InboundFlow extends Receiver {
     /** Stops the handlers last, because the rest of a poll would fail without them. */
     @Override
     void stopAndWait() {
-        if (source instanceof MessageProducerSupport) {
+        if (source instanceof MessageProducerSupport && !ImapIdle.isOne(source)) {
             source.stop();
             long stopped = System.nanoTime();
             awaitUninterruptibly(() -> sends.isIdleFor(QUIET_PERIOD, stopped));
         }
         // Once the key is lost and the time to stop is over, only an interrupt can still prevent the halt.
-        pollers.pauseAndWaitUnless(
-                () -> ServiceChild.isInKilledStop() && term.filter(Term::isHeld).isEmpty());
-        pollers.interrupt();
-        pollers.pauseAndWait();
+        pollers.stop(() -> ServiceChild.isInKilledStop() && !pollers.holdsKey(), pollers::interrupt);
         source.stop();
         flowOrAdapter.stop();
     }

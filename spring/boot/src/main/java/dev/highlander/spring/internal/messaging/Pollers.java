@@ -1,44 +1,79 @@
 package dev.highlander.spring.internal.messaging;
 
+import dev.highlander.Term;
+import dev.highlander.internal.supervisor.ServiceChild;
+import dev.highlander.internal.supervisor.StopDeadline;
 import dev.highlander.spring.internal.PrivateFields;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 import org.aopalliance.aop.Advice;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.task.SyncTaskExecutor;
 import org.springframework.integration.channel.QueueChannel;
+import org.springframework.integration.endpoint.AbstractEndpoint;
 import org.springframework.integration.endpoint.AbstractPollingEndpoint;
 import org.springframework.integration.endpoint.PollingConsumer;
 import org.springframework.integration.endpoint.SourcePollingChannelAdapter;
 
 /**
- * Lets polling endpoints of Spring Integration finish their polls before they are stopped. Their own stop interrupts the poll and
- * does not wait for it.
+ * Lets polling endpoints of Spring Integration finish their polls, and hand over what their sources have taken, before they are stopped.
+ * Their own stop interrupts the poll and does not wait for it.
  */
 final class Pollers {
-    /** A source may block until a message comes, so a poll that has no message yet is interrupted after this time. */
-    private static final Duration RECEIVE_TIMEOUT = Duration.ofSeconds(2);
+    /** A source that waits in a queue has claimed nothing. */
+    private static final Duration QUEUE_TIMEOUT = Duration.ofSeconds(2);
 
-    /** A source in I/O gets most of the grace, because it may have marked rows that it has not returned yet. */
-    private static final Duration IO_TIMEOUT = Duration.ofSeconds(20);
+    /** Any other source gets most of the grace, because it may have claimed something that it has not returned yet. */
+    private static final Duration RECEIVE_TIMEOUT = Duration.ofSeconds(20);
 
-    private static final Set<String> RECEIVING_CLASS_NAMES =
-            Set.of(SourcePollingChannelAdapter.class.getName(), PollingConsumer.class.getName());
+    private static final double SHARE_TO_BEGIN_MESSAGES = 0.5;
+    private static final double SHARE_TO_RECEIVE = 2.0 / 3;
+    private static final double SHARE_TO_GIVE_BACK = 0.9;
 
+    private final String owner;
     private final HandlerGate pollGate = new HandlerGate();
-    private final List<AbstractPollingEndpoint> endpoints;
+    private final List<AbstractPollingEndpoint> endpoints = new ArrayList<>();
+    private final List<ImapIdle> idleAdapters = new ArrayList<>();
+    private final List<Leftovers> leftovers = new ArrayList<>();
+    private volatile Optional<Term> term = Optional.empty();
+    private volatile @Nullable Thread handover;
+    private volatile boolean hasFailed;
 
-    /** Takes effect at the next start of the endpoints. */
-    Pollers(List<AbstractPollingEndpoint> endpoints) {
-        this.endpoints = endpoints;
-        endpoints.forEach(this::installGate);
+    /** Takes effect at the next start of the endpoints. {@code owner} is the name of their bean or role. */
+    Pollers(String owner, List<AbstractEndpoint> all) {
+        this.owner = owner;
+        for (AbstractEndpoint endpoint : all) {
+            adoptSource(endpoint);
+            if (endpoint instanceof AbstractPollingEndpoint polling) {
+                endpoints.add(polling);
+                installGate(polling);
+            }
+        }
+    }
+
+    private void adoptSource(AbstractEndpoint endpoint) {
+        try {
+            if (endpoint instanceof SourcePollingChannelAdapter adapter) {
+                Leftovers.of(owner, adapter).ifPresent(leftovers::add);
+            } else if (ImapIdle.isOne(endpoint)) {
+                ImapIdle idle = new ImapIdle(endpoint, pollGate);
+                idleAdapters.add(idle);
+                leftovers.add(idle.leftovers(owner));
+            }
+        } catch (RuntimeException e) {
+            Receiver.LOG.log(
+                    Level.WARNING,
+                    "Highlander can't see into the source of " + owner + ", so a stop may lose what it has fetched.",
+                    e);
+        }
     }
 
     private void installGate(AbstractPollingEndpoint endpoint) {
@@ -62,11 +97,16 @@ final class Pollers {
     }
 
     private @Nullable Object pollIfOpen(AbstractPollingEndpoint endpoint, MethodInvocation poll) throws Throwable {
-        if (!tryEnter(endpoint)) {
+        if (Thread.currentThread().equals(handover)) {
+            pollGate.enterEvenIfClosed();
+        } else if (!tryEnter(endpoint)) {
             return null; // as if the source had no message
         }
         try {
             return poll.proceed();
+        } catch (Throwable t) {
+            hasFailed = true;
+            throw t;
         } finally {
             pollGate.leave();
         }
@@ -88,49 +128,121 @@ final class Pollers {
         };
     }
 
+    /** Call this on a thread of the term. */
     void resume() {
+        term = Term.current();
+        leftovers.forEach(Leftovers::restore);
         pollGate.open();
+    }
+
+    void pause() {
+        pollGate.close();
+    }
+
+    boolean holdsKey() {
+        return term.filter(Term::isHeld).isPresent();
     }
 
     void interrupt() {
         pollGate.threads().stream().distinct().forEach(Thread::interrupt);
     }
 
-    void pauseAndWait() {
-        pauseAndWaitUnless(() -> false);
-    }
-
-    /** Lets no further poll begin, and waits until those in progress have ended or {@code givesUp} is true. */
-    void pauseAndWaitUnless(BooleanSupplier givesUp) {
-        pollGate.close();
-        long began = System.nanoTime();
-        BooleanSupplier isOver = () -> pollGate.threads().isEmpty() || givesUp.getAsBoolean();
-        while (!isOver.getAsBoolean()) {
-            long deadline = System.nanoTime() + RECEIVE_TIMEOUT.toNanos();
-            Receiver.awaitUninterruptibly(() -> isOver.getAsBoolean() || System.nanoTime() - deadline > 0);
-            pollGate.threads().stream()
-                    .distinct()
-                    .filter(Pollers::waitsForMessage)
-                    .forEach(Thread::interrupt);
-            if (System.nanoTime() - began > IO_TIMEOUT.toNanos()
-                    && pollGate.threads().stream().allMatch(Pollers::isReceiving)) {
-                endpoints.forEach(AbstractPollingEndpoint::stop); // interrupts the polls, and closes their sources
-            }
+    /**
+     * Lets no further poll begin, and waits until those in progress have ended or {@code givesUp} is true. Then it runs {@code force}, and
+     * waits for any that remain.
+     */
+    void stop(BooleanSupplier givesUp, Runnable force) {
+        hasFailed = false;
+        pause();
+        Stop stop = new Stop();
+        // Without a term, this only undoes a start by other code.
+        if (!leftovers.isEmpty() && term.isPresent()) {
+            stop.handOver(givesUp);
+        }
+        stop.await(() -> isIdle() || givesUp.getAsBoolean());
+        try {
+            force.run();
+        } finally {
+            stop.await(this::isIdle);
+            leftovers.forEach(Leftovers::keepRest);
+            term = Optional.empty();
         }
     }
 
-    /** A virtual thread also waits when it reads from a socket. */
-    private static boolean waitsForMessage(Thread poller) {
-        Thread.State state = poller.getState();
-        return (state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING)
-                && !Receiver.hasStackFrameIn(poller, "sun.nio.ch.")
-                && isReceiving(poller);
+    private boolean isIdle() {
+        return pollGate.threads().isEmpty() && idleAdapters.stream().noneMatch(ImapIdle::isQueueingMails);
     }
 
-    /** Reads the stack, because advice on a source would replace it with a proxy that the application can see. */
-    private static boolean isReceiving(Thread poller) {
-        return Stream.of(poller.getStackTrace())
-                .anyMatch(frame -> frame.getMethodName().equals("receiveMessage")
-                        && RECEIVING_CLASS_NAMES.contains(frame.getClassName()));
+    /** Whether all polls are past their sources, whose queues then stay as they are. */
+    private boolean areSourcesAtRest() {
+        return pollGate.threads().stream().allMatch(thread -> Stacks.isIn(thread, "messageReceived", "sendMessage"));
+    }
+
+    private final class Stop {
+        private final StopDeadline deadline = ServiceChild.currentDeadline();
+        private Duration nextInterrupt = QUEUE_TIMEOUT;
+        private boolean isReceivingOverdue;
+        private volatile boolean isOver;
+
+        /** Uses another thread, which can be left behind in a store that does not answer. */
+        void handOver(BooleanSupplier givesUp) {
+            idleAdapters.forEach(ImapIdle::endAfterFetch);
+            await(() -> idleAdapters.stream().allMatch(ImapIdle::isWaiting) || deadline.hasUsed(SHARE_TO_RECEIVE));
+            await(() -> areSourcesAtRest() || givesUp.getAsBoolean());
+            if (isIdle()) {
+                leftovers.forEach(Leftovers::findDownloads);
+            }
+            Thread thread = new Thread(this::giveBackOrHandle, owner + "-handover");
+            thread.setDaemon(true);
+            handover = thread;
+            thread.start();
+            await(() -> !thread.isAlive() || !hasTime(SHARE_TO_GIVE_BACK));
+            isOver = true;
+            if (areSourcesAtRest()) {
+                leftovers.forEach(Leftovers::keepRest); // now, because the process may not outlive the message in hand
+            }
+        }
+
+        private void giveBackOrHandle() {
+            leftovers.forEach(each -> each.giveBackWhile(() -> hasTime(SHARE_TO_GIVE_BACK)));
+            Receiver.awaitUninterruptibly(() -> isIdle() || isOver);
+            if (isOver) {
+                return;
+            }
+            pollGate.enterEvenIfClosed();
+            try {
+                leftovers.forEach(each -> each.handleWhile(() -> !hasFailed && hasTime(SHARE_TO_BEGIN_MESSAGES)));
+            } finally {
+                pollGate.leave();
+            }
+        }
+
+        private boolean hasTime(double share) {
+            return !isOver && holdsKey() && !deadline.isAfterLoss() && !deadline.hasUsed(share);
+        }
+
+        void await(BooleanSupplier condition) {
+            Receiver.awaitUninterruptibly(() -> {
+                Duration elapsed = deadline.elapsed();
+                boolean isOverdue = elapsed.compareTo(RECEIVE_TIMEOUT) >= 0 || deadline.hasUsed(SHARE_TO_RECEIVE);
+                if (elapsed.compareTo(nextInterrupt) >= 0 || isOverdue != isReceivingOverdue) {
+                    isReceivingOverdue = isOverdue;
+                    nextInterrupt = elapsed.plus(QUEUE_TIMEOUT);
+                    interruptSources();
+                }
+                return condition.getAsBoolean();
+            });
+        }
+
+        private void interruptSources() {
+            Predicate<Thread> isDue = thread -> isReceivingOverdue
+                    ? Stacks.isIn(thread, "receiveMessage")
+                    : Stacks.waitsDirectlyInQueue(thread.getStackTrace());
+            List<Thread> polls = pollGate.threads();
+            if (isReceivingOverdue && !polls.isEmpty() && polls.stream().allMatch(isDue)) {
+                endpoints.forEach(AbstractPollingEndpoint::stop); // also closes their sources
+            }
+            polls.stream().distinct().filter(isDue).forEach(Thread::interrupt);
+        }
     }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.integration.endpoint.AbstractEndpoint;
 import org.springframework.integration.endpoint.AbstractPollingEndpoint;
 import org.springframework.integration.support.SmartLifecycleRoleController;
 
@@ -33,10 +34,10 @@ public final class PollingRoles {
 
     /** Takes control of the pollers, if {@code bean} is a role that has some. The caller must then give it a component's graces. */
     public boolean adoptPollers(ChildSpec bean) {
-        List<AbstractPollingEndpoint> endpoints =
+        List<AbstractEndpoint> endpoints =
                 bean.start().equals(recipesByRole.get(bean.id())) ? endpointsOf(bean.id()) : List.of();
         if (!endpoints.isEmpty()) {
-            pollers.put(bean.id(), new Pollers(endpoints));
+            pollers.put(bean.id(), new Pollers(bean.id(), endpoints));
         }
         return !endpoints.isEmpty();
     }
@@ -51,13 +52,10 @@ public final class PollingRoles {
             revocation.run();
             return;
         }
-        adopted.pauseAndWaitUnless(ServiceChild::isInKilledStop);
-        Thread.interrupted(); // a poll that has outlasted the grace must not make the listeners fail
-        try {
+        adopted.stop(ServiceChild::isInKilledStop, () -> {
+            Thread.interrupted(); // a poll that has outlasted the grace must not make the listeners fail
             revocation.run();
-        } finally {
-            adopted.pauseAndWait();
-        }
+        });
     }
 
     /** Lets the endpoints of {@code role} poll again. */
@@ -74,13 +72,15 @@ public final class PollingRoles {
         }
     }
 
-    private List<AbstractPollingEndpoint> endpointsOf(String role) {
+    private List<AbstractEndpoint> endpointsOf(String role) {
         return beans.getBeanProvider(SmartLifecycleRoleController.class).stream()
                 .filter(controller ->
                         controller.getRoles().contains(role)) // also resolves the members that it knows by name
                 .map(controller -> PrivateFields.<Map<String, List<Object>>>require(controller, "lifecycles"))
                 .flatMap(members -> members.getOrDefault(role, List.of()).stream())
-                .flatMap(member -> InboundFlow.partsOf(member, AbstractPollingEndpoint.class).stream())
+                .flatMap(member -> InboundFlow.partsOf(member, AbstractEndpoint.class).stream())
+                .filter(endpoint -> endpoint instanceof AbstractPollingEndpoint || ImapIdle.isOne(endpoint))
+                .distinct()
                 .toList();
     }
 }

@@ -1,0 +1,520 @@
+package dev.highlander.listeners;
+
+import static dev.highlander.listeners.ListenerContract.numbers;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.highlander.Highlander;
+import dev.highlander.Singleton;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Loss;
+import dev.highlander.spring.ClusterSingleton;
+import dev.highlander.spring.HighlanderAutoConfiguration;
+import dev.highlander.spring.HighlanderIntegrationAutoConfiguration;
+import dev.highlander.spring.LeaderRoles;
+import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.supervisor.Shutdown;
+import dev.highlander.testkit.FakeLocks;
+import dev.highlander.time.Time;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import java.util.stream.Stream;
+import org.apache.sshd.sftp.client.SftpClient.DirEntry;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.integration.config.EnableIntegration;
+import org.springframework.integration.dsl.IntegrationFlow;
+import org.springframework.integration.dsl.IntegrationFlowBuilder;
+import org.springframework.integration.dsl.MessageSourceSpec;
+import org.springframework.integration.file.FileHeaders;
+import org.springframework.integration.file.dsl.Files;
+import org.springframework.integration.file.filters.ChainFileListFilter;
+import org.springframework.integration.file.filters.FileListFilter;
+import org.springframework.integration.file.filters.FileSystemPersistentAcceptOnceFileListFilter;
+import org.springframework.integration.mail.MailHeaders;
+import org.springframework.integration.mail.dsl.Mail;
+import org.springframework.integration.mail.support.DefaultMailHeaderMapper;
+import org.springframework.integration.metadata.SimpleMetadataStore;
+import org.springframework.integration.sftp.dsl.Sftp;
+import org.springframework.integration.sftp.dsl.SftpInboundChannelAdapterSpec;
+import org.springframework.integration.sftp.filters.SftpPersistentAcceptOnceFileListFilter;
+import org.springframework.integration.sftp.filters.SftpSimplePatternFileListFilter;
+import org.springframework.integration.sftp.session.DefaultSftpSessionFactory;
+import org.springframework.integration.sftp.session.SftpRemoteFileTemplate;
+import org.springframework.messaging.Message;
+
+/** Sources that take several of ten items at once, on real servers. Each stop begins while the first item is in progress. */
+@Tag("thorough")
+class FetchingSourcesTest {
+    private static final List<String> ITEMS =
+            numbers(0, 10).stream().map(number -> "item-" + number).toList();
+    private static final Key KEY = Key.of("inbox");
+    private static final Logger LOG = Logger.getLogger("dev.highlander.spring");
+
+    @TempDir
+    static Path root;
+
+    private static MailServer mail;
+    private static SftpServer sftp;
+    private static DefaultSftpSessionFactory sessions;
+
+    private final List<Instance> instances = new ArrayList<>();
+    private final List<LogRecord> log = new CopyOnWriteArrayList<>();
+    private final List<Object> handled = new CopyOnWriteArrayList<>();
+    private final SharedStore store = new SharedStore();
+    private String grace = "10m";
+    private String mailbox;
+    private File folder;
+
+    @BeforeAll
+    static void startServers() throws IOException {
+        mail = new MailServer();
+        sftp = new SftpServer(root);
+        sessions = SftpServer.sessions(sftp.port());
+    }
+
+    @AfterAll
+    static void stopServers() throws IOException {
+        mail.close();
+        sftp.close();
+    }
+
+    @BeforeEach
+    void fill() throws IOException {
+        LOG.setFilter(log::add);
+        mailbox = mail.mailbox(ITEMS);
+        folder = java.nio.file.Files.createTempDirectory(root, "in").toFile();
+        for (String item : ITEMS) {
+            assertThat(new File(folder, item).createNewFile()).isTrue();
+        }
+    }
+
+    @AfterEach
+    void close() {
+        store.isUp.countDown();
+        for (Instance instance : instances) {
+            instance.mayGoOn.countDown();
+            instance.context.close();
+        }
+        LOG.setFilter(null);
+    }
+
+    @Test
+    void fetched_mails_are_handled_and_no_more_are_fetched() {
+        assertHandover(Annotated.class, () -> mails(4), 4);
+    }
+
+    @Test
+    void so_they_are_in_a_role() {
+        assertHandover(InRole.class, () -> mails(4), 4);
+    }
+
+    @Test
+    void so_they_are_with_imap_idle() {
+        assertHandover(Annotated.class, this::idleMails, 4);
+    }
+
+    @Test
+    void so_they_are_with_imap_idle_in_a_role() {
+        assertHandover(InRole.class, this::idleMails, 4);
+    }
+
+    @Test
+    void scanned_files_are_given_back() {
+        assertHandover(Annotated.class, this::notedFiles, 1);
+    }
+
+    @Test
+    void scanned_files_are_handled_if_their_filter_cannot_forget_them() {
+        Set<File> seen = ConcurrentHashMap.newKeySet();
+        assertHandover(
+                Annotated.class,
+                () -> polled(Files.inboundAdapter(folder)
+                        .filter(files -> Stream.of(files).filter(seen::add).toList())),
+                10);
+    }
+
+    @Test
+    void downloaded_files_are_handled() {
+        assertHandover(Annotated.class, () -> polled(downloads().deleteRemoteFiles(true)), 10);
+    }
+
+    @Test
+    void remote_files_that_are_only_listed_are_given_back() {
+        var filter = new SftpPersistentAcceptOnceFileListFilter(store, "");
+        assertHandover(Annotated.class, () -> polled(downloads().filter(filter).maxFetchSize(4)), 4);
+    }
+
+    @Test
+    void so_are_those_of_a_streaming_source() {
+        assertHandover(Annotated.class, this::notedStreams, 1);
+    }
+
+    private void assertHandover(Class<?> form, Supplier<IntegrationFlowBuilder> source, int handledByFirst) {
+        Instance first = new Instance(form, source.get()).busy();
+
+        first.stepDown();
+        first.finishStop();
+
+        assertThat(handled).hasSize(handledByFirst);
+        assertThat(logged(Level.SEVERE)).isEmpty();
+        new Instance(form, source.get()).assertHandlesTheRest();
+    }
+
+    @Test
+    void files_are_given_back_while_a_slow_message_is_still_in_progress() {
+        new Instance(Annotated.class, notedFiles()).busy().stepDown();
+
+        soon().until(() -> store.removals.get() == 9);
+    }
+
+    @Test
+    void no_message_begins_after_a_failure() {
+        Instance instance = new Instance(Annotated.class, mails(10)).busy();
+        instance.failsAt = "item-2";
+
+        instance.stepDown();
+        instance.finishStop();
+
+        assertThat(handled).containsExactly("item-0", "item-1");
+        assertThat(logged(Level.SEVERE))
+                .singleElement()
+                .asString()
+                .contains("item-3", "item-9", "/INBOX")
+                .doesNotContain("secret");
+    }
+
+    @Test
+    void a_failed_mail_of_imap_idle_does_not_drop_the_rest_in_silence() {
+        Instance instance = new Instance(Annotated.class, idleMails()).busy();
+        instance.failsAt = "item-0";
+
+        instance.stepDown();
+        instance.finishStop();
+
+        assertThat(handled).isEmpty();
+        assertThat(logged(Level.SEVERE)).singleElement().asString().contains("item-1", "item-3");
+    }
+
+    @Test
+    void the_downloads_of_a_fetch_that_has_failed_midway_are_handled() {
+        AtomicInteger begun = new AtomicInteger();
+        CountDownLatch fails = new CountDownLatch(1);
+        Instance instance = new Instance(
+                Annotated.class,
+                IntegrationFlow.from(
+                        downloads().deleteRemoteFiles(true).localFilename(name -> {
+                            if (begun.incrementAndGet() > 3) {
+                                throw new IllegalStateException("on purpose");
+                            }
+                            return name;
+                        }),
+                        adapter -> adapter.poller(
+                                poller -> poller.fixedDelay(3_600_000).errorHandler(e -> fails.countDown()))));
+        instance.mayGoOn.countDown();
+        instance.locks.automatic();
+        Handler.pass(fails);
+        soon().until(instance.singleton()::isRunning);
+
+        instance.context.close();
+
+        assertThat(handled).hasSize(3);
+    }
+
+    @Test
+    void no_message_begins_after_half_the_grace() {
+        grace = "6s";
+        Instance instance = new Instance(Annotated.class, mails(10)).busy();
+
+        instance.stepDown();
+        soon().during(Duration.ofSeconds(3)).until(() -> !instance.hold.isReleased());
+        instance.finishStop();
+
+        assertThat(handled).hasSize(1);
+        assertThat(logged(Level.SEVERE)).hasSize(1);
+    }
+
+    @Test
+    void a_silent_store_does_not_keep_the_key() {
+        grace = "2s";
+        store.isUp = new CountDownLatch(1);
+        Instance instance = new Instance(Annotated.class, notedFiles()).busy();
+
+        instance.stepDown();
+        instance.finishStop();
+
+        assertThat(logged(Level.SEVERE)).singleElement().asString().contains(folder.getName(), "item-9");
+    }
+
+    @Test
+    void after_a_lost_key_mails_are_kept_for_its_return() {
+        assertKeptAfterLoss(mails(10));
+    }
+
+    @Test
+    void so_are_those_of_imap_idle() {
+        assertKeptAfterLoss(idleMails());
+    }
+
+    @Test
+    void so_are_files_without_a_call_to_their_store() {
+        assertKeptAfterLoss(notedFiles());
+    }
+
+    @Test
+    void so_are_streams_without_a_call_to_their_store() {
+        assertKeptAfterLoss(notedStreams());
+    }
+
+    @Test
+    void so_are_downloads() {
+        assertKeptAfterLoss(polled(downloads().deleteRemoteFiles(true)));
+    }
+
+    private void assertKeptAfterLoss(IntegrationFlowBuilder source) {
+        Instance instance = new Instance(Annotated.class, source).busy();
+
+        instance.loseKey();
+        instance.finishStop();
+
+        assertThat(handled).hasSize(1);
+        assertThat(store.removals).hasValue(0);
+        assertThat(logged(Level.SEVERE)).singleElement().asString().contains("item-");
+        instance.assertHandlesTheRest();
+    }
+
+    @Test
+    void a_returning_key_does_not_bring_back_files_that_the_successor_has_removed() {
+        Instance instance = new Instance(Annotated.class, polled(Files.inboundAdapter(folder))).busy();
+        instance.loseKey();
+        instance.finishStop();
+
+        assertThat(new File(folder, "item-5").delete()).isTrue();
+        handled.add("item-5");
+
+        instance.assertHandlesTheRest();
+        assertThat(logged(Level.SEVERE)).isEmpty();
+    }
+
+    @Test
+    void a_source_that_can_strand_or_repeat_work_gets_one_warning() {
+        assertThat(warningsOf(mails(4))).singleElement().asString().contains("maxFetchSize(1)");
+        assertThat(warningsOf(polled(Files.inboundAdapter(folder))))
+                .singleElement()
+                .asString()
+                .contains("memory");
+        assertThat(warningsOf(notedFiles())).singleElement().asString().contains("preventDuplicates(false)");
+        assertThat(warningsOf(polled(downloads()))).singleElement().asString().contains("inboundStreamingAdapter");
+        assertThat(warningsOf(notedStreams())).hasSize(1);
+    }
+
+    @Test
+    void the_cures_get_none() {
+        assertThat(warningsOf(mails(1))).isEmpty();
+        assertThat(warningsOf(
+                        polled(Files.inboundAdapter(folder).patternFilter("*").preventDuplicates(false))))
+                .isEmpty();
+        assertThat(warningsOf(streams(new SftpSimplePatternFileListFilter("*"))))
+                .isEmpty();
+    }
+
+    private List<String> warningsOf(IntegrationFlowBuilder source) {
+        log.clear();
+        new Instance(Annotated.class, source).context.close();
+        return logged(Level.WARNING);
+    }
+
+    /** Leaves out the lines of other tests in this JVM, and the warning of the long grace. */
+    private List<String> logged(Level level) {
+        return log.stream()
+                .filter(line -> line.getLevel().equals(level))
+                .map(new SimpleFormatter()::formatMessage)
+                .filter(line -> line.startsWith("The source of inbox"))
+                .toList();
+    }
+
+    private IntegrationFlowBuilder mails(int fetchSize) {
+        return polled(Mail.imapInboundAdapter(mailbox)
+                .headerMapper(new DefaultMailHeaderMapper())
+                .maxFetchSize(fetchSize));
+    }
+
+    private IntegrationFlowBuilder idleMails() {
+        return IntegrationFlow.from(Mail.imapIdleAdapter(mailbox)
+                .headerMapper(new DefaultMailHeaderMapper())
+                .maxFetchSize(4)
+                .role("inbox")
+                .autoStartup(false));
+    }
+
+    private IntegrationFlowBuilder notedFiles() {
+        return polled(Files.inboundAdapter(folder).filter(new FileSystemPersistentAcceptOnceFileListFilter(store, "")));
+    }
+
+    private SftpInboundChannelAdapterSpec downloads() {
+        return Sftp.inboundAdapter(sessions)
+                .remoteDirectory(folder.getName())
+                .localDirectory(new File(folder + "-local-" + instances.size()));
+    }
+
+    /** A filter that needs the whole list, as that for marker files does, makes the source note all files at once. */
+    private IntegrationFlowBuilder notedStreams() {
+        return streams(new ChainFileListFilter<DirEntry>()
+                .addFilter(files -> List.of(files))
+                .addFilter(new SftpPersistentAcceptOnceFileListFilter(store, "")));
+    }
+
+    private IntegrationFlowBuilder streams(FileListFilter<DirEntry> filter) {
+        return polled(Sftp.inboundStreamingAdapter(new SftpRemoteFileTemplate(sessions))
+                .remoteDirectory(folder.getName())
+                .filter(filter));
+    }
+
+    private static IntegrationFlowBuilder polled(MessageSourceSpec<?, ?> source) {
+        return IntegrationFlow.from(
+                source, adapter -> adapter.role("inbox").autoStartup(false).poller(poller -> poller.fixedDelay(20)));
+    }
+
+    private static ConditionFactory soon() {
+        return await().dontCatchUncaughtExceptions().atMost(Duration.ofMinutes(2));
+    }
+
+    /** Stands for a database that all instances use. */
+    private static final class SharedStore extends SimpleMetadataStore {
+        final AtomicInteger removals = new AtomicInteger();
+        volatile CountDownLatch isUp = new CountDownLatch(0);
+
+        @Override
+        public String remove(String key) {
+            Handler.pass(isUp);
+            removals.incrementAndGet();
+            return super.remove(key);
+        }
+    }
+
+    private final class Instance {
+        final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+        final FakeLocks locks = FakeLocks.withLease(Time.system(), new Lease(Duration.ofMinutes(10)));
+        final CountDownLatch isBusy = new CountDownLatch(1);
+        final CountDownLatch mayGoOn = new CountDownLatch(1);
+        volatile String failsAt = "";
+        FakeLocks.FakeHold hold;
+
+        Instance(Class<?> form, IntegrationFlowBuilder source) {
+            instances.add(this);
+            Map<String, Object> settings = Map.of("highlander.when-stuck", "report", "grace", grace);
+            context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("test", settings));
+            context.registerBean(FakeLocks.class, () -> locks);
+            context.registerBean(
+                    Inbox.class,
+                    () -> new Inbox(source.handle(message -> handle(message)).get()));
+            context.register(form, HighlanderAutoConfiguration.class, HighlanderIntegrationAutoConfiguration.class);
+            context.refresh();
+        }
+
+        private void handle(Message<?> message) {
+            isBusy.countDown();
+            Handler.pass(mayGoOn);
+            Object item = Stream.of(MailHeaders.SUBJECT, FileHeaders.FILENAME, FileHeaders.REMOTE_FILE)
+                    .flatMap(header -> Stream.ofNullable(message.getHeaders().get(header)))
+                    .findFirst()
+                    .orElseThrow();
+            if (item.equals(failsAt)) {
+                throw new IllegalStateException("on purpose");
+            }
+            handled.add(item);
+        }
+
+        Instance busy() {
+            soon().until(() -> locks.waiting(KEY) == 1);
+            hold = locks.grant(KEY);
+            Handler.pass(isBusy);
+            soon().until(singleton()::isRunning);
+            return this;
+        }
+
+        private Singleton singleton() {
+            return context.getBean(Highlander.class).singletons().get(0);
+        }
+
+        void stepDown() {
+            singleton().stepDown(Duration.ofHours(1));
+            awaitStop();
+        }
+
+        void loseKey() {
+            hold.lose(Loss.DISCONNECTED);
+            awaitStop();
+        }
+
+        /** The state changes before the stop reaches the flow, so this looks for the thread that waits for the handler. */
+        private void awaitStop() {
+            soon().until(() -> Thread.getAllStackTraces().entrySet().stream()
+                    .filter(thread -> thread.getKey().getName().contains(KEY + "-stop"))
+                    .flatMap(thread -> Stream.of(thread.getValue()))
+                    .anyMatch(frame -> frame.getMethodName().equals("parkNanos")));
+        }
+
+        void finishStop() {
+            mayGoOn.countDown();
+            soon().until(hold::isReleased);
+        }
+
+        void assertHandlesTheRest() {
+            mayGoOn.countDown();
+            locks.automatic();
+            soon().until(() -> handled.size() >= ITEMS.size());
+            context.close();
+            assertThat(handled).containsExactlyInAnyOrderElementsOf(ITEMS);
+        }
+    }
+
+    record Inbox(IntegrationFlow flow) {}
+
+    @EnableIntegration
+    static class Annotated {
+        @Bean
+        @ClusterSingleton(value = "inbox", grace = "${grace}")
+        IntegrationFlow inbox(Inbox inbox) {
+            return inbox.flow();
+        }
+    }
+
+    @EnableIntegration
+    static class InRole {
+        @Bean
+        ChildSpec leader(LeaderRoles roles) {
+            return roles.role("inbox").shutdown(Shutdown.grace(Duration.ofMinutes(10)));
+        }
+
+        @Bean
+        IntegrationFlow inbox(Inbox inbox) {
+            return inbox.flow();
+        }
+    }
+}

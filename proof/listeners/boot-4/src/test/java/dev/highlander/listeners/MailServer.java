@@ -1,0 +1,33 @@
+package dev.highlander.listeners;
+
+import com.icegreen.greenmail.user.GreenMailUser;
+import com.icegreen.greenmail.util.GreenMail;
+import com.icegreen.greenmail.util.GreenMailUtil;
+import com.icegreen.greenmail.util.ServerSetup;
+import java.util.List;
+import java.util.UUID;
+
+/** GreenMail's IMAP server, in the JVM of the tests. */
+final class MailServer implements AutoCloseable {
+    private final GreenMail server;
+
+    MailServer() {
+        ServerSetup address = new ServerSetup(0, "127.0.0.1", "imap");
+        address.setServerStartupTimeout(120_000);
+        server = new GreenMail(address);
+        server.start();
+    }
+
+    /** Returns the URL of a new mailbox. Each text is the subject and the body of one mail. */
+    String mailbox(List<String> texts) {
+        String name = UUID.randomUUID().toString();
+        GreenMailUser user = server.setUser(name + "@localhost", name, "secret");
+        texts.forEach(text -> user.deliver(GreenMailUtil.newMimeMessage("Subject: " + text + "\r\n\r\n" + text)));
+        return "imap://" + name + ":secret@127.0.0.1:" + server.getImap().getPort() + "/INBOX";
+    }
+
+    @Override
+    public void close() {
+        server.stop();
+    }
+}

@@ -1,0 +1,68 @@
+package dev.highlander.spring.internal.messaging;
+
+import dev.highlander.spring.internal.Beans;
+import dev.highlander.spring.internal.PrivateFields;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
+import org.springframework.integration.metadata.SimpleMetadataStore;
+
+/** The filters of a source of files. Some remember each file that they have let through, and never offer it again. */
+record FileFilters(List<Object> all) {
+    private static final String PACKAGE = "org.springframework.integration.file.filters.";
+
+    /** Reads the filter of a scanner, a synchronizer or a streaming source. */
+    static FileFilters of(Object owner) {
+        return new FileFilters(
+                PrivateFields.get(owner, "filter").map(FileFilters::flatten).orElse(List.of()));
+    }
+
+    private static List<Object> flatten(Object filter) {
+        if (!is(filter, "CompositeFileListFilter")) {
+            return List.of(filter);
+        }
+        Collection<Object> parts = PrivateFields.require(filter, "fileFilters");
+        return parts.stream().flatMap(part -> flatten(part).stream()).toList();
+    }
+
+    boolean remembersInMemory() {
+        return all.stream().anyMatch(FileFilters::isInMemory);
+    }
+
+    boolean remembersInStore() {
+        return !resettable().stream().allMatch(FileFilters::isInMemory);
+    }
+
+    /** Returns whether the next scan offers the file again. That is unknown if the application's own filter can't be reset. */
+    boolean forget(Object file) {
+        boolean isForgotten = resettable().isEmpty() && areOfSpring();
+        for (Object filter : resettable()) {
+            isForgotten |= Boolean.TRUE.equals(PrivateFields.call(filter, "remove", file));
+        }
+        return isForgotten;
+    }
+
+    boolean areOfSpring() {
+        return all.stream().allMatch(filter -> filter.getClass().getName().startsWith("org.springframework."));
+    }
+
+    private List<Object> resettable() {
+        return all.stream()
+                .filter(filter -> is(filter, "ResettableFileListFilter"))
+                .toList();
+    }
+
+    /** A {@code SimpleMetadataStore} may wrap a distributed map. */
+    private static boolean isInMemory(Object filter) {
+        if (!is(filter, "AbstractPersistentAcceptOnceFileListFilter")) {
+            return is(filter, "AcceptOnceFileListFilter");
+        }
+        Object store = PrivateFields.require(filter, "store");
+        return store.getClass() == SimpleMetadataStore.class
+                && PrivateFields.require(store, "metadata") instanceof ConcurrentHashMap;
+    }
+
+    private static boolean is(Object filter, String simpleName) {
+        return Beans.isA(filter.getClass(), PACKAGE + simpleName);
+    }
+}

@@ -1,0 +1,88 @@
+package dev.highlander.spring.internal.messaging;
+
+import dev.highlander.spring.internal.Beans;
+import dev.highlander.spring.internal.PrivateFields;
+import java.lang.System.Logger.Level;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.springframework.integration.endpoint.AbstractEndpoint;
+
+/** Gives the adapter for IMAP IDLE a queue of fetched mails, as a poller has. Its own stop would drop the rest of a fetch. */
+final class ImapIdle {
+    private final Queue<Object> mails = new ConcurrentLinkedQueue<>();
+    private final HandlerGate loop = new HandlerGate();
+    private final AbstractEndpoint adapter;
+    private final Consumer<Object> sender;
+    private volatile boolean hasFailedInStop;
+
+    static boolean isOne(Object endpoint) {
+        return Beans.isA(endpoint.getClass(), "org.springframework.integration.mail.inbound.ImapIdleChannelAdapter")
+                || Beans.isA(endpoint.getClass(), "org.springframework.integration.mail.ImapIdleChannelAdapter");
+    }
+
+    ImapIdle(AbstractEndpoint adapter, HandlerGate gate) {
+        this.adapter = adapter;
+        this.sender = PrivateFields.require(adapter, "messageSender");
+        Executor own = PrivateFields.require(adapter, "taskExecutor");
+        PrivateFields.set(adapter, "taskExecutor", (Executor) idle -> own.execute(() -> run(idle, gate)));
+        PrivateFields.set(adapter, "messageSender", (Consumer<Object>) mail -> {
+            mails.add(mail);
+            sendWhileOpen(gate);
+        });
+    }
+
+    private void run(Runnable idle, HandlerGate gate) {
+        // Other code may start the adapter on a standby.
+        Receiver.awaitUninterruptibly(() -> !gate.isClosed() || !adapter.isActive());
+        loop.enterEvenIfClosed();
+        try {
+            hasFailedInStop = false;
+            sendWhileOpen(gate); // the rest of an earlier term
+            idle.run();
+        } finally {
+            loop.leave();
+        }
+    }
+
+    private void sendWhileOpen(HandlerGate gate) {
+        while (!mails.isEmpty() && gate.tryEnter()) {
+            try {
+                sendNext();
+            } catch (RuntimeException e) {
+                hasFailedInStop = gate.isClosed();
+                if (!hasFailedInStop && Stacks.isIn(Thread.currentThread(), "processIdle")) {
+                    throw e; // the adapter reports it, and drops the rest of its fetch
+                }
+                Receiver.LOG.log(Level.ERROR, "A mail has failed during a handover.", e);
+            } finally {
+                gate.leave();
+            }
+        }
+    }
+
+    Leftovers leftovers(String owner) {
+        FetchingSource source = new FetchingSource.Mailbox(PrivateFields.require(adapter, "mailReceiver"), mails);
+        return new Leftovers(owner, source, () -> !hasFailedInStop && sendNext());
+    }
+
+    private boolean sendNext() {
+        sender.accept(mails.remove());
+        return true;
+    }
+
+    void endAfterFetch() {
+        PrivateFields.set(adapter, "active", false);
+    }
+
+    boolean isWaiting() {
+        return loop.threads().stream().allMatch(each -> Stacks.isIn(each, "waitForNewMessages", "delayNextIdleCall"));
+    }
+
+    /** Unlike a fetch, this needs no answer from the server. */
+    boolean isQueueingMails() {
+        return !isWaiting()
+                && loop.threads().stream().noneMatch(each -> Receiver.hasStackFrameIn(each, "org.eclipse.angus."));
+    }
+}

@@ -1,0 +1,109 @@
+package dev.highlander.spring.internal.messaging;
+
+import dev.highlander.spring.internal.PrivateFields;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.springframework.integration.channel.ReactiveStreamsSubscribableChannel;
+import org.springframework.integration.endpoint.SourcePollingChannelAdapter;
+import org.springframework.integration.util.ErrorHandlingTaskExecutor;
+import org.springframework.messaging.MessageChannel;
+import org.springframework.messaging.PollableChannel;
+
+/** Gives back, handles or keeps what one source has taken beyond the message in hand. {@link Pollers} decides when. */
+final class Leftovers {
+    private static final int MAX_NAMES_IN_LOG = 100;
+
+    private final String origin;
+    private final FetchingSource source;
+    private final BooleanSupplier sendNext;
+    private final List<Runnable> restorations = new ArrayList<>();
+
+    /** {@code sendNext} returns whether it has sent a message without a failure. */
+    Leftovers(String owner, FetchingSource source, BooleanSupplier sendNext) {
+        this.origin = "The source of " + owner;
+        this.source = source;
+        this.sendNext = sendNext;
+        source.fetches(); // so that an unknown version fails now, and not in a stop
+        source.warning().ifPresent(warning -> Receiver.LOG.log(Level.WARNING, origin + " " + warning));
+    }
+
+    static Optional<Leftovers> of(String owner, SourcePollingChannelAdapter adapter) {
+        Object executor = PrivateFields.require(adapter, "taskExecutor");
+        return FetchingSource.of(PrivateFields.require(adapter, "originalSource"))
+                .map(source -> new Leftovers(owner, source, () -> canDeliver(adapter) && poll(adapter, executor)));
+    }
+
+    private static boolean canDeliver(SourcePollingChannelAdapter adapter) {
+        MessageChannel channel = adapter.getOutputChannel();
+        boolean isBuffered =
+                channel instanceof PollableChannel || channel instanceof ReactiveStreamsSubscribableChannel;
+        return adapter.isRunning() && adapter.getMaxMessagesPerPoll() != 0 && !isBuffered;
+    }
+
+    /** Uses the poller's advice and error flow, but not its scheduler, which takes no more work once the context closes. */
+    private static boolean poll(SourcePollingChannelAdapter adapter, Object executor) {
+        AtomicBoolean isSent = new AtomicBoolean();
+        new ErrorHandlingTaskExecutor(Runnable::run, PrivateFields.require(executor, "errorHandler"))
+                .execute(() -> isSent.set(PrivateFields.call(adapter, "pollForMessage") != null));
+        return isSent.get();
+    }
+
+    void giveBackWhile(BooleanSupplier hasTime) {
+        loggingFailure(() -> source.fetches().forEach(fetch -> fetch.giveBackWhile(hasTime)));
+    }
+
+    void handleWhile(BooleanSupplier mayBegin) {
+        loggingFailure(() -> {
+            boolean isSent = true;
+            while (isSent && source.hasNext() && mayBegin.getAsBoolean()) {
+                isSent = sendNext.getAsBoolean();
+            }
+        });
+    }
+
+    /** Takes the rest out of the source, whose own stop might drop it or wait for a store. */
+    void keepRest() {
+        source.fetches().forEach(fetch -> loggingFailure(() -> keep(fetch)));
+    }
+
+    private void keep(Fetch fetch) {
+        fetch.giveBackWhile(() -> !fetch.needsStore());
+        List<Object> rest = new ArrayList<>(fetch.items());
+        if (!rest.isEmpty()) {
+            fetch.items().clear();
+            restorations.add(() -> fetch.items().addAll(rest));
+            Stream<Object> names = rest.stream().limit(MAX_NAMES_IN_LOG).map(fetch.unwrap());
+            Receiver.LOG.log(
+                    Level.ERROR,
+                    origin + " has stopped with " + rest.size() + " unhandled items that are " + fetch.place()
+                            + ". Move the key back to this instance before it ends, or recover them by hand. They begin with "
+                            + names.toList());
+        }
+    }
+
+    void restore() {
+        restorations.forEach(Runnable::run);
+        restorations.clear();
+    }
+
+    /** Call this once a stop, when no poll is in progress. */
+    void findDownloads() {
+        if (source instanceof FetchingSource.Downloads downloads) {
+            loggingFailure(downloads::scan);
+        }
+    }
+
+    /** A stop that throws would keep the key for ever. */
+    private void loggingFailure(Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException e) {
+            Receiver.LOG.log(Level.ERROR, origin + " has failed to hand over what it has taken.", e);
+        }
+    }
+}
