@@ -11,11 +11,11 @@ import picocli.CommandLine.Parameters;
         customSynopsis = "highlander step-down KEY [--locks URL] [OPTIONS]%n",
         header = "Asks the node that runs a singleton to hand it over to another node.",
         description = {
-            "The command is stopped within its grace, and another node starts it. If there is no other node, the same node starts it"
+            "It is stopped within its grace, and another node starts it. If there is no other node, the same node starts it"
                     + " again after a minute.%n",
         },
         exitCodeList = {
-            "0:the node has stopped the command",
+            "0:the node has stopped the singleton",
             "1:no reachable node holds the key, or the holder refuses or did not stop within a minute",
             "64:the command line, a variable or the configuration file is wrong",
             "69:the lock service is unreachable",

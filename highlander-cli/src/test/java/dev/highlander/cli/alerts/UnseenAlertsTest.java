@@ -228,7 +228,8 @@ class UnseenAlertsTest {
     void a_child_that_keeps_failing_in_a_tree_is_a_crash_loop() throws Exception {
         ScrapedNode a = startJava((highlander, child) -> highlander.start(
                 ChildSpec.tree(child.id(), Supervisor.oneForOne(child).maxRestarts(9, ofMinutes(1)))));
-        timeline.then(ofMinutes(5), a.await("running"));
+        Scrape running = a.await("running");
+        timeline.then(ofMinutes(5), running);
 
         a.endChild(1);
         a.endChild(1);
@@ -236,18 +237,21 @@ class UnseenAlertsTest {
                         ofMinutes(1),
                         a.await(scrape -> scrape.sum("highlander_trouble", "code=CHILD_KEEPS_FAILING") == 1))
                 .fires("HighlanderCrashLoop");
+        timeline.then(ofMinutes(1), running);
         timeline.verify(directory);
     }
 
     @Test
     void work_that_has_stopped_under_its_key_wakes_somebody_unless_that_may_be_intended() throws Exception {
         JavaNode a = (JavaNode) startJava(Highlander::start);
-        timeline.then(ofMinutes(5), a.await("running"));
+        Scrape running = a.await("running");
+        timeline.then(ofMinutes(5), running);
 
         a.reportStopOfWork(Trouble.STOPPED);
         timeline.then(ofMinutes(5), a.scrape());
         a.reportStopOfWork(new Trouble(Trouble.Kind.STOPPED_BY_ERROR, "it has stopped."));
         timeline.then(ofMinutes(2), a.scrape()).fires("HighlanderWorkStopped");
+        timeline.then(ofMinutes(1), running);
         timeline.verify(directory);
     }
 
