@@ -59,17 +59,17 @@ class ChildInEachPlaceTest {
             Map.entry("TASK CLOSE", "interrupted [0, 5000], reported 6000, halted [], term ended"),
             Map.entry("TASK CLOSE_IN_STEP_DOWN", "interrupted [0, 5000], reported 6000, halted [], term ended"),
             Map.entry("TASK LOST_KEY", "interrupted [0, 2400], reported 3000, halted [3000], term ended"),
-            Map.entry("TASK FAILURE", "a note, then a fault"),
+            Map.entry("TASK FAILURE", "a warning, then a problem"),
             Map.entry("SERVICE STEP_DOWN", "interrupted [25000], reported 26000, halted [], term ended"),
             Map.entry("SERVICE CLOSE", "interrupted [5000], reported 6000, halted [], term ended"),
             Map.entry("SERVICE CLOSE_IN_STEP_DOWN", "interrupted [5000], reported 6000, halted [], term ended"),
             Map.entry("SERVICE LOST_KEY", "interrupted [2400], reported 3000, halted [3000], term ended"),
-            Map.entry("SERVICE FAILURE", "a note, then a fault"),
+            Map.entry("SERVICE FAILURE", "a warning, then a problem"),
             Map.entry("COMPONENT STEP_DOWN", "interrupted [], reported 26000, halted []"),
             Map.entry("COMPONENT CLOSE", "interrupted [], reported 26000, halted []"),
             Map.entry("COMPONENT CLOSE_IN_STEP_DOWN", "interrupted [], reported 26000, halted []"),
             Map.entry("COMPONENT LOST_KEY", "interrupted [], reported 41000, halted [43000], term ended"),
-            Map.entry("COMPONENT FAILURE", "a note, then a fault"));
+            Map.entry("COMPONENT FAILURE", "a warning, then a problem"));
 
     /** Without an outage grace, each supervisor keeps a fifth of its time for the kill to take effect. */
     private static final Map<String, String> EXCEPTIONS = Map.of(
@@ -149,7 +149,7 @@ class ChildInEachPlaceTest {
             awaitLife(life + 1);
             Trouble trouble = trouble().orElseThrow();
             assertThat(trouble.text()).doesNotContain("secret");
-            reports.add(trouble.kind().isGrave() ? "a fault" : "a note");
+            reports.add(trouble.kind().isGrave() ? "a problem" : "a warning");
         }
         return String.join(", then ", reports);
     }

@@ -21,6 +21,7 @@ import dev.highlander.supervisor.StopReason;
 import dev.highlander.supervisor.Supervisor;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.testkit.ManualTime;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.logging.Level;
@@ -303,6 +304,33 @@ class OutageGraceTest {
         root.stop(StopReason.SHUTDOWN, Long.MAX_VALUE);
         time.runUntilIdle();
         assertThat(puppets.last().asked).last().asString().startsWith("kill");
+    }
+
+    @Test
+    void a_shutdown_shortens_the_outage_grace_in_a_tree_to_the_grace() {
+        OpenSingleton tree = start(ChildSpec.tree("child", Supervisor.oneForOne(child)));
+        stage.cutOff();
+        time.advance(ofSeconds(10));
+
+        tree.beginToClose();
+
+        time.advance(ofMillis(4999));
+        assertThat(puppets.last().asked).last().asString().startsWith("stop");
+        time.advance(ofMillis(1));
+        assertThat(puppets.last().asked).last().asString().startsWith("kill");
+    }
+
+    @Test
+    void the_halt_of_a_tree_names_a_stop_that_threw() {
+        ChildSpec orders = ChildSpec.component("orders", () -> {}, () -> {
+            throw new IOException();
+        });
+        OpenSingleton tree = start(ChildSpec.tree("child", Supervisor.oneForOne(orders)));
+        stage.cutOff();
+        time.runUntil(() -> tree.runner().hints().trouble().isPresent());
+
+        assertThat(secondsUntilHalt()).isEqualTo(43);
+        assertThat(stage.halts.prepared).singleElement().asString().contains("orders", IOException.class.getName());
     }
 
     @Test

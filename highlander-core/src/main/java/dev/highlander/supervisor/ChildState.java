@@ -71,7 +71,7 @@ final class ChildState {
     /** The child counts as killed for the order of the stop, but its outage grace postpones the real kill. */
     boolean isSpared;
 
-    /** An outage grace ends by this time, because it does not extend a stop that began before the loss. */
+    /** An outage grace ends by this time, because it does not extend a shutdown, or a stop that began before the loss. */
     long maxSparedUntil = Long.MAX_VALUE;
 
     /** When a child whose kill was postponed is reported as stuck. */

@@ -60,7 +60,7 @@ class SupervisorMachine {
         /** The key above this supervisor is lost but reserved. This comes before the {@link Stop} for that loss, and again if its times change. */
         record Outage(OutageStop stop) implements Event {}
 
-        /** The process may end soon, so a handover that is under way has only the graces of a shutdown. */
+        /** The process may end soon, so a stop that is under way has only the graces of a shutdown. */
         record ShutdownBegan() implements Event {}
 
         record Add(long call, Traits traits) implements Event {}
@@ -181,8 +181,7 @@ class SupervisorMachine {
         } else if (event instanceof Event.Outage lost) {
             onOutage(lost.stop, now);
         } else if (event instanceof Event.ShutdownBegan) {
-            isShuttingDown = true;
-            hurryStops(now);
+            onShutdown(now);
         } else if (event instanceof Event.Add add) {
             add(add);
         } else if (event instanceof Event.Terminate terminate) {
@@ -415,7 +414,15 @@ class SupervisorMachine {
         }
         outage = stop;
         hurryStops(now);
-        children.all(child -> child.isSpared && now < sparedUntil(child)).forEach(this::askToEnd);
+    }
+
+    private void onShutdown(long now) {
+        isShuttingDown = true;
+        if (outage != null) {
+            children.forEach(child ->
+                    child.maxSparedUntil = Math.min(child.maxSparedUntil, plus(now, child.traits.graceNanos())));
+        }
+        hurryStops(now);
     }
 
     /** The end of the child's outage grace; a time in the past if it has none. */
@@ -432,6 +439,9 @@ class SupervisorMachine {
         for (ChildState child : children) {
             if (child.phase == Phase.STOPPING) {
                 hurry(child, now);
+            }
+            if (child.isSpared && now < sparedUntil(child)) {
+                askToEnd(child);
             }
         }
     }

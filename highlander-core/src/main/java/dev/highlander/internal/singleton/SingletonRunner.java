@@ -699,6 +699,7 @@ public final class SingletonRunner implements Child {
     private void stuck(boolean lost, boolean halting) {
         String breakpoint = Debugger.OF_THIS_JVM.advice(lost);
         Optional<String> failure = stopFailure()
+                .or(tree::stopFailure)
                 .map(Throwable::getMessage)
                 .or(() -> Optional.ofNullable(child).flatMap(ChildUnderTerm::lackOfCarrier))
                 .map(" "::concat);

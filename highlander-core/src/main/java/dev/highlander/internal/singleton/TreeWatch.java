@@ -103,10 +103,14 @@ final class TreeWatch implements TreeListener {
         return !isComponentByStuckPath.isEmpty() && !isComponentByStuckPath.containsValue(false);
     }
 
+    synchronized Optional<StopFailedException> stopFailure() {
+        return failedStops.values().stream().findFirst();
+    }
+
     /** Names the stuck children, and says what to do. */
     synchronized Optional<String> whyStuck() {
         if (!failedStops.isEmpty()) {
-            return failedStops.values().stream().findFirst().map(Throwable::getMessage);
+            return stopFailure().map(Throwable::getMessage);
         }
         if (isComponentByStuckPath.isEmpty()) {
             return Optional.empty();
