@@ -109,6 +109,11 @@
     </dependency>
     <dependency>
       <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-file</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.integration</groupId>
       <artifactId>spring-integration-jdbc</artifactId>
       <scope>test</scope>
     </dependency>
