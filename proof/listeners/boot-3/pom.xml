@@ -157,6 +157,7 @@
           <!-- The others run here if -Dtest names them, as .ci/full does. -->
           <includes>
             <include>JmsComponentTest</include>
+            <include>FetchingSourcesTest</include>
           </includes>
         </configuration>
       </plugin>

@@ -111,6 +111,8 @@
       <groupId>org.springframework.integration</groupId>
       <artifactId>spring-integration-sftp</artifactId>
       <scope>test</scope>
+      <!-- It has the same classes as Spring's commons-logging. -->
+      <exclusions><exclusion><groupId>org.slf4j</groupId><artifactId>jcl-over-slf4j</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
