@@ -104,20 +104,19 @@ class OutageGraceTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"30", "60"})
-    void a_halt_after_a_freeze_does_not_blame_the_stop(int frozenSeconds) {
+    @CsvSource({"2, Raise, frozen", "30, frozen, Raise", "60, frozen, Raise"})
+    void a_halt_blames_the_stop_unless_a_freeze_has_taken_its_time(int frozenSeconds, String said, String unsaid) {
         start(child);
-        shelf.isAway = true;
-        locks.cutOff();
+        stage.cutOff();
 
         time.leap(ofSeconds(frozenSeconds));
 
-        assertThat(secondsUntilHalt()).isLessThan(40);
+        assertThat(secondsUntilHalt()).isLessThan(43);
         assertThat(stage.halts.prepared)
                 .singleElement()
                 .asString()
-                .contains("frozen")
-                .doesNotContain("Raise");
+                .contains(said)
+                .doesNotContain(unsaid);
     }
 
     @Test

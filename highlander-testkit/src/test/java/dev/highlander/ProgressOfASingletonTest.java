@@ -15,6 +15,7 @@ import dev.highlander.supervisor.Restart;
 import dev.highlander.time.DurationText;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -50,6 +51,9 @@ class ProgressOfASingletonTest {
         pass(ALLOWED);
         puppets.last().end(Exit.stopped());
         assertThat(hints.trouble().map(Trouble::kind)).contains(Trouble.Kind.FAILED_RECENTLY);
+        String failure = hints.trouble().orElseThrow().text();
+        hints.reportStopOfWork(Optional.of(Trouble.STOPPED));
+        assertThat(hints.trouble()).contains(new Trouble(Trouble.Kind.STOPPED, failure));
 
         puppets.last().end(Stage.failed("again"));
         assertThat(hints.trouble().map(Trouble::kind)).contains(Trouble.Kind.KEEPS_ENDING);

@@ -236,7 +236,7 @@ class UnseenAlertsTest {
         timeline.then(
                         ofMinutes(1),
                         a.await(scrape -> scrape.sum("highlander_trouble", "code=CHILD_KEEPS_FAILING") == 1))
-                .fires("HighlanderCrashLoop");
+                .fires("HighlanderCrashLoop CHILD_KEEPS_FAILING");
         timeline.then(ofMinutes(1), running);
         timeline.verify(directory);
     }
@@ -250,7 +250,7 @@ class UnseenAlertsTest {
         a.reportStopOfWork(Trouble.STOPPED);
         timeline.then(ofMinutes(5), a.scrape());
         a.reportStopOfWork(new Trouble(Trouble.Kind.STOPPED_BY_ERROR, "it has stopped."));
-        timeline.then(ofMinutes(2), a.scrape()).fires("HighlanderWorkStopped");
+        timeline.then(ofMinutes(2), a.scrape()).fires("HighlanderWorkStopped STOPPED_BY_ERROR");
         timeline.then(ofMinutes(1), running);
         timeline.verify(directory);
     }

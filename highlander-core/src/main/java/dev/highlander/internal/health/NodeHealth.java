@@ -109,7 +109,7 @@ public class NodeHealth implements AutoCloseable {
         locks.problems().forEach(problem -> all.add(problem.toString()));
         for (Singleton singleton : singletons) {
             troubleOf(singleton)
-                    .filter(trouble -> trouble.kind() != Trouble.Kind.STOPPED)
+                    .filter(trouble -> !trouble.text().isEmpty())
                     .ifPresent(trouble -> all.add(singleton.key() + ": " + trouble.text()));
             reportOf(singleton)
                     .filter(report ->

@@ -114,10 +114,10 @@ public final class OutageGrace {
         return reservationLength;
     }
 
-    /** Whether a stop that has run for {@code stopNanos} is out of time although its reservation, which is intact, promised more. */
+    /** Whether a stop that has run for {@code stopNanos} is out of time although its reservation, which is intact, promised much more. */
     public boolean hasExpiredEarly(ReservedHold hold, long stopNanos) {
         return hold.shortfall(outlast, whyNoRecords.isEmpty()) == UnreservedReason.TOO_SHORT
-                && stopNanos < Math.min(grace.toNanos(), reservationLength.toNanos());
+                && stopNanos + hold.node.lease.stopBudget() < Math.min(grace.toNanos(), reservationLength.toNanos());
     }
 
     /** Says what would have given a child that is stuck under {@code hold} more time. */

@@ -316,6 +316,21 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
 
     @Override
     public Optional<Trouble> trouble() {
+        Optional<Trouble> fault = fault();
+        Optional<Trouble> stop = state() == State.RUNNING ? stopOfWork : Optional.empty();
+        if (stop.isEmpty()) {
+            return fault;
+        }
+        if (fault.isEmpty() || stop.get().kind().isGrave()) {
+            return stop;
+        }
+        // A node reports one trouble for each key, and neither a stop nor a warning may hide the other.
+        return fault.get().kind().isGrave()
+                ? fault
+                : troubleOf(Kind.STOPPED, fault.get().text());
+    }
+
+    private Optional<Trouble> fault() {
         SingletonReporter reporter = runner.reporter();
         if (state() == State.STUCK) {
             return troubleOf(
@@ -330,10 +345,6 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         if (reporter.isNeverReady()) {
             return troubleOf(Kind.NEVER_READY, "it has started, but does not get ready.");
         }
-        Optional<Trouble> stop = state() == State.RUNNING ? stopOfWork : Optional.empty();
-        if (stop.isPresent() && stop.get().kind().isGrave()) {
-            return stop;
-        }
         Optional<String> failure = reporter.recentFailure();
         if (reporter.keepsEnding()) {
             return troubleOf(Kind.KEEPS_ENDING, failure.orElse("it keeps ending without an error."));
@@ -344,8 +355,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         if (ofTree.isPresent()) {
             return ofTree;
         }
-        Optional<Problem> ofLabel = labelProblem();
-        return ofLabel.isPresent() ? troubleOf(Kind.WRONG_LABEL, "its label is wrong. " + ofLabel.get()) : stop;
+        return labelProblem().flatMap(problem -> troubleOf(Kind.WRONG_LABEL, "its label is wrong. " + problem));
     }
 
     private static Optional<Trouble> troubleOf(Kind kind, String text) {

@@ -305,11 +305,11 @@ final class SingletonReporter {
         }
     }
 
-    /** Waits until the log has the lines of all decisions so far. Returns false if a listener blocks that for a second. */
+    /** Waits until the log has the lines of all decisions so far. Returns false if a listener blocks that for 5 s. */
     boolean flush() {
         CompletableFuture<Boolean> logged = new CompletableFuture<>();
         decisions.execute(() -> events.execute(() -> logged.complete(true)));
-        return logged.completeOnTimeout(false, 1, TimeUnit.SECONDS).join();
+        return logged.completeOnTimeout(false, 5, TimeUnit.SECONDS).join();
     }
 
     private void logInfo(String what) {

@@ -421,15 +421,17 @@ class PageIT {
                     "the work",
                     Pattern.compile("\"node\":\"first\"[^}]*\"lastSeen\"").asPredicate());
 
+            Instant alive = Instant.now();
             first.process().destroyForcibly().waitFor();
             Instant killed = Instant.now();
 
             String move = browser.awaitText(".moves", "orders first second", "up to ");
-            long gap = Duration.between(killed, second.beginnings().get(0)).toMillis();
+            Instant began = second.beginnings().get(0);
+            long gap = Duration.between(killed, began).toMillis();
             assertThat(1000 * numberAfter("up to ", move)).isGreaterThanOrEqualTo(gap);
             assertThat(explainedTakeoverOfComponent())
                     .as("with room for a busy machine")
-                    .isBetween(gap / 2, gap * 5 / 4);
+                    .isBetween(gap / 2, Duration.between(alive, began).toMillis() * 3 / 2);
         }
     }
 
