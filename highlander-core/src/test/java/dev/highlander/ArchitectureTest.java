@@ -74,7 +74,7 @@ class ArchitectureTest {
     private static final String MACHINES = "dev\\.highlander\\.("
             + "internal\\.singleton\\.(SingletonMachine|StopRules|ProgressWatch|HaltReprieve|LeaseDisturbances|WindDown|LastHolder)"
             + "|internal\\.\\w+\\.((Location|Move|Placement|Request|Standstill)Machine|StandstillRecords|PauseCopy|RollCall|NodeNames|Balance|Mobility|FailingKeys|Failures)"
-            + "|internal\\.shared\\.Gossip"
+            + "|internal\\.shared\\.Gossip" + "|internal\\.supervisor\\.OutageStop"
             + "|internal\\.reservation\\.(Reservation(Machine|Wait|Action|Status)?|TallyMachine|WaitTally|ReclaimMachine)"
             + "|internal\\.job\\.\\w+\\.(Job(Machine|Term|Record|Action|Queue)|Outlast|ResumePoint|Backlog|Turn|ManualRunAnswer|Ticks|Entries|FailedRuns|Notices?|Suspicions?|RunId|Stall|Acknowledgement|BackgroundWork)"
             + "|supervisor\\.(SupervisorMachine|ChildStates?|RestartWindow|Refusals)"

@@ -1,11 +1,12 @@
 package dev.highlander.internal.supervisor;
 
-import dev.highlander.lock.Listeners;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildSpec;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,7 @@ public final class TreeScope {
     private final @Nullable Duration outageLimit;
 
     private final CompletableFuture<Void> shutdown = new CompletableFuture<>();
-    private final Listeners<OutageStop> outageListeners = new Listeners<>();
+    private final List<Consumer<OutageStop>> outageListeners = new CopyOnWriteArrayList<>();
 
     private TreeScope(TreeListener listener, String path, @Nullable Duration outageLimit) {
         this.listener = listener;
@@ -80,12 +81,12 @@ public final class TreeScope {
     /** Tells the supervisors in this scope, unless it has an outage grace of its own: then its children share that time instead. */
     public void announce(OutageStop stop) {
         if (outageLimit == null) {
-            outageListeners.tell(stop);
+            outageListeners.forEach(supervisor -> supervisor.accept(stop));
         }
     }
 
     public void onOutageStop(Consumer<OutageStop> supervisor) {
-        outageListeners.listen(supervisor);
+        outageListeners.add(supervisor);
     }
 
     /** Says that the present or next stop is neither a restart nor a handover, so the process may end soon. */
