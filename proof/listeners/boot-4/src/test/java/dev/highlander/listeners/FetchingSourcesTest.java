@@ -160,6 +160,38 @@ class FetchingSourcesTest {
     }
 
     @Test
+    void so_they_are_if_a_function_claims_them_beside_a_filter_that_can_forget() {
+        Set<File> claimed = ConcurrentHashMap.newKeySet();
+        assertHandover(
+                Annotated.class,
+                () -> polled(
+                        Files.inboundAdapter(folder).preventDuplicates(true).filterFunction(claimed::add)),
+                10);
+    }
+
+    @Test
+    void a_filter_of_the_application_that_remembers_nothing_does_not_delay_the_stop() {
+        assertHandover(
+                Annotated.class,
+                () -> polled(Files.inboundAdapter(folder)
+                        .filter(files -> Stream.of(files)
+                                .filter(file -> !handled.contains(file.getName()))
+                                .toList())),
+                1);
+    }
+
+    @Test
+    void the_rest_of_a_fetch_is_not_sent_to_threads_for_which_the_stop_cannot_wait() {
+        Instance instance =
+                new Instance(Annotated.class, mails(10).channel(channels -> channels.executor(Runnable::run))).busy();
+        instance.stepDown();
+        instance.finishStop();
+
+        assertThat(handled).hasSize(1);
+        assertThat(logged(Level.SEVERE)).singleElement().asString().contains("item-1", "item-9");
+    }
+
+    @Test
     void downloaded_files_are_handled() {
         assertHandover(Annotated.class, () -> polled(downloads().deleteRemoteFiles(true)), 10);
     }

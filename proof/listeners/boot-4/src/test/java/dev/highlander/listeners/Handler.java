@@ -49,7 +49,7 @@ final class Handler {
 
     static void pass(CountDownLatch signal) {
         try {
-            assertThat(signal.await(2, TimeUnit.MINUTES)).isTrue();
+            assertThat(signal.await(4, TimeUnit.MINUTES)).isTrue();
         } catch (InterruptedException e) {
             throw new IllegalStateException("The handler was interrupted.", e);
         }

@@ -154,6 +154,9 @@ class KafkaListenerTest extends ListenerContract {
         Lifecycle container = Objects.requireNonNullElseGet(
                 container(instance), () -> instance.context.getBean(MessageListenerContainer.class));
         soon().until(() -> !container.isRunning());
+        if (container instanceof ConcurrentMessageListenerContainer<?, ?> parent) {
+            soon().until(() -> parent.getContainers().stream().noneMatch(Lifecycle::isRunning));
+        }
         instance.handler.mayGoOn.countDown();
     }
 
@@ -184,6 +187,20 @@ class KafkaListenerTest extends ListenerContract {
         soon().alias(when).until(() -> instance.handler.handled.containsAll(numbers(0, BACKLOG)));
         assertThat(instance.handler.handled).hasSize(BACKLOG);
         assertThat(OwnInterceptor.hasSeenRecords).isTrue();
+    }
+
+    @Test
+    void a_stop_waits_for_a_rebalance_listener() {
+        Instance instance = start(List.of(Committing.class), "commits=slowly");
+        FakeLocks.FakeHold hold = instance.grant();
+        soon().until(() -> instance.handler.handled.size() == BACKLOG);
+
+        instance.singleton().stepDown(Duration.ofHours(1));
+
+        Handler.pass(instance.handler.isHolding);
+        assertKept(hold);
+        instance.handler.mayGoOn.countDown();
+        soon().until(hold::isReleased);
     }
 
     @Test
@@ -219,6 +236,7 @@ class KafkaListenerTest extends ListenerContract {
         public void onPartitionsRevokedAfterCommit(
                 Consumer<?, ?> consumer, Collection<org.apache.kafka.common.TopicPartition> partitions) {
             commitIf("revoked", consumer::commitSync);
+            commitIf("slowly", handler::hold);
         }
 
         private void commitIf(String when, Runnable commit) {

@@ -19,8 +19,8 @@ record Fetch(
         String place,
         UnaryOperator<Object> unwrap,
         @Nullable FileFilters filters) {
-    boolean needsStore() {
-        return filters != null && filters.remembersInStore();
+    boolean mayBlock() {
+        return filters != null && filters.mayBlock();
     }
 
     void giveBackWhile(BooleanSupplier hasTime) {

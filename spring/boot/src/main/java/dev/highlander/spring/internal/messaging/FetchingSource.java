@@ -116,7 +116,7 @@ interface FetchingSource {
         /** A fetch that has failed midway leaves downloads that are not yet in the queue. */
         void scan() {
             FileFilters filters = new Folder(localSource).filters();
-            if (!hasNext() && filters.areOfSpring() && !filters.remembersInStore()) {
+            if (!hasNext() && !filters.mayBlock()) {
                 call(localSource, "scanInputDirectory");
             }
         }
@@ -151,7 +151,7 @@ interface FetchingSource {
     }
 
     private static Optional<String> warningOf(FileFilters filters, FetchingSource source, String cure) {
-        if (source.fetches().stream().anyMatch(Fetch::needsStore)) {
+        if (filters.remembersInStore() && !source.fetches().isEmpty()) {
             return Optional.of("notes all files of a scan as seen" + STRANDS + cure);
         }
         return filters.remembersInMemory() && !filters.remembersInStore()

@@ -2,6 +2,7 @@ package dev.highlander.spring.internal.messaging;
 
 import dev.highlander.spring.internal.Beans;
 import dev.highlander.spring.internal.PrivateFields;
+import java.lang.reflect.Array;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,17 +34,36 @@ record FileFilters(List<Object> all) {
         return !resettable().stream().allMatch(FileFilters::isInMemory);
     }
 
-    /** Returns whether the next scan offers the file again. That is unknown if the application's own filter can't be reset. */
+    /** Returns whether the next scan offers the file again. */
     boolean forget(Object file) {
-        boolean isForgotten = resettable().isEmpty() && areOfSpring();
+        if (!all.stream().filter(FileFilters::isOpaque).allMatch(filter -> acceptsAgain(filter, file))) {
+            return false;
+        }
+        boolean isForgotten = resettable().isEmpty();
         for (Object filter : resettable()) {
             isForgotten |= Boolean.TRUE.equals(PrivateFields.call(filter, "remove", file));
         }
         return isForgotten;
     }
 
-    boolean areOfSpring() {
-        return all.stream().allMatch(filter -> filter.getClass().getName().startsWith("org.springframework."));
+    /** Whether a call to these filters may wait for a store. */
+    boolean mayBlock() {
+        return remembersInStore() || all.stream().anyMatch(FileFilters::isOpaque);
+    }
+
+    /** Whether the filter runs the application's code and can't be reset. It may only match names, or claim each file in a database. */
+    private static boolean isOpaque(Object filter) {
+        return !is(filter, "ResettableFileListFilter")
+                && (is(filter, "ExpressionFileListFilter")
+                        || !filter.getClass().getName().startsWith("org.springframework."));
+    }
+
+    private static boolean acceptsAgain(Object filter, Object file) {
+        Object files = Array.newInstance(file.getClass(), 1);
+        Array.set(files, 0, file);
+        return is(filter, "FileListFilter")
+                && PrivateFields.call(filter, "filterFiles", files) instanceof List<?> accepted
+                && !accepted.isEmpty();
     }
 
     private List<Object> resettable() {

@@ -77,7 +77,19 @@ final class ImapIdle {
     }
 
     boolean isWaiting() {
-        return loop.threads().stream().allMatch(each -> Stacks.isIn(each, "waitForNewMessages", "delayNextIdleCall"));
+        return loop.threads().stream().allMatch(Stacks::waitsForMail);
+    }
+
+    /** Stops the adapter at once, because a new mail would make it fetch again. */
+    void stopIfWaiting(String owner) {
+        if (loop.threads().stream().anyMatch(each -> Stacks.isIn(each, "receive"))) {
+            Receiver.LOG.log(
+                    Level.ERROR,
+                    "The source of " + owner
+                            + " stops during a slow fetch. Check its mailbox for mails that are marked as read but were not handled.");
+        } else if (mails.isEmpty() && isWaiting()) {
+            adapter.stop();
+        }
     }
 
     /** Unlike a fetch, this needs no answer from the server. */

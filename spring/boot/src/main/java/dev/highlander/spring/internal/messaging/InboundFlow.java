@@ -85,7 +85,7 @@ final class InboundFlow extends Receiver {
                 .orElse(source);
     }
 
-    private static Optional<Object> asyncStepOf(AbstractEndpoint endpoint) {
+    static Optional<Object> asyncStepOf(AbstractEndpoint endpoint) {
         if (endpoint instanceof ReactiveStreamsConsumer) {
             return Optional.of(endpoint);
         }

@@ -199,9 +199,10 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         return wouldSkip ? Collections.max(List.of(COMMIT_TIMEOUT, deadline.timeLeft())) : COMMIT_TIMEOUT;
     }
 
-    /** Includes error handlers, but not a commit before or after them. */
+    /** Includes error handlers and rebalance listeners, but not a commit before or after them. */
     private boolean isHandlerAtWork() {
-        return !handlerGate.threads().stream().map(Thread::getStackTrace).allMatch(Stacks::waitsForKafka);
+        return !handlerGate.threads().stream().map(Thread::getStackTrace).allMatch(Stacks::waitsForKafka)
+                || consumerThreads().anyMatch(Stacks::isInRebalanceListener);
     }
 
     private KafkaPositions positions() {

@@ -72,7 +72,7 @@ final class Leftovers {
     }
 
     private void keep(Fetch fetch) {
-        fetch.giveBackWhile(() -> !fetch.needsStore());
+        fetch.giveBackWhile(() -> !fetch.mayBlock());
         List<Object> rest = new ArrayList<>(fetch.items());
         if (!rest.isEmpty()) {
             fetch.items().clear();

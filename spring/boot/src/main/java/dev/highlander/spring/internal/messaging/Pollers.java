@@ -39,6 +39,7 @@ final class Pollers {
     private static final double SHARE_TO_GIVE_BACK = 0.9;
 
     private final String owner;
+    private final BooleanSupplier isSynchronous;
     private final HandlerGate pollGate = new HandlerGate();
     private final List<AbstractPollingEndpoint> endpoints = new ArrayList<>();
     private final List<ImapIdle> idleAdapters = new ArrayList<>();
@@ -50,6 +51,8 @@ final class Pollers {
     /** Takes effect at the next start of the endpoints. {@code owner} is the name of their bean or role. */
     Pollers(String owner, List<AbstractEndpoint> all) {
         this.owner = owner;
+        this.isSynchronous = () ->
+                all.stream().allMatch(each -> InboundFlow.asyncStepOf(each).isEmpty());
         for (AbstractEndpoint endpoint : all) {
             adoptSource(endpoint);
             if (endpoint instanceof AbstractPollingEndpoint polling) {
@@ -188,6 +191,7 @@ final class Pollers {
         void handOver(BooleanSupplier givesUp) {
             idleAdapters.forEach(ImapIdle::endAfterFetch);
             await(() -> idleAdapters.stream().allMatch(ImapIdle::isWaiting) || deadline.hasUsed(SHARE_TO_RECEIVE));
+            idleAdapters.forEach(each -> each.stopIfWaiting(owner));
             await(() -> areSourcesAtRest() || givesUp.getAsBoolean());
             if (isIdle()) {
                 leftovers.forEach(Leftovers::findDownloads);
@@ -211,7 +215,8 @@ final class Pollers {
             }
             pollGate.enterEvenIfClosed();
             try {
-                leftovers.forEach(each -> each.handleWhile(() -> !hasFailed && hasTime(SHARE_TO_BEGIN_MESSAGES)));
+                leftovers.forEach(each -> each.handleWhile(
+                        () -> !hasFailed && hasTime(SHARE_TO_BEGIN_MESSAGES) && isSynchronous.getAsBoolean()));
             } finally {
                 pollGate.leave();
             }

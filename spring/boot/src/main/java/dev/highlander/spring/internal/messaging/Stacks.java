@@ -44,6 +44,18 @@ final class Stacks {
                 && !has(stack, "(onMessage|doInvoke(Batch)?OnMessage)");
     }
 
+    /** Whether a consumer runs a rebalance listener that is not itself waiting for Kafka. */
+    static boolean isInRebalanceListener(Thread consumer) {
+        return Stream.of(consumer.getStackTrace())
+                .takeWhile(frame -> !frame.getClassName().startsWith("org.apache.kafka."))
+                .anyMatch(frame -> frame.getMethodName().startsWith("onPartitions")
+                        && !frame.getClassName().startsWith("org.springframework."));
+    }
+
+    static boolean waitsForMail(Thread idleLoop) {
+        return has(idleLoop.getStackTrace(), "(IMAPFolder\\.idle|delayNextIdleCall)");
+    }
+
     private static boolean has(StackTraceElement[] stack, String methodPattern) {
         return Stream.of(stack)
                 .map(frame -> frame.getClassName() + "." + frame.getMethodName())

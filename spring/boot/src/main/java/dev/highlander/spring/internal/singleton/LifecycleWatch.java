@@ -96,7 +96,8 @@ final class LifecycleWatch {
             boolean hasFailed = hasStopped && receiver != null && receiver.get().hasStoppedAfterError();
             if (singleton instanceof OpenSingleton open) {
                 Trouble stop = hasFailed ? STOPPED_BY_ERROR : Trouble.STOPPED;
-                open.runner().hints().reportStopOfWork(hasStopped ? Optional.of(stop) : Optional.empty());
+                // The note comes at once, because the page counts the downtime from it.
+                open.runner().hints().reportStopOfWork(checksStopped > 0 ? Optional.of(stop) : Optional.empty());
             }
             health.beanChecked(singleton, hasStopped, checksWithoutKey > 0 ? withoutKey() : null);
             if (checksStopped == CHECKS_UNTIL_STOPPED) {
