@@ -5,9 +5,13 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.internal.request.ClaimsMessage;
 import dev.highlander.internal.request.Trouble;
 import dev.highlander.internal.request.Trouble.Kind;
+import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.internal.singleton.OpenSingleton;
+import dev.highlander.lock.Messages;
+import dev.highlander.lock.Subscription;
 import dev.highlander.supervisor.Backoff;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildSpec;
@@ -16,6 +20,8 @@ import dev.highlander.supervisor.StopReason;
 import dev.highlander.supervisor.Supervisor;
 import dev.highlander.supervisor.SupervisorSpec;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -116,6 +122,28 @@ class TreeTroubleTest {
                 .hasSize(2)
                 .allMatch(each ->
                         ((OpenSingleton) each).runner().hints().trouble().isEmpty());
+    }
+
+    @Test
+    void the_status_hears_of_a_wrapped_child_during_the_backoff_of_its_supervisor() throws Exception {
+        startRoot(Supervisor.oneForOne(stage.highlander.wrap(children[0])).backoff(Backoff.DEFAULT));
+        fetch.last().end(Stage.failed("refused"));
+        assertThat(answersToStatus()).singleElement().asString().contains("fetch", "IllegalStateException");
+
+        root.stop(StopReason.SHUTDOWN, Long.MAX_VALUE);
+
+        assertThat(answersToStatus()).isEmpty();
+    }
+
+    private List<String> answersToStatus() {
+        Messages nodes = stage.locks.messages().orElseThrow();
+        List<String> texts = new ArrayList<>();
+        Subscription listening = nodes.listen(texts::add);
+        MessageCodec.send(nodes, List.of(ClaimsMessage.QUESTION));
+        stage.time.runUntilIdle();
+        listening.close();
+        texts.remove(ClaimsMessage.QUESTION);
+        return texts;
     }
 
     @Test

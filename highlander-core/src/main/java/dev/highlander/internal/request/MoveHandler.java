@@ -24,10 +24,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.annotation.concurrent.GuardedBy;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Says how this node relates to its keys, and leaves a key to others for a {@link MoveMachine}. No request can start a child or keep a key.
@@ -45,6 +48,12 @@ public final class MoveHandler {
     @GuardedBy("this")
     private Subscription subscription = () -> {};
 
+    @GuardedBy("this")
+    private boolean hasSingletons;
+
+    /** Wrapped singletons that have failed. They are closed during their supervisor's backoff, but the status must still show them. */
+    private final Set<LocalSingleton> awaitingRestart = ConcurrentHashMap.newKeySet();
+
     /** {@code singletons} returns the singletons that are open now. */
     public MoveHandler(Locks locks, Supplier<List<LocalSingleton>> singletons) {
         this.locks = locks;
@@ -53,16 +62,36 @@ public final class MoveHandler {
 
     /** Called when the first singleton opens, and when the last one has closed. */
     public synchronized void haveSingletons(boolean some) {
+        hasSingletons = some;
         subscription.close();
-        if (some) {
+        if (some || !awaitingRestart.isEmpty()) {
             locks.messages().ifPresent(nodes -> subscription = nodes.listen(text -> hear(nodes, text)));
         }
+    }
+
+    /** Goes on reporting the trouble of a singleton that is about to close, until {@link #forget} or until that trouble is too old. */
+    public void reportUntilRestart(LocalSingleton failed) {
+        forgetOldFailures();
+        awaitingRestart.add(failed);
+    }
+
+    public synchronized void forget(LocalSingleton failed) {
+        if (awaitingRestart.remove(failed) && !hasSingletons) {
+            haveSingletons(false);
+        }
+    }
+
+    private void forgetOldFailures() {
+        awaitingRestart.removeIf(each -> each.trouble().isEmpty());
     }
 
     /** Runs on the thread of the lock service. */
     private void hear(Messages nodes, String text) {
         if (text.equals(ClaimsMessage.QUESTION)) {
-            Stream<Claim> claims = singletons.get().stream().flatMap(MoveHandler::claim);
+            forgetOldFailures();
+            Stream<Claim> claims = Stream.concat(
+                    singletons.get().stream().flatMap(each -> claim(each, each.share())),
+                    awaitingRestart.stream().flatMap(each -> claim(each, Share.LEAVES)));
             List<Condition.Problem> warnings = locks.condition().isReached() ? locks.problems() : List.of();
             List<String> parts =
                     new ArrayList<>(List.of(ClaimsMessage.write(id, locks.node().name(), claims, warnings)));
@@ -110,9 +139,9 @@ public final class MoveHandler {
                 : request.target().equals(locks.node().name());
     }
 
-    private static Stream<Claim> claim(LocalSingleton singleton) {
+    private static Stream<Claim> claim(LocalSingleton singleton, @Nullable Share ifAny) {
         Optional<Trouble> trouble = singleton.trouble();
-        return Stream.ofNullable(singleton.share())
+        return Stream.ofNullable(ifAny)
                 .map(share -> new Claim(
                         singleton.key(),
                         share,

@@ -195,7 +195,7 @@ final class LogLines {
                 ? "starting when the lock service has confirmed the key"
                 : "starting in " + DurationText.of(left)
                         + ", because an earlier copy might still be running until then";
-        if (reserved.filter(Duration::isZero).isPresent()) {
+        if (left.toMillis() == 0 || reserved.filter(Duration::isZero).isPresent()) {
             return text;
         }
         String amount = reserved.map(length -> "about " + DurationText.of(Reservation.waitingTime(length)) + " ")

@@ -160,6 +160,10 @@ public final class NodeRuntime {
         }
     }
 
+    MoveHandler moves() {
+        return moves;
+    }
+
     StandstillRunner standstills() {
         return standstills;
     }

@@ -22,6 +22,7 @@ import dev.highlander.internal.reservation.ReservedHold;
 import dev.highlander.internal.reservation.UnreservedWarning;
 import dev.highlander.internal.singleton.SingletonMachine.Action;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
+import dev.highlander.internal.supervisor.TreeScope;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
@@ -185,6 +186,11 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         if (label != null) {
             label.cancel();
         }
+    }
+
+    void reportUntilRestart(TreeScope scope) {
+        runtime.moves().reportUntilRestart(this);
+        scope.onShutdown(() -> runtime.moves().forget(this));
     }
 
     // Drains, pauses and moves.
@@ -409,7 +415,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
                         report.node(),
                         new ReservationStatus(report.kind(), report.detail()),
                         runner.reservedHold().map(ReservedHold::timeLeft).orElse(Duration.ZERO),
-                        runner.outageGrace.isPresent()))
+                        runner.reservesForStop()))
                 .map(LogLines.Line::text);
     }
 

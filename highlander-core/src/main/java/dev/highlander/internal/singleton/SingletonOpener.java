@@ -94,6 +94,7 @@ public record SingletonOpener(
         if (previous != null) {
             runner.reporter().inheritFailures(previous.reporter());
             runner.tree.inheritFailures(previous.tree);
+            runtime.moves().forget(previous.hints());
         }
         if (child.start() instanceof ComponentRecipe
                 && locks.guarantee().lease().isPresent()) {

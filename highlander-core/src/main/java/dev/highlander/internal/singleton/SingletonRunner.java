@@ -282,6 +282,11 @@ public final class SingletonRunner implements Child {
         return stuckAtClose;
     }
 
+    /** Whether a reservation of this key is for a stop, and not for a run. */
+    boolean reservesForStop() {
+        return outageGrace.isPresent() || spec.type() == ChildType.SUPERVISOR;
+    }
+
     boolean isClosing() {
         assert decisions.isCurrent() : WrongThread.record();
         return closing;
@@ -564,6 +569,10 @@ public final class SingletonRunner implements Child {
             changed(changed);
         } else if (action instanceof Action.Over over) {
             hints.close();
+            TreeScope scope = outerScope;
+            if (scope != null && over.exit().isFailure() && spec.restart().after(over.exit())) {
+                hints.reportUntilRestart(scope);
+            }
             NestedStops.closed(this);
             closed.complete(over.exit());
             runtime.leave(this);
@@ -885,7 +894,7 @@ public final class SingletonRunner implements Child {
 
         @Override
         public void statusChanged(ReservedHold about) {
-            reporter.reservation(about.status(), about.timeLeft(), outageGrace.isPresent());
+            reporter.reservation(about.status(), about.timeLeft(), reservesForStop());
             hints.reservationChanged();
             if (state == State.SETTLING) {
                 hints.locationChanged();

@@ -51,7 +51,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
     private final ConsumerFactory<?, ?> factory;
     private final HandlerGate handlerGate = new HandlerGate();
     private final Set<KafkaPositions> allPositions = ConcurrentHashMap.newKeySet();
-    private Optional<Term> term = Optional.empty();
+    private volatile Optional<Term> term = Optional.empty();
     private List<Optional<Object>> ownInterceptors = List.of();
 
     static ListenerContainer of(Object container) {
@@ -184,7 +184,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
             LOG.log(
                     Level.WARNING,
                     "The listener {0} has stopped without an answer from Kafka, so its last records may be delivered again.",
-                    container.getListenerId());
+                    name());
             allPositions.forEach(this::reportSkipped);
         }
     }
@@ -205,6 +205,10 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
                 || consumerThreads().anyMatch(Stacks::isInRebalanceListener);
     }
 
+    private String name() {
+        return term.map(each -> each.key().toString()).orElse(container.getListenerId());
+    }
+
     private KafkaPositions positions() {
         KafkaPositions positions = KafkaPositions.OF_THREAD.get();
         if (positions == null) {
@@ -219,7 +223,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         try {
             positions().rewind(consumer);
         } catch (RuntimeException e) {
-            LOG.log(Level.WARNING, "The listener " + container.getListenerId() + " could not seek back.", e);
+            LOG.log(Level.WARNING, "The listener " + name() + " could not seek back.", e);
         }
         reportSkipped(positions());
         KafkaPositions.OF_THREAD.remove();
@@ -229,8 +233,11 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         if (allPositions.remove(positions) && !positions.skipped().isEmpty()) {
             LOG.log(
                     Level.ERROR,
-                    "The listener {0} has committed records that it has not handled. To handle them, reset its group to the offsets {1}.",
-                    container.getListenerId(),
+                    "The listener {0} has committed records that it has not handled. To handle them, reset its group {1} to the offsets {2}.",
+                    name(),
+                    Objects.requireNonNullElse(
+                            container.getGroupId(),
+                            factory.getConfigurationProperties().getOrDefault(ConsumerConfig.GROUP_ID_CONFIG, "")),
                     positions.skipped());
         }
     }
