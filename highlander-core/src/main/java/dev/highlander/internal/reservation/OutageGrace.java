@@ -127,7 +127,7 @@ public final class OutageGrace {
                         + (reservationLength.compareTo(grace) < 0
                                 ? ", as limited by outlast. Raise both"
                                 : ". Raise it")
-                        + " above the longest call of the work."
+                        + " above the longest call of the work, and give each call a timeout, such as the socketTimeout of a JDBC driver."
                 : "Its outageGrace had no effect. " + hold.advice(outlast, whyNoRecords.isEmpty());
     }
 

@@ -3,10 +3,12 @@ package dev.highlander.spring.internal.messaging;
 import dev.highlander.spring.internal.Beans;
 import dev.highlander.spring.internal.PrivateFields;
 import java.lang.reflect.Array;
+import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.integration.metadata.SimpleMetadataStore;
+import org.springframework.util.ReflectionUtils;
 
 /** The filters of a source of files. Some remember each file that they have let through, and never offer it again. */
 record FileFilters(List<Object> all) {
@@ -61,8 +63,10 @@ record FileFilters(List<Object> all) {
     private static boolean acceptsAgain(Object filter, Object file) {
         Object files = Array.newInstance(file.getClass(), 1);
         Array.set(files, 0, file);
-        return is(filter, "FileListFilter")
-                && PrivateFields.call(filter, "filterFiles", files) instanceof List<?> accepted
+        Method filterFiles = ReflectionUtils.findMethod(filter.getClass(), "filterFiles", Object[].class);
+        return filterFiles != null
+                && filterFiles.trySetAccessible()
+                && ReflectionUtils.invokeMethod(filterFiles, filter, files) instanceof List<?> accepted
                 && !accepted.isEmpty();
     }
 
