@@ -154,7 +154,7 @@ abstract class ListenerContract {
             first.loseKey();
 
             Instance second = start(List.of(singleton()));
-            assertKept(hold, Duration.ofSeconds(1));
+            assertKept(hold, Duration.ofSeconds(3));
             first.handler.mayGoOn.countDown();
             assertStopsWithoutBroker(hold);
             wire.heal();

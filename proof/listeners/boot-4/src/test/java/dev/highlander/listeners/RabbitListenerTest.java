@@ -76,7 +76,26 @@ class RabbitListenerTest extends ListenerContract {
 
     @Test
     void messages_that_share_an_acknowledgement_are_finished() {
-        assertHandover(Orders.class, 10, SIMPLE + "batch-size=10");
+        assertHandover(Orders.class, 10, SIMPLE + "batch-size=10", "grace=10m");
+    }
+
+    @Test
+    void messages_that_share_an_acknowledgement_return_if_the_grace_runs_out() {
+        Instance first = start(List.of(Orders.class), SIMPLE + "batch-size=10", "grace=100ms");
+        first.handler.holds = 3;
+        FakeLocks.FakeHold hold = first.grant();
+        Handler.pass(first.handler.isHolding);
+
+        first.singleton().stepDown(Duration.ofHours(1));
+
+        soon().until(() -> !((SimpleMessageListenerContainer) container(first)).isActive());
+        Instance second = start(List.of(Orders.class));
+        assertKept(hold, Duration.ofSeconds(3));
+        first.handler.mayGoOn.countDown();
+        soon().until(hold::isReleased);
+        assertThat(first.handler.handled).isEqualTo(numbers(0, 4));
+        second.grant();
+        soon().until(() -> second.handler.handled.containsAll(numbers(0, BACKLOG)));
     }
 
     @Test
@@ -203,7 +222,7 @@ class RabbitListenerTest extends ListenerContract {
         FakeLocks.FakeHold hold = instance.grant();
         Handler.pass(instance.handler.isHolding);
         instance.loseKey();
-        assertKept(hold, Duration.ofSeconds(1));
+        assertKept(hold, Duration.ofSeconds(3));
         instance.handler.mayGoOn.countDown();
         soon().until(hold::isReleased);
     }
@@ -248,7 +267,7 @@ class RabbitListenerTest extends ListenerContract {
 
     record Orders(Handler handler) {
         @RabbitListener(id = "orders", queues = "${queue}")
-        @ClusterSingleton("orders")
+        @ClusterSingleton(value = "orders", grace = "${grace:}")
         void receive(String order) {
             handler.handle(order);
         }

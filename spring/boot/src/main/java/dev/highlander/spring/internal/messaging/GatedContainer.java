@@ -94,8 +94,13 @@ abstract class GatedContainer extends ListenerContainer {
         Duration orderly = BROKER_TIMEOUT.plusMillis(PrivateFields.<Long>require(container, "receiveTimeout"));
         CompletableFuture<Void> stop = CompletableFuture.runAsync(this::endConsumers, brokerCalls);
         latestStop = stop;
-        awaitUninterruptibly(
-                () -> stop.isDone() || (isGated() && gate.isIdleFor(brokerTimeout(orderly, deadline), began)));
+        awaitUninterruptibly(() -> {
+            if (deadline.hasUsed(
+                    0.5)) { // Rabbit goes on until a group of messages with one acknowledgement is complete
+                gate.close();
+            }
+            return stop.isDone() || (isGated() && gate.isIdleFor(brokerTimeout(orderly, deadline), began));
+        });
         gate.close();
         awaitUninterruptibly(() -> stop.isDone()
                 || (gate.isIdleFor(AFTER_HANDLER, began - AFTER_HANDLER.toNanos())
@@ -112,7 +117,7 @@ abstract class GatedContainer extends ListenerContainer {
      * meanwhile, so the wait takes at most half of it.
      */
     private Duration brokerTimeout(Duration orderly, StopDeadline deadline) {
-        Duration left = deadline.timeLeft();
+        Duration left = max(List.of(Duration.ZERO, deadline.timeLeft()));
         if (!isKeyLost()) { // nothing halts, so even a handler that has overrun its grace gets its acknowledgement
             return max(List.of(SHORT_BROKER_TIMEOUT, min(List.of(orderly, left))));
         }
