@@ -8,6 +8,7 @@ import java.io.Closeable;
 import java.io.File;
 import java.io.FileInputStream;
 import java.io.InputStream;
+import java.util.Properties;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -33,7 +34,12 @@ public class Inboxes {
     @Bean
     @ClusterSingleton("mailbox")
     IntegrationFlow mailbox(@Value("${orders.imap-url}") String url, Orders orders) {
+        String prefix = url.startsWith("imaps") ? "mail.imaps." : "mail.imap.";
+        var timeouts = new Properties(); // or a silent server holds up the stop until the JVM is halted
+        timeouts.put(prefix + "timeout", "10000");
+        timeouts.put(prefix + "connectiontimeout", "10000");
         var source = Mail.imapInboundAdapter(url)
+                .javaMailProperties(timeouts)
                 .searchTermStrategy((flags, folder) -> new FlagTerm(new Flags(Flags.Flag.SEEN), false))
                 .shouldMarkMessagesAsRead(false)
                 .autoCloseFolder(false)
