@@ -190,6 +190,16 @@ class KafkaListenerTest extends ListenerContract {
     }
 
     @Test
+    void the_skipped_offsets_are_logged_before_a_handler_that_hangs_can_halt_the_jvm(CapturedOutput log) {
+        Instance instance = busy(start(List.of(Committing.class), "commits=first"), 3);
+
+        instance.locks.holds().get(0).lose(Loss.DISCONNECTED);
+
+        soon().until(() -> log.getAll().contains(queue + "-0=3"));
+        instance.handler.mayGoOn.countDown();
+    }
+
+    @Test
     void a_stop_waits_for_a_rebalance_listener() {
         Instance instance = start(List.of(Committing.class), "commits=slowly");
         FakeLocks.FakeHold hold = instance.grant();

@@ -175,6 +175,9 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
             if (isHandlerAtWork()) {
                 lastWork.set(System.nanoTime());
             }
+            if (isKeyLost(deadline) && deadline.timeLeft().isNegative()) {
+                allPositions.forEach(this::reportSkipped); // now, because a halt may follow
+            }
             Duration waited = Duration.ofNanos(System.nanoTime() - lastWork.get());
             return haveConsumersEnded() || (mayLeaveConsumers && waited.compareTo(commitTimeout(deadline)) > 0);
         });
@@ -189,9 +192,13 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         }
     }
 
+    private boolean isKeyLost(StopDeadline deadline) {
+        return deadline.isAfterLoss() || term.filter(Term::isHeld).isEmpty();
+    }
+
     /** The time left shrinks while the wait grows, so a wait that it limits takes half of it. */
     private Duration commitTimeout(StopDeadline deadline) {
-        if (deadline.isAfterLoss() || term.filter(Term::isHeld).isEmpty()) {
+        if (isKeyLost(deadline)) {
             return Collections.min(List.of(COMMIT_TIMEOUT, deadline.timeLeft()));
         }
         boolean wouldSkip =

@@ -107,7 +107,8 @@ final class LifecycleWatch {
                                 + (hasFailed
                                         ? " was stopped by its error handler."
                                         : " has stopped by itself, or the application has stopped it.")
-                                + " This instance keeps its key, so no other instance runs it. Start it again, or let it step down.");
+                                + " This instance keeps its key " + singleton.key()
+                                + ", so no other instance runs it. Start it again, or let it step down.");
             }
             if (checksWithoutKey == 1) {
                 LOG.log(Level.WARNING, withoutKey());
