@@ -145,6 +145,28 @@ class FetchingSourcesTest {
     }
 
     @Test
+    void a_stop_ends_the_wait_of_imap_idle_and_the_next_term_waits_again() {
+        mailbox = mail.mailbox(List.of());
+        Instance instance = new Instance(Annotated.class, idleMails());
+        for (int term = 0; term < 2; term++) {
+            soon().until(() -> instance.locks.waiting(KEY) == 1);
+            FakeLocks.FakeHold hold = instance.locks.grant(KEY);
+            soon().until(() -> instance.singleton().isRunning() && isAnyThreadInImapIdle());
+
+            instance.singleton().stepDown(Duration.ZERO);
+
+            soon().atMost(Duration.ofMinutes(1)).until(() -> hold.isReleased() && !isAnyThreadInImapIdle());
+        }
+    }
+
+    private static boolean isAnyThreadInImapIdle() {
+        return Thread.getAllStackTraces().values().stream()
+                .flatMap(Stream::of)
+                .anyMatch(frame -> frame.getClassName().endsWith(".IMAPFolder")
+                        && frame.getMethodName().equals("idle"));
+    }
+
+    @Test
     void scanned_files_are_given_back() {
         assertHandover(Annotated.class, this::notedFiles, 1);
     }
@@ -182,8 +204,17 @@ class FetchingSourcesTest {
 
     @Test
     void the_rest_of_a_fetch_is_not_sent_to_threads_for_which_the_stop_cannot_wait() {
+        assertKeptBeforeExecutor(Annotated.class);
+    }
+
+    @Test
+    void neither_is_it_in_a_role() {
+        assertKeptBeforeExecutor(InRole.class);
+    }
+
+    private void assertKeptBeforeExecutor(Class<?> form) {
         Instance instance =
-                new Instance(Annotated.class, mails(10).channel(channels -> channels.executor(Runnable::run))).busy();
+                new Instance(form, mails(10).bridge().channel(channels -> channels.executor(Runnable::run))).busy();
         instance.stepDown();
         instance.finishStop();
 
@@ -354,6 +385,21 @@ class FetchingSourcesTest {
     }
 
     @Test
+    void a_returning_key_does_not_bring_back_streams_that_the_filter_now_refuses() {
+        Instance instance = new Instance(
+                        Annotated.class,
+                        streams(files -> Stream.of(files)
+                                .filter(file -> !handled.contains(file.getFilename()))
+                                .toList()))
+                .busy();
+        instance.loseKey();
+        instance.finishStop();
+        handled.add(handled.contains("item-5") ? "item-6" : "item-5");
+
+        instance.assertHandlesTheRest();
+    }
+
+    @Test
     void a_source_that_can_strand_or_repeat_work_gets_one_warning() {
         assertThat(warningsOf(mails(4))).singleElement().asString().contains("maxFetchSize(1)");
         assertThat(warningsOf(polled(Files.inboundAdapter(folder))))
@@ -417,7 +463,7 @@ class FetchingSourcesTest {
     /** A filter that needs the whole list, as that for marker files does, makes the source note all files at once. */
     private IntegrationFlowBuilder notedStreams() {
         return streams(new ChainFileListFilter<DirEntry>()
-                .addFilter(files -> List.of(files))
+                .addFilter(files -> files.length > 1 ? List.of(files) : List.of())
                 .addFilter(new SftpPersistentAcceptOnceFileListFilter(store, "")));
     }
 

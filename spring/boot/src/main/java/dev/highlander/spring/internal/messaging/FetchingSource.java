@@ -44,6 +44,11 @@ interface FetchingSource {
         return !fetches().isEmpty() && !fetches().get(0).items().isEmpty();
     }
 
+    /** Whether unhandled items are sent when the key returns. */
+    default boolean keepsRest() {
+        return true;
+    }
+
     /** Says how this source can still strand or repeat work, and the cure. */
     Optional<String> warning();
 
@@ -129,6 +134,12 @@ interface FetchingSource {
 
     /** FTP or SFTP without a local folder. Most filters see a file only when it is sent, so nothing else is taken. */
     record Streams(Object source) implements FetchingSource {
+        /** Without a persistent filter, the next holder may handle the same files meanwhile. */
+        @Override
+        public boolean keepsRest() {
+            return FileFilters.of(source).remembersInStore();
+        }
+
         @Override
         public List<Fetch> fetches() {
             FileFilters filters = FileFilters.of(source);

@@ -38,7 +38,9 @@ record FileFilters(List<Object> all) {
 
     /** Returns whether the next scan offers the file again. */
     boolean forget(Object file) {
-        if (!all.stream().filter(FileFilters::isOpaque).allMatch(filter -> acceptsAgain(filter, file))) {
+        // Beside a persistent filter, the application's own need not remember anything, and may need the whole list.
+        if (!remembersInStore()
+                && !all.stream().filter(FileFilters::isOpaque).allMatch(filter -> acceptsAgain(filter, file))) {
             return false;
         }
         boolean isForgotten = resettable().isEmpty();

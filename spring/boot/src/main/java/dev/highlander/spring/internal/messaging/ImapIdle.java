@@ -6,6 +6,7 @@ import java.lang.System.Logger.Level;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.springframework.integration.endpoint.AbstractEndpoint;
 
@@ -62,9 +63,9 @@ final class ImapIdle {
         }
     }
 
-    Leftovers leftovers(String owner) {
+    Leftovers leftovers(String owner, BooleanSupplier isSynchronous) {
         FetchingSource source = new FetchingSource.Mailbox(PrivateFields.require(adapter, "mailReceiver"), mails);
-        return new Leftovers(owner, source, () -> !hasFailedInStop && sendNext());
+        return new Leftovers(owner, source, () -> !hasFailedInStop && isSynchronous.getAsBoolean() && sendNext());
     }
 
     private boolean sendNext() {
@@ -72,23 +73,32 @@ final class ImapIdle {
         return true;
     }
 
+    /** An adapter that is not running begins no fetch, but it drops the mails of one that is in progress. */
     void endAfterFetch() {
         PrivateFields.set(adapter, "active", false);
+        if (adapter.isRunning() && isIn("waitForNewMessages")) {
+            PrivateFields.set(adapter, "running", false);
+            PrivateFields.set(adapter, "running", isIn("receive")); // a fetch may have begun just before
+        }
+    }
+
+    private boolean isIn(String method) {
+        return loop.threads().stream().anyMatch(each -> Stacks.isIn(each, method));
     }
 
     boolean isWaiting() {
         return loop.threads().stream().allMatch(Stacks::waitsForMail);
     }
 
-    /** Stops the adapter at once, because a new mail would make it fetch again. */
-    void stopIfWaiting(String owner) {
-        if (loop.threads().stream().anyMatch(each -> Stacks.isIn(each, "receive"))) {
+    /** Closes the mailbox, which the adapter's own stop does only while it counts as running. */
+    void endWait(String owner) {
+        if (isIn("receive")) {
             Receiver.LOG.log(
                     Level.ERROR,
                     "The source of " + owner
                             + " stops during a slow fetch. Check its mailbox for mails that are marked as read but were not handled.");
-        } else if (mails.isEmpty() && isWaiting()) {
-            adapter.stop();
+        } else if (!adapter.isRunning()) {
+            PrivateFields.call(PrivateFields.require(adapter, "mailReceiver"), "cancelPing");
         }
     }
 

@@ -134,7 +134,8 @@ final class InboundFlow extends Receiver {
         this.source = source;
         this.obstacles = obstacles;
         source.setAutoStartup(false);
-        pollers = new Pollers(name, partsOf(whole, AbstractEndpoint.class));
+        List<AbstractEndpoint> endpoints = partsOf(whole, AbstractEndpoint.class);
+        pollers = new Pollers(name, endpoints, any -> endpoints);
         pollers.pause();
     }
 

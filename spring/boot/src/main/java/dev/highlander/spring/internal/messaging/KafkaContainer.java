@@ -176,7 +176,8 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
                 lastWork.set(System.nanoTime());
             }
             if (isKeyLost(deadline) && deadline.timeLeft().isNegative()) {
-                allPositions.forEach(this::reportSkipped); // now, because a halt may follow
+                // Now, because a halt may follow.
+                allPositions.stream().filter(each -> !each.skipped().isEmpty()).forEach(this::reportSkipped);
             }
             Duration waited = Duration.ofNanos(System.nanoTime() - lastWork.get());
             return haveConsumersEnded() || (mayLeaveConsumers && waited.compareTo(commitTimeout(deadline)) > 0);

@@ -32,10 +32,13 @@ final class Leftovers {
         source.warning().ifPresent(warning -> Receiver.LOG.log(Level.WARNING, origin + " " + warning));
     }
 
-    static Optional<Leftovers> of(String owner, SourcePollingChannelAdapter adapter) {
+    static Optional<Leftovers> of(String owner, SourcePollingChannelAdapter adapter, BooleanSupplier isSynchronous) {
         Object executor = PrivateFields.require(adapter, "taskExecutor");
         return FetchingSource.of(PrivateFields.require(adapter, "originalSource"))
-                .map(source -> new Leftovers(owner, source, () -> canDeliver(adapter) && poll(adapter, executor)));
+                .map(source -> new Leftovers(
+                        owner,
+                        source,
+                        () -> canDeliver(adapter) && isSynchronous.getAsBoolean() && poll(adapter, executor)));
     }
 
     private static boolean canDeliver(SourcePollingChannelAdapter adapter) {
@@ -76,12 +79,17 @@ final class Leftovers {
         List<Object> rest = new ArrayList<>(fetch.items());
         if (!rest.isEmpty()) {
             fetch.items().clear();
-            restorations.add(() -> fetch.items().addAll(rest));
+            if (source.keepsRest()) {
+                restorations.add(() -> fetch.items().addAll(rest));
+            }
             Stream<Object> names = rest.stream().limit(MAX_NAMES_IN_LOG).map(fetch.unwrap());
             Receiver.LOG.log(
                     Level.ERROR,
                     origin + " has stopped with " + rest.size() + " unhandled items that are " + fetch.place()
-                            + ". Move the key back to this instance before it ends, or recover them by hand. They begin with "
+                            + (source.keepsRest()
+                                    ? ". Move the key back to this instance before it ends, or recover them by hand."
+                                    : ". Recover them by hand, unless that filter offers them again.")
+                            + " They begin with "
                             + names.toList());
         }
     }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.aopalliance.aop.Advice;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -39,7 +40,7 @@ final class Pollers {
     private static final double SHARE_TO_GIVE_BACK = 0.9;
 
     private final String owner;
-    private final BooleanSupplier isSynchronous;
+
     private final HandlerGate pollGate = new HandlerGate();
     private final List<AbstractPollingEndpoint> endpoints = new ArrayList<>();
     private final List<ImapIdle> idleAdapters = new ArrayList<>();
@@ -48,13 +49,15 @@ final class Pollers {
     private volatile @Nullable Thread handover;
     private volatile boolean hasFailed;
 
-    /** Takes effect at the next start of the endpoints. {@code owner} is the name of their bean or role. */
-    Pollers(String owner, List<AbstractEndpoint> all) {
+    /** Takes effect at the next start of the endpoints. {@code owner} is the name of their bean or role, and {@code flowOf} lists the flow of a source. */
+    Pollers(String owner, List<AbstractEndpoint> all, Function<AbstractEndpoint, List<AbstractEndpoint>> flowOf) {
         this.owner = owner;
-        this.isSynchronous = () ->
-                all.stream().allMatch(each -> InboundFlow.asyncStepOf(each).isEmpty());
+
         for (AbstractEndpoint endpoint : all) {
-            adoptSource(endpoint);
+            adoptSource(
+                    endpoint,
+                    () -> flowOf.apply(endpoint).stream()
+                            .allMatch(each -> InboundFlow.asyncStepOf(each).isEmpty()));
             if (endpoint instanceof AbstractPollingEndpoint polling) {
                 endpoints.add(polling);
                 installGate(polling);
@@ -62,14 +65,14 @@ final class Pollers {
         }
     }
 
-    private void adoptSource(AbstractEndpoint endpoint) {
+    private void adoptSource(AbstractEndpoint endpoint, BooleanSupplier isSynchronous) {
         try {
             if (endpoint instanceof SourcePollingChannelAdapter adapter) {
-                Leftovers.of(owner, adapter).ifPresent(leftovers::add);
+                Leftovers.of(owner, adapter, isSynchronous).ifPresent(leftovers::add);
             } else if (ImapIdle.isOne(endpoint)) {
                 ImapIdle idle = new ImapIdle(endpoint, pollGate);
                 idleAdapters.add(idle);
-                leftovers.add(idle.leftovers(owner));
+                leftovers.add(idle.leftovers(owner, isSynchronous));
             }
         } catch (RuntimeException e) {
             Receiver.LOG.log(
@@ -191,7 +194,7 @@ final class Pollers {
         void handOver(BooleanSupplier givesUp) {
             idleAdapters.forEach(ImapIdle::endAfterFetch);
             await(() -> idleAdapters.stream().allMatch(ImapIdle::isWaiting) || deadline.hasUsed(SHARE_TO_RECEIVE));
-            idleAdapters.forEach(each -> each.stopIfWaiting(owner));
+            idleAdapters.forEach(each -> each.endWait(owner));
             await(() -> areSourcesAtRest() || givesUp.getAsBoolean());
             if (isIdle()) {
                 leftovers.forEach(Leftovers::findDownloads);
@@ -215,8 +218,7 @@ final class Pollers {
             }
             pollGate.enterEvenIfClosed();
             try {
-                leftovers.forEach(each -> each.handleWhile(
-                        () -> !hasFailed && hasTime(SHARE_TO_BEGIN_MESSAGES) && isSynchronous.getAsBoolean()));
+                leftovers.forEach(each -> each.handleWhile(() -> !hasFailed && hasTime(SHARE_TO_BEGIN_MESSAGES)));
             } finally {
                 pollGate.leave();
             }

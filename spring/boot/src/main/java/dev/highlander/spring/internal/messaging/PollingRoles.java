@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.integration.dsl.IntegrationFlow;
 import org.springframework.integration.endpoint.AbstractEndpoint;
 import org.springframework.integration.endpoint.AbstractPollingEndpoint;
 import org.springframework.integration.support.SmartLifecycleRoleController;
@@ -37,7 +38,7 @@ public final class PollingRoles {
         List<AbstractEndpoint> endpoints =
                 bean.start().equals(recipesByRole.get(bean.id())) ? endpointsOf(bean.id()) : List.of();
         if (!endpoints.isEmpty()) {
-            pollers.put(bean.id(), new Pollers(bean.id(), endpoints));
+            pollers.put(bean.id(), new Pollers(bean.id(), endpoints, this::flowOf));
         }
         return !endpoints.isEmpty();
     }
@@ -70,6 +71,15 @@ public final class PollingRoles {
                             + " endpoints as beans that are not lazy.",
                     role);
         }
+    }
+
+    /** Usually only the source of a flow is a member of the role. */
+    private List<AbstractEndpoint> flowOf(AbstractEndpoint source) {
+        return beans.getBeansOfType(IntegrationFlow.class, false, false).values().stream()
+                .map(flow -> InboundFlow.partsOf(flow, AbstractEndpoint.class))
+                .filter(parts -> parts.contains(source))
+                .findFirst()
+                .orElse(List.of(source));
     }
 
     private List<AbstractEndpoint> endpointsOf(String role) {
