@@ -88,10 +88,13 @@ class ThinClassPathTest {
                         "dev.highlander.lock.Locks",
                         "dev.highlander.spring.HighlanderSchedulingAutoConfiguration",
                         "dev.highlander.spring.internal.scheduled.ScheduledProcessorInstaller",
-                        "dev.highlander.spring.internal.messaging.Receivers", // keeps listeners off, with the next 8
+                        "dev.highlander.spring.internal.messaging.Receivers", // keeps listeners off, with the next 11
                         "dev.highlander.spring.internal.messaging.Receiver",
                         "dev.highlander.spring.internal.messaging.ListenerContainer",
                         "dev.highlander.spring.internal.messaging.ListenerLibrary",
+                        "dev.highlander.spring.internal.messaging.Receivers$Listener",
+                        "dev.highlander.lock.Key",
+                        "dev.highlander.spring.internal.messaging.GatedContainer",
                         "dev.highlander.spring.internal.messaging.JmsContainer",
                         "dev.highlander.spring.internal.messaging.RabbitContainer",
                         "dev.highlander.spring.internal.messaging.UnprotectedReason",

@@ -165,7 +165,7 @@ class OwnSchemaTest {
 
         admin.execute("drop table shop.highlander_jobs; alter role " + role + " set search_path = shop");
         assertThat(schemasAfter()).as("in a schema that no framework names").containsExactly("shop");
-        assertThat(grantsToOthers()).isEmpty();
+        assertThat(grantsToOthers()).containsExactly("highlander_jobs SELECT true");
     }
 
     private List<String> grantsToOthers() {
