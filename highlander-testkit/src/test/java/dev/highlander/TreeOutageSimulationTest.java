@@ -42,7 +42,7 @@ class TreeOutageSimulationTest {
         WRONG_RESERVATION
     }
 
-    /** What is under way when the key is lost. */
+    /** The activity of the tree when its key is lost. */
     enum Situation {
         WORK,
         STEP_DOWN,

@@ -27,7 +27,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a wrapped singleton reports of the children in its tree, while it goes on running. */
+/** A wrapped singleton reports the trouble of the children in its tree, while it goes on running. */
 class TreeTroubleTest {
     private final Stage stage = Stage.simple();
     private final Stage.Puppets fetch = stage.puppets();

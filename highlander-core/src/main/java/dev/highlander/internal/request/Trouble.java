@@ -1,7 +1,7 @@
 package dev.highlander.internal.request;
 
 /**
- * What is wrong with the child of a singleton.
+ * A fault or a stop of a singleton's child.
  *
  * @param text words that can follow "On this node,". Other nodes hear them, so they have no secrets
  */

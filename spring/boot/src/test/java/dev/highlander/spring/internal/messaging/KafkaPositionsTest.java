@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Which commits a stop takes back, after a poll of the offsets 10 to 12. */
+/** The commits that a stop takes back, after a poll of the offsets 10 to 12. */
 class KafkaPositionsTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
