@@ -45,7 +45,7 @@ public final class Closing {
             return;
         }
         String names = keys.stream().limit(NAMED).map(Key::toString).collect(Collectors.joining(", "));
-        String others = keys.size() > NAMED ? " and " + (keys.size() - NAMED) + " others" : "";
+        String others = keys.size() > NAMED ? " and " + (keys.size() - NAMED) + " more" : "";
         throw new StuckChildException(
                 "Not released: " + names + others
                         + ". These keys stay locked until their tasks or this process end. Close singletons before their locks, and make tasks end when they are interrupted.");

@@ -58,7 +58,7 @@ public final class Sentences {
         List<String> all = names.stream().distinct().sorted().toList();
         return all.size() <= MAX_NAMED
                 ? String.join(", ", all)
-                : String.join(", ", all.subList(0, MAX_NAMED)) + " and " + (all.size() - MAX_NAMED) + " others";
+                : String.join(", ", all.subList(0, MAX_NAMED)) + " and " + (all.size() - MAX_NAMED) + " more";
     }
 
     /** Returns a question that begins with a blank, or nothing if no known name is like {@code name}. */
