@@ -8,6 +8,7 @@ const keys = Array.from({ length: 200 }, (unused, at) => ({
   state: 'idle',
   holder: { node: 'a' },
   standbys: ['b'],
+  interruptions: [],
   jobs: [{ name: `job-${at}`, state: 'idle', schedule: '30 2 * * * UTC', next: at ? ago(at - 500) : undefined, runs: [] }],
   terms: at < 50
     ? [{ node: 'a', began: ago(at), lost: false }, { node: 'b', began: ago(99), ended: ago(at), precision: 'exact', lost: false, reason: 'stepped down' }]

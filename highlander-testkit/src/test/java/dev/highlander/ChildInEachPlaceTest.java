@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.internal.request.Trouble;
 import dev.highlander.internal.singleton.OpenSingleton;
+import dev.highlander.supervisor.Backoff;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Service;
@@ -25,8 +26,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A child has the same graces and reports wherever it stands. The children here never stop, so that each deadline shows. */
@@ -116,6 +119,55 @@ class ChildInEachPlaceTest {
         if (place != Place.ALONE && place != Place.WRAPPED) {
             assertThat(trouble().orElseThrow().text()).contains(place == Place.NESTED_TREE ? "inner/orders" : "orders");
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_service_is_not_at_work_from_its_death_until_its_restart(Place place) throws Exception {
+        start(childOf(Kind.SERVICE), place);
+        awaitLife(1);
+        assertThat(isAtWork()).isTrue();
+
+        lives.get(0).completeExceptionally(new IOException());
+        time.runUntilIdle();
+        assertThat(isAtWork()).as("during its slow stop").isFalse();
+
+        workEnds.countDown();
+        awaitLife(2);
+        time.runUntil(this::isAtWork);
+    }
+
+    @Test
+    void a_tree_is_not_at_work_during_the_backoff_of_a_child() {
+        stage.node.start(
+                ChildSpec.tree("inner", Supervisor.oneForOne(childOf(Kind.TASK)).backoff(Backoff.DEFAULT)));
+        awaitLife(1);
+
+        lives.get(0).completeExceptionally(new IOException());
+        time.runUntil(() -> trouble().isPresent());
+        assertThat(isAtWork()).isFalse();
+
+        awaitLife(2);
+        time.runUntil(this::isAtWork);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_component_whose_check_hangs_was_last_at_work_before_that_check(Place place) throws Exception {
+        start(
+                ChildSpec.component(
+                        "orders", this::newLife, () -> {}, () -> lives.get(0).join() == null),
+                place);
+        awaitLife(1);
+
+        time.advance(ofSeconds(30));
+
+        assertThat(singleton().runner().hints().signOfWork().orElseThrow().age())
+                .isGreaterThanOrEqualTo(ofSeconds(30));
+    }
+
+    private boolean isAtWork() {
+        return singleton().runner().hints().signOfWork().isPresent();
     }
 
     private String stop(Event event) {

@@ -15,7 +15,6 @@ import dev.highlander.supervisor.Restart;
 import dev.highlander.time.DurationText;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -52,7 +51,7 @@ class ProgressOfASingletonTest {
         puppets.last().end(Exit.stopped());
         assertThat(hints.trouble().map(Trouble::kind)).contains(Trouble.Kind.FAILED_RECENTLY);
         String failure = hints.trouble().orElseThrow().text();
-        hints.reportStopOfWork(Optional.of(Trouble.STOPPED));
+        hints.reportCheckOfWork(false, Trouble.STOPPED);
         assertThat(hints.trouble()).contains(new Trouble(Trouble.Kind.STOPPED, failure));
 
         puppets.last().end(Stage.failed("again"));
@@ -60,6 +59,21 @@ class ProgressOfASingletonTest {
 
         stage.time.advance(Duration.ofMinutes(5));
         assertThat(hints.trouble()).isEmpty();
+    }
+
+    @Test
+    void a_child_was_last_at_work_when_it_reported_progress() {
+        OpenSingleton singleton = (OpenSingleton) stage.run(reporting());
+        SingletonHints hints = singleton.runner().hints();
+        assertThat(hints.signOfWork()).isEmpty();
+
+        singleton.term().orElseThrow().progress();
+        pass(ALLOWED.dividedBy(2));
+        assertThat(hints.signOfWork().orElseThrow().age()).isEqualTo(ALLOWED.dividedBy(2));
+
+        singleton.stepDown(Duration.ZERO);
+        stage.time.runUntilIdle();
+        assertThat(hints.signOfWork()).as("during its stop").isEmpty();
     }
 
     @Test

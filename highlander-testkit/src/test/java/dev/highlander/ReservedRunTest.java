@@ -160,6 +160,17 @@ class ReservedRunTest {
         assertThat(reservedAtStart).containsExactly(ofMinutes(3));
     }
 
+    @Test
+    void a_job_does_not_count_as_at_work_while_its_run_goes_on_without_the_lock() {
+        OpenSingleton singleton = start(node, Schedule.fixedDelay(ofSeconds(5)));
+        assertThat(singleton.runner().hints().signOfWork()).isPresent();
+
+        away(ofMinutes(1));
+
+        assertThat(singleton.state()).isEqualTo(State.RUNNING);
+        assertThat(singleton.runner().hints().signOfWork()).isEmpty();
+    }
+
     /** The term outlasts the first outage, but not the second. */
     @ParameterizedTest
     @CsvSource({"1", "20"})

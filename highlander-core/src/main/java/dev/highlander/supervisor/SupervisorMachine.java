@@ -217,6 +217,12 @@ class SupervisorMachine {
                 .toList();
     }
 
+    /** Whether the supervisor is up, and no child awaits the end of a restart. */
+    boolean isAtWork() {
+        return mode == Mode.RUNNING
+                && !children.any(child -> !child.onTrial && (child.wanted || child.phase == Phase.STARTING));
+    }
+
     private void started(Event.Started event, long now) {
         ChildState child = children.at(event.slot);
         if (child != null && child.phase == Phase.STARTING) {

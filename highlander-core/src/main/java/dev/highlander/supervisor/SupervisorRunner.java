@@ -5,6 +5,7 @@ import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.internal.supervisor.StartPermit;
 import dev.highlander.internal.supervisor.StopFailedException;
 import dev.highlander.internal.supervisor.TreeScope;
+import dev.highlander.internal.supervisor.WorkProbe;
 import dev.highlander.internal.thread.WrongThread;
 import dev.highlander.supervisor.ChildState.Traits;
 import dev.highlander.supervisor.SupervisorMachine.Action;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>In a tree, the parent supervisor sees this runner as a {@link Child}.
  */
-final class SupervisorRunner implements Child {
+final class SupervisorRunner implements Child, WorkProbe {
     private final SupervisorSpec spec;
     private final Time time;
     private final StartPermit permit;
@@ -52,6 +53,7 @@ final class SupervisorRunner implements Child {
     private Agenda.@Nullable Timer timer;
     private final Runnable wake; // made beforehand, since there may be no memory for it later
     private volatile List<ChildInfo> children;
+    private volatile boolean isAtWork;
 
     SupervisorRunner(SupervisorSpec spec, Time time, StartPermit permit) {
         this(spec, time, permit, null);
@@ -97,7 +99,13 @@ final class SupervisorRunner implements Child {
             runs.values().forEach(each -> each.scope.beginShutdown());
             post(new Event.ShutdownBegan());
         });
+        scope.listener().follow(this, over);
         post(new Event.Start());
+    }
+
+    @Override
+    public long workedAt() {
+        return isAtWork ? NOW : NOT_AT_WORK;
     }
 
     @Override
@@ -278,6 +286,7 @@ final class SupervisorRunner implements Child {
         try {
             List<Action> actions = machine.on(event, time.nanos());
             children = machine.children();
+            isAtWork = machine.isAtWork();
             for (Action action : actions) {
                 try {
                     perform(action);

@@ -28,6 +28,7 @@ final class KeyMeters {
     private static final Set<Trouble.Kind> TROUBLES = EnumSet.of(
             Trouble.Kind.STOPPED,
             Trouble.Kind.STOPPED_BY_ERROR,
+            Trouble.Kind.NOT_RECEIVING,
             Trouble.Kind.NEVER_READY,
             Trouble.Kind.CHILD_STUCK,
             Trouble.Kind.CHILD_KEEPS_FAILING);

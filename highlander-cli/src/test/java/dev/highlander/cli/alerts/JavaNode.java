@@ -14,7 +14,6 @@ import dev.highlander.supervisor.Shutdown;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -79,6 +78,6 @@ final class JavaNode implements ScrapedNode {
 
     /** As the starter does for a listener or a bean. */
     void reportStopOfWork(Trouble stop) {
-        ((OpenSingleton) started).runner().hints().reportStopOfWork(Optional.of(stop));
+        ((OpenSingleton) started).runner().hints().reportCheckOfWork(false, stop);
     }
 }

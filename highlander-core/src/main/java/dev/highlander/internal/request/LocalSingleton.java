@@ -35,6 +35,9 @@ public interface LocalSingleton {
     /** The most urgent trouble of the child. */
     Optional<Trouble> trouble();
 
+    /** Empty unless the whole work runs, as far as this node can tell. */
+    Optional<WorkReport.Sign> signOfWork();
+
     /** Empty if no reservation matters to this singleton now. */
     Optional<ReservationReport> reservationReport();
 

@@ -95,6 +95,12 @@ public final class MoveHandler {
             List<Condition.Problem> warnings = locks.condition().isReached() ? locks.problems() : List.of();
             List<String> parts =
                     new ArrayList<>(List.of(ClaimsMessage.write(id, locks.node().name(), claims, warnings)));
+            parts.add(WorkReport.write(
+                    id,
+                    locks.node().name(),
+                    singletons.get().stream()
+                            .flatMap(each -> each.signOfWork().stream())
+                            .toList()));
             if (ReservationShelf.of(locks).isPresent()) {
                 singletons.get().stream()
                         .flatMap(each -> each.exposure().stream())

@@ -9,6 +9,9 @@ public record Trouble(Kind kind, String text) {
     /** A stop that may be intended. It has no text, because readers up to 0.8.0 make a warning of any text. */
     public static final Trouble STOPPED = new Trouble(Kind.STOPPED, "");
 
+    /** A wait that normally ends by itself, so it has no text either. */
+    public static final Trouble NOT_RECEIVING = new Trouble(Kind.NOT_RECEIVING, "");
+
     /** The names are codes in the status and in a metric, so never change one. */
     public enum Kind {
         STUCK,
@@ -18,12 +21,13 @@ public record Trouble(Kind kind, String text) {
         CHILD_KEEPS_FAILING,
         STOPPED_BY_ERROR,
         STOPPED,
+        NOT_RECEIVING,
         FAILED_RECENTLY,
         WRONG_LABEL;
 
         /** Whether a fault keeps the child from its work. */
         public boolean isGrave() {
-            return this != STOPPED && this != FAILED_RECENTLY && this != WRONG_LABEL;
+            return this != STOPPED && this != NOT_RECEIVING && this != FAILED_RECENTLY && this != WRONG_LABEL;
         }
     }
 }

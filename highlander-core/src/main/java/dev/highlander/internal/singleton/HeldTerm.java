@@ -6,6 +6,7 @@ import dev.highlander.internal.job.RunTerm;
 import dev.highlander.internal.location.LocationMessage;
 import dev.highlander.internal.reservation.ReservedHold;
 import dev.highlander.internal.reservation.Reserver;
+import dev.highlander.internal.supervisor.WorkProbe;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Subscription;
@@ -43,7 +44,7 @@ final class HeldTerm implements InterruptibleTerm, Reserver.Source {
     private volatile @Nullable URI address;
     private volatile @Nullable String ending;
     private volatile Runnable whenPublished = () -> {};
-    private volatile long progressedAt = Long.MIN_VALUE;
+    private volatile long progressedAt = WorkProbe.NOT_AT_WORK;
 
     HeldTerm(Hold hold, String node, Time time, Function<String, RuntimeException> notHeld) {
         this(hold, node, time, notHeld, time.instant());
@@ -218,7 +219,7 @@ final class HeldTerm implements InterruptibleTerm, Reserver.Source {
         return "term " + token + " of " + key() + " on " + node;
     }
 
-    /** The time of the latest report of progress; {@link Long#MIN_VALUE} if there was none. */
+    /** The time of the latest report of progress; {@link WorkProbe#NOT_AT_WORK} if there was none. */
     long progressedAt() {
         return progressedAt;
     }

@@ -16,6 +16,7 @@ import dev.highlander.internal.request.LocalSingleton;
 import dev.highlander.internal.request.MoveMessage;
 import dev.highlander.internal.request.Trouble;
 import dev.highlander.internal.request.Trouble.Kind;
+import dev.highlander.internal.request.WorkReport;
 import dev.highlander.internal.reservation.ReservationReport;
 import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.internal.reservation.ReservedHold;
@@ -23,6 +24,7 @@ import dev.highlander.internal.reservation.UnreservedWarning;
 import dev.highlander.internal.singleton.SingletonMachine.Action;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
 import dev.highlander.internal.supervisor.TreeScope;
+import dev.highlander.internal.supervisor.WorkProbe;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
@@ -33,6 +35,7 @@ import dev.highlander.time.Time;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -91,6 +94,9 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     private volatile boolean opened;
     private volatile Optional<Trouble> stopOfWork = Optional.empty();
 
+    /** See {@link #reportCheckOfWork}. It stays {@code NOW} if nothing checks the work. */
+    private volatile long checkedAt = WorkProbe.NOW;
+
     SingletonHints(SingletonRunner runner, Settings settings, NodeRuntime runtime, NodeRuntime.Threads threads) {
         this.runner = runner;
         this.settings = settings;
@@ -143,6 +149,9 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     /** Called on the decisions thread, while the runner still shows its old state and child. */
     void beforeChange(Action.Changed changed) {
         stopOfWork = Optional.empty();
+        if (checkedAt != WorkProbe.NOW) {
+            checkedAt = WorkProbe.NOT_AT_WORK;
+        }
         endOpening();
         if (!changed.to().hasChild()) {
             isMovedByHand &= !runner.hasChild();
@@ -333,7 +342,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         // A node reports one trouble for each key, and neither a stop nor a warning may hide the other.
         return fault.get().kind().isGrave()
                 ? fault
-                : troubleOf(Kind.STOPPED, fault.get().text());
+                : troubleOf(stop.get().kind(), fault.get().text());
     }
 
     private Optional<Trouble> fault() {
@@ -368,9 +377,29 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         return Optional.of(new Trouble(kind, text));
     }
 
-    /** Shows that the work has stopped although its child has not ended, or with an empty {@code stop} that it runs. */
-    public void reportStopOfWork(Optional<Trouble> stop) {
-        stopOfWork = stop;
+    /**
+     * Takes a check of work that can stop although its child has not ended. After the first call, the work of each new child counts as
+     * running only once a check has found it so.
+     */
+    public void reportCheckOfWork(boolean isAtWork, @Nullable Trouble stop) {
+        stopOfWork = Optional.ofNullable(stop);
+        checkedAt = isAtWork ? locks.time().nanos() : WorkProbe.NOT_AT_WORK;
+    }
+
+    @Override
+    public Optional<WorkReport.Sign> signOfWork() {
+        // A job begins no run without its lock, although the present run may go on.
+        boolean hasLock = runner.reservation().kind() != ReservationStatus.Kind.WITHOUT_LOCK;
+        HeldTerm term = runner.term().filter(HeldTerm::isHeld).orElse(null);
+        if (term == null || !hasLock || state() != State.RUNNING) {
+            return Optional.empty();
+        }
+        long now = locks.time().nanos();
+        long progressedAt = runner.spec().expectedProgress().isPresent() ? term.progressedAt() : now;
+        long workedAt = Collections.min(List.of(now, progressedAt, checkedAt, runner.tree.workedAt()));
+        return workedAt == WorkProbe.NOT_AT_WORK
+                ? Optional.empty()
+                : Optional.of(new WorkReport.Sign(key(), term.token(), Duration.ofNanos(now - workedAt)));
     }
 
     @Override

@@ -7,12 +7,16 @@ import dev.highlander.internal.request.Trouble;
 import dev.highlander.internal.request.Trouble.Kind;
 import dev.highlander.internal.supervisor.StopFailedException;
 import dev.highlander.internal.supervisor.TreeListener;
+import dev.highlander.internal.supervisor.WorkProbe;
 import dev.highlander.supervisor.ChildSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +33,7 @@ final class TreeWatch implements TreeListener {
     private record Failures(Instant previous, Instant latest, String cause) {}
 
     private final SingletonRunner runner;
+    private final Set<WorkProbe> probes = ConcurrentHashMap.newKeySet();
 
     @GuardedBy("this")
     private final Map<String, Boolean> isComponentByStuckPath = new LinkedHashMap<>();
@@ -52,6 +57,17 @@ final class TreeWatch implements TreeListener {
         if (limit == null) {
             runner.inheritOutageGrace(child);
         }
+    }
+
+    @Override
+    public void follow(WorkProbe part, CompletionStage<?> until) {
+        probes.add(part);
+        var unused = until.thenRun(() -> probes.remove(part));
+    }
+
+    /** See {@link WorkProbe#workedAt}. */
+    long workedAt() {
+        return probes.stream().mapToLong(WorkProbe::workedAt).min().orElse(WorkProbe.NOW);
     }
 
     @Override

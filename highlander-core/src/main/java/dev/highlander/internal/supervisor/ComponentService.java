@@ -31,6 +31,7 @@ final class ComponentService implements Service<ManagedComponent> {
     private final Time time;
     private final CompletableFuture<Void> deathFuture = new CompletableFuture<>();
     private volatile boolean hasStarted;
+    private volatile long aliveAt = WorkProbe.NOT_AT_WORK;
     private volatile Future<?> latestCheck = CompletableFuture.completedFuture(null);
     private volatile @Nullable Agenda checkTimer;
 
@@ -63,6 +64,7 @@ final class ComponentService implements Service<ManagedComponent> {
     void startComponent() throws Exception {
         component.start();
         hasStarted = true;
+        aliveAt = time.nanos();
         Agenda agenda = time.agenda(id + "-watch");
         checkTimer = agenda;
         checkLater(agenda);
@@ -93,9 +95,16 @@ final class ComponentService implements Service<ManagedComponent> {
         }
     }
 
+    /** When the latest successful check began, or else when the start returned. */
+    long aliveAt() {
+        return aliveAt;
+    }
+
     private void check() {
+        long began = time.nanos();
         try {
             if (component.isAlive()) {
+                aliveAt = began;
                 unansweredSeconds.set(0);
             } else {
                 reportDeath("returned false");

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <S> the object that the start returned
  */
-public final class ServiceChild<S> implements Child {
+public final class ServiceChild<S> implements Child, WorkProbe {
     /** The grace of a service that declares none, if it hands its key over. Its grace at a shutdown is shorter, because Docker waits only 10 s. */
     public static final long HANDOVER_NANOS = 25_000_000_000L;
 
@@ -36,6 +36,7 @@ public final class ServiceChild<S> implements Child {
     private volatile @Nullable Consumer<@Nullable Throwable> whenDying;
     private volatile @Nullable Thread stopper;
     private volatile boolean killed;
+    private volatile boolean hasDied;
 
     private ServiceChild(String id, Service<S> service, S started, Time time, ThreadFactory threads) {
         this.deadline = new StopDeadline(time);
@@ -48,6 +49,10 @@ public final class ServiceChild<S> implements Child {
     static <S> Child start(String id, Service<S> service, Time time, ThreadFactory threads) throws Exception {
         ServiceChild<S> child = new ServiceChild<>(id, service, service.start(), time, threads);
         ChildRun.announce(child);
+        TreeScope scope = TreeScope.current();
+        if (scope != null) {
+            scope.listener().follow(child, child.ended);
+        }
         try {
             service.ended(child.started).whenComplete((ok, died) -> child.died(died));
         } catch (Throwable t) {
@@ -61,6 +66,7 @@ public final class ServiceChild<S> implements Child {
      * may have left something open.
      */
     private void died(@Nullable Throwable cause) {
+        hasDied = true;
         boolean asked;
         synchronized (this) {
             asked = stopper != null;
@@ -107,6 +113,14 @@ public final class ServiceChild<S> implements Child {
 
     public boolean isComponent() {
         return service instanceof ComponentService;
+    }
+
+    @Override
+    public long workedAt() {
+        if (hasDied) {
+            return NOT_AT_WORK;
+        }
+        return service instanceof ComponentService component ? component.aliveAt() : NOW;
     }
 
     @Override

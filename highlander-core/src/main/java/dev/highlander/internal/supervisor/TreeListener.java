@@ -2,6 +2,7 @@ package dev.highlander.internal.supervisor;
 
 import dev.highlander.supervisor.ChildSpec;
 import java.time.Duration;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,9 @@ public interface TreeListener {
 
     /** {@code limit} is the outage grace of a tree around the child, or null if no such tree has one of its own. */
     default void needsOutageGrace(ChildSpec child, @Nullable Duration limit) {}
+
+    /** {@code part} may also be the singleton's own child. */
+    default void follow(WorkProbe part, CompletionStage<?> until) {}
 
     default void starting(String path) {}
 

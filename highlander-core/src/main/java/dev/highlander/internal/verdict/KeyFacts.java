@@ -213,17 +213,11 @@ final class KeyFacts {
         return claimsOfHolders().anyMatch(ClaimsMessage.Claim::isStarting);
     }
 
-    /** A holder that wants to leave is still at work while it waits for runs. */
-    boolean isStopping() {
-        return claimsOfHolders().anyMatch(claim -> claim.share() == Share.LEAVES)
-                && awaitedRuns().isEmpty();
+    boolean holderReports(Trouble.Kind kind) {
+        return claimsOfHolders().anyMatch(claim -> claim.code().equals(kind.name()));
     }
 
-    boolean hasStoppedWork() {
-        return claimsOfHolders().anyMatch(claim -> claim.code().equals(Trouble.Kind.STOPPED.name()));
-    }
-
-    private Stream<ClaimsMessage.Claim> claimsOfHolders() {
+    Stream<ClaimsMessage.Claim> claimsOfHolders() {
         return holders().stream().flatMap(node -> Stream.ofNullable(claims.get(node)));
     }
 

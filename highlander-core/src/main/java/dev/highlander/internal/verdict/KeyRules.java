@@ -140,7 +140,8 @@ final class KeyRules {
         return Optional.of(new KeyVerdict(
                 facts.key,
                 state,
-                isWorking(),
+                (state == KeyState.RUNNING || state == KeyState.IDLE)
+                        && facts.claimsOfHolders().noneMatch(ClaimsMessage.Claim::isGrave),
                 facts.entries,
                 standbys,
                 facts.pause,
@@ -151,14 +152,6 @@ final class KeyRules {
                 takeover.filter(any -> isTakingOver),
                 seen,
                 facts.end()));
-    }
-
-    private boolean isWorking() {
-        return (state == KeyState.RUNNING || state == KeyState.IDLE)
-                && !facts.hasBrokenHolder()
-                && !facts.hasStoppedWork()
-                && !facts.isStopping()
-                && !reservation.isOfEarlierTerm(facts.entries);
     }
 
     private Instant lastSeen() {
@@ -432,11 +425,16 @@ final class KeyRules {
                 what.code,
                 "On " + Sentences.list(nodes) + ", " + what.text,
                 what.code.equals(Trouble.Kind.STOPPED_BY_ERROR.name()) ? remedy + START_AGAIN : remedy)));
-        if (facts.hasStoppedWork()) {
+        if (facts.holderReports(Trouble.Kind.STOPPED)) {
             concerns.add(NOTE.of(
                     Trouble.Kind.STOPPED.name(),
                     "It has stopped, and " + Sentences.list(facts.holders()) + " keeps its key.",
                     "The application may intend that." + START_AGAIN));
+        } else if (facts.holderReports(Trouble.Kind.NOT_RECEIVING)) {
+            concerns.add(NOTE.of(
+                    Trouble.Kind.NOT_RECEIVING.name(),
+                    "Its listener on " + Sentences.list(facts.holders()) + " is paused, or waits for its broker.",
+                    "A short wait is normal after a start. If this lasts, read the log of that node."));
         }
     }
 

@@ -18,7 +18,7 @@ import java.util.Optional;
 /**
  * The state of one key, and its concerns, which include those of its jobs.
  *
- * @param isWorking false also if the state is {@code RUNNING}, but the work is stopping, has stopped or is broken
+ * @param mayBeWorking whether a copy has started, and is neither stuck nor in a crash loop. Only its node can confirm that it works
  * @param entries the key's entries in the lock service, that of a running holder first
  * @param standbys empty if they are unknown
  * @param terms the recorded terms, the latest first
@@ -30,7 +30,7 @@ import java.util.Optional;
 public record KeyVerdict(
         Key key,
         KeyState state,
-        boolean isWorking,
+        boolean mayBeWorking,
         List<Entry> entries,
         Optional<List<String>> standbys,
         Optional<Standstill> pause,

@@ -9,6 +9,7 @@ import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.LivingNodes;
 import dev.highlander.internal.request.Requester;
 import dev.highlander.internal.request.Sentences;
+import dev.highlander.internal.request.WorkReport;
 import dev.highlander.internal.shared.KeyCollisionWatch;
 import dev.highlander.internal.status.Reservations;
 import dev.highlander.internal.status.StatusReader;
@@ -138,6 +139,7 @@ public final class NamespaceReader {
                 reservations,
                 nodes,
                 ClaimsMessage.in(heard),
+                WorkReport.in(heard),
                 JobFiles.of(listings, held),
                 lease(keys),
                 own.map(Reading.Own::of),

@@ -6,6 +6,7 @@ import dev.highlander.internal.job.request.Departures;
 import dev.highlander.internal.request.ClaimsMessage;
 import dev.highlander.internal.request.LivingNodes;
 import dev.highlander.internal.request.NodeNames;
+import dev.highlander.internal.request.WorkReport;
 import dev.highlander.internal.status.Reservations;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Condition;
@@ -57,6 +58,7 @@ public record Reading(
         Reservations reservations,
         LivingNodes nodes,
         List<ClaimsMessage> claims,
+        List<WorkReport> work,
         JobFiles files,
         Optional<Duration> lease,
         Optional<Own> own,

@@ -12,7 +12,6 @@ import dev.highlander.internal.status.Reservations;
 import dev.highlander.internal.verdict.Concern.Code;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Holder;
-import dev.highlander.lock.KeyDirectory.Entry;
 import dev.highlander.time.DurationText;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -88,14 +87,6 @@ final class ReservationRules {
     /** Whether the node with the lock has not started, even if an earlier process of the same name has left a run open. */
     boolean holdsUpStart() {
         return !hasTerm && (!record.isFree() || reports.stream().anyMatch(ReservationReport::isHeldUp));
-    }
-
-    /** Whether a holder has yet to wait for the record. It looks as if it ran until it has read that record. */
-    boolean isOfEarlierTerm(List<Entry> entries) {
-        return !record.isFree()
-                && entries.stream()
-                        .flatMap(entry -> entry.holder().stream())
-                        .anyMatch(holder -> holder.token().orElse(0) > record.token());
     }
 
     /** Replaces the remedy for a job that is {@code late} only because its key waits for a run that may be dead. */

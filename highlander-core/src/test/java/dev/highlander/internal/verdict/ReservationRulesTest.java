@@ -115,16 +115,6 @@ class ReservationRulesTest {
     }
 
     @Test
-    void a_successor_that_has_yet_to_read_the_record_is_not_at_work() {
-        Situation unread = lockedBy("b", RELAY).reserved(RELAY, true, 60).older("b");
-
-        assertThat(unread.verdict().keys()).noneMatch(KeyVerdict::isWorking);
-        assertThat(running().reserved(RELAY, true, 60).verdict().keys())
-                .singleElement()
-                .matches(KeyVerdict::isWorking);
-    }
-
-    @Test
     void a_successor_says_for_whom_it_waits_and_how_long() {
         assertThat(lockedBy("web-2", RELAY)
                         .answers("web-2", RELAY, WAITS, "web-1", 80)

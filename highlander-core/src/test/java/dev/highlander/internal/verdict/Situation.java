@@ -356,6 +356,7 @@ final class Situation {
                 reservations,
                 new LivingNodes(living, silent, Map.of()),
                 claims,
+                List.of(),
                 JobFiles.of(listings, entries.isEmpty() ? Set.of() : Set.of(RELAY)),
                 Optional.of(Duration.ofSeconds(10)),
                 Optional.empty(),

@@ -175,6 +175,7 @@ class VerdictTest {
                         running().paused("relay").trouble("a", HAS, true),
                         "problem running problem TROUBLE PAUSED_BUT_HELD"),
                 row("stopped on purpose", running().says(Trouble.STOPPED), "well running note STOPPED"),
+                row("waiting for its broker", running().says(Trouble.NOT_RECEIVING), "well running note NOT_RECEIVING"),
                 row(
                         "stopped by an error",
                         running().says(new Trouble(Trouble.Kind.STOPPED_BY_ERROR, "why")),

@@ -78,7 +78,8 @@ public record Picture(
             Optional<Standstill> pause,
             Optional<String> sameMachine,
             List<JobView> jobs,
-            List<TermView> terms) {
+            List<TermView> terms,
+            List<Interruption> interruptions) {
         /** The latest lost or failed term stays in a shortened list, unless this many have followed it. */
         private static final int MAX_AFTER_LOSS = 20;
 
@@ -89,11 +90,22 @@ public record Picture(
                     .takeWhile(term -> !term.lost && !Endings.isFailure(term.reason.orElse("")))
                     .count();
             int kept = beforeLoss < Math.min(terms.size(), MAX_AFTER_LOSS) ? Math.max(max, beforeLoss + 1) : max;
-            return new KeyView(key, state, level, holder, standbys, pause, sameMachine, shortened, first(terms, kept));
+            return new KeyView(
+                    key,
+                    state,
+                    level,
+                    holder,
+                    standbys,
+                    pause,
+                    sameMachine,
+                    shortened,
+                    first(terms, kept),
+                    first(interruptions, max));
         }
 
         int entries(int max) {
             return Math.min(terms.size(), max)
+                    + Math.min(interruptions.size(), max)
                     + jobs.stream()
                             .mapToInt(job -> Math.min(job.runs.size(), max))
                             .sum();
@@ -151,12 +163,15 @@ public record Picture(
      * reservation, a slow start and a slow stop.
      *
      * @param firstSeen the end of the first such reading
-     * @param lastSeen the beginning of the last one
+     * @param lastSeen the beginning of the last one, less the age of the node's latest sign of work
      * @param missed the first reading after that which showed the term without its work
      */
     record Work(Optional<Instant> firstSeen, Optional<Instant> lastSeen, Optional<Instant> missed) {
         static final Work UNSEEN = new Work(Optional.empty(), Optional.empty(), Optional.empty());
     }
+
+    /** A time within one term, before and after which the page has seen the work run. It may have run in between too, unseen. */
+    record Interruption(String node, Instant began, Instant ended) {}
 
     /** Leaves out the older terms and runs of each key, so that about {@code entries} remain. Each list keeps two. */
     Picture limitedTo(int entries) {

@@ -48,6 +48,7 @@ final class ReadingHistory {
     /** Returns the last picture, with the reason why there is no newer one. */
     Picture failed(String error, Optional<Reading.Own> own) {
         judged = judged.failed(error, own);
+        seen.values().forEach(SeenTerms::loseSight);
         return picture();
     }
 
@@ -120,7 +121,8 @@ final class ReadingHistory {
                 key.pause(),
                 sameMachine,
                 jobs,
-                terms.with(key.terms()));
+                terms.with(key.terms()),
+                terms.interruptions());
     }
 
     private Picture picture() {

@@ -3,11 +3,11 @@ package dev.highlander.page.internal;
 import dev.highlander.internal.verdict.KeyState;
 import dev.highlander.internal.verdict.KeyVerdict;
 import dev.highlander.internal.verdict.Reading;
-import dev.highlander.internal.verdict.Reading.Gap;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.KeyDirectory.Entry;
 import dev.highlander.page.internal.Picture.Circumstance;
+import dev.highlander.page.internal.Picture.Interruption;
 import dev.highlander.page.internal.Picture.Precision;
 import dev.highlander.page.internal.Picture.TermView;
 import dev.highlander.page.internal.Picture.Work;
@@ -29,10 +29,12 @@ import java.util.function.Function;
 /** The terms of one key that the readings have shown, the latest first. This class has no threads, no I/O and no clock. */
 final class SeenTerms {
     private static final int MAX_TERMS = 20;
+    private static final int MAX_INTERRUPTIONS = 20;
     /** The page reads only while it has viewers. After a longer gap, the present says little about the end of a term. */
     private static final Duration MAX_GAP = Duration.ofMinutes(5);
 
     private final Deque<Seen> terms = new ArrayDeque<>();
+    private final Deque<Interruption> interruptions = new ArrayDeque<>();
 
     /** The latest reading that would have shown any term which had begun. */
     private Instant lastClearReading = Instant.MIN;
@@ -48,6 +50,8 @@ final class SeenTerms {
         Optional<Instant> missedAt = Optional.empty();
         Optional<Circumstance> circumstance = Optional.empty();
         boolean isLost;
+        /** Whether the latest reading has confirmed the work. */
+        boolean isInSight;
 
         Seen(String node, OptionalLong token, Instant began) {
             this.node = node;
@@ -60,15 +64,27 @@ final class SeenTerms {
             return node.equals(holder.node()) && (holder.token().isEmpty() || token.equals(holder.token()));
         }
 
-        void noteWork(boolean isWorking, Reading reading, Instant readUntil) {
-            Optional<Instant> now = Optional.of(reading.at());
-            if (!isWorking) {
-                work = new Work(work.firstSeen(), work.lastSeen(), work.missed().or(() -> now));
-            } else if (reading.lacks(Gap.Part.NODES)) { // only the holder knows of a stuck or stopped copy
-                work = new Work(work.firstSeen(), work.lastSeen(), Optional.empty());
-            } else {
-                work = new Work(Optional.of(work.firstSeen().orElse(readUntil)), now, Optional.empty());
+        /** Returns the interruption that this reading ends, if any. */
+        Optional<Interruption> noteWork(KeyVerdict key, Reading reading, Instant readUntil) {
+            Optional<Instant> unseenSince = isInSight ? Optional.empty() : work.lastSeen();
+            Optional<Instant> workedAt = reading.work().stream()
+                    .flatMap(each -> each.ageOf(key.key(), token.orElse(0)).stream())
+                    .findFirst()
+                    .map(reading.at()::minus);
+            isInSight = workedAt.isPresent() && key.mayBeWorking();
+            if (isInSight) {
+                work = new Work(Optional.of(work.firstSeen().orElse(readUntil)), workedAt, Optional.empty());
+                return unseenSince.map(since -> new Interruption(node, since, readUntil));
             }
+            // An older node confirms nothing, and its term must not be drawn as one without work.
+            boolean canConfirm = work.lastSeen().isPresent()
+                    || reading.work().stream()
+                            .anyMatch(each -> each.isWhole() && each.node().equals(node));
+            Optional<Instant> missed = canConfirm || !key.mayBeWorking()
+                    ? Optional.of(work.missed().orElse(reading.at()))
+                    : Optional.empty();
+            work = new Work(work.firstSeen(), work.lastSeen(), missed);
+            return Optional.empty();
         }
 
         TermView view() {
@@ -104,7 +120,7 @@ final class SeenTerms {
                     term.began =
                             lastClearReading; // the lock service counts the wait for a reservation as part of the term
                 }
-                term.noteWork(key.isWorking(), reading, readUntil);
+                term.noteWork(key, reading, readUntil).ifPresent(interruptions::addFirst);
                 term.missedAt = Optional.empty();
                 term.isLost = key.state() == KeyState.SILENT;
                 term.lastAlive = term.isLost ? term.lastAlive : Optional.of(Collections.max(List.of(now, term.began)));
@@ -114,6 +130,7 @@ final class SeenTerms {
                 .filter(term -> term.missedAt.isEmpty() && !present.contains(term))
                 .forEach(term -> {
                     term.missedAt = Optional.of(now);
+                    term.isInSight = false;
                     term.isLost |= key.hasDied();
                     term.circumstance =
                             term.lastAlive.filter(now.minus(MAX_GAP)::isBefore).flatMap(at -> ofNode.apply(term.node));
@@ -124,6 +141,18 @@ final class SeenTerms {
         while (terms.size() > MAX_TERMS) {
             terms.removeLast();
         }
+        while (interruptions.size() > MAX_INTERRUPTIONS) {
+            interruptions.removeLast();
+        }
+    }
+
+    /** A reading has failed. */
+    void loseSight() {
+        terms.forEach(term -> term.isInSight = false);
+    }
+
+    List<Interruption> interruptions() {
+        return List.copyOf(interruptions);
     }
 
     /** The lock service still shows the holders of the last reading. */

@@ -6,7 +6,7 @@ const LONG_GAP = 5 * SECOND;
 function moves(keys) {
   const rows = latestOfEachCause(eventsOf(keys));
   return rows.length > 0 && [h('h3', 'Latest moves'),
-    table('list.moves', 'Latest moves', ['Time', 'Keys', 'From', 'To', 'Downtime', 'Cause'], rows.map(rowOfEvent))];
+    table('list.moves', 'Latest moves', ['Time', 'Keys', 'From', 'To', 'Downtime', 'Cause'], rows.map(rowOfEvent)), remarkOnDowntime()];
 }
 
 // An event is a list of moves that have left one node for one cause, each soon after the other. The latest come first.

@@ -73,18 +73,20 @@ const knownUntil = () => (alarm() || isDelayed() ? Date.parse(state.picture.at) 
 const endTime = each => (each.ended ? Date.parse(each.ended) : knownUntil());
 
 function terms(key, scale, node) {
-  return key.terms.flatMap((term, at) => {
+  const withoutWork = (holder, from, to) => (from < to ? mark('div.unknown.covering', from, to, scale, { title: `${holder} held the key, but was not seen at work.` }) : []);
+  const interruptions = key.interruptions.filter(each => !node || each.node === node)
+    .flatMap(each => withoutWork(each.node, Date.parse(each.began), Date.parse(each.ended)));
+  return key.terms.flatMap(term => {
     if (node && term.node !== node) return [];
     const [began, ended] = [Date.parse(term.began), endTime(term)];
     const within = time => Math.max(began, Math.min(ended, Date.parse(time)));
     // A term that began before the page's first reading is drawn from its beginning.
-    const from = key.terms[at + 1]?.work.lastSeen && term.work.firstSeen ? within(term.work.firstSeen) : began;
+    const from = began > Date.parse(state.picture.history.seenSince) && term.work.firstSeen ? within(term.work.firstSeen) : began;
     const to = term.work.missed ? Math.max(from, within(term.work.missed)) : ended;
-    const withoutWork = (start, end) => (start < end ? mark('div.unknown', start, end, scale, { title: `${term.node} held the key, but was not seen at work.` }) : []);
-    return [...withoutWork(began, from), ...withoutWork(to, ended), ...mark(
+    return [...withoutWork(term.node, began, from), ...withoutWork(term.node, to, ended), ...mark(
       `div.term.${colorOf(term.node)}${term.lost ? '.lost' : ''}`, from, to, scale,
       { title: `${key.key} on ${term.node} from ${clock(term.began)}. ${endOf(term)}` }, !node && !key.jobs.length && h('bdi', term.node))];
-  });
+  }).concat(interruptions);
 }
 
 function gaps(key, scale) {

@@ -87,7 +87,13 @@ function keyView() {
           at > 0 && downtimeBetween(term, key.terms[at - 1]),
           endOf(term),
         ],
-      })))),
+      }))),
+      key.terms.length > 1 && remarkOnDowntime(),
+      key.interruptions.length > 0 && [h('h3', 'Not seen at work within a term'),
+        table('list.interruptions', 'Not seen at work', ['Node', 'From', 'Until', 'Possible downtime'], key.interruptions.map(({ node, began, ended }) => ({
+          id: ended,
+          cells: [nodeName(node), clock(began), clock(ended), `up to ${duration(Date.parse(ended) - Date.parse(began), Math.ceil)}`],
+        })))]),
   ];
 }
 

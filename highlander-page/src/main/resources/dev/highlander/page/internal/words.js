@@ -153,6 +153,8 @@ function endOf(term) {
   return term.precision === 'exact' ? 'Its node released the key.' : 'The cause is not recorded.';
 }
 
+const remarkOnDowntime = () => h('p.remark', 'Downtime is the time without a running copy. A copy that hangs counts as running, unless it has to report its progress.');
+
 // The longest time for which no copy may have worked between two terms.
 const maxDowntime = (term, next) => (term.work.lastSeen && next.work.firstSeen ? Date.parse(next.work.firstSeen) - Date.parse(term.work.lastSeen) : Infinity);
 

@@ -9,6 +9,7 @@ import dev.highlander.internal.request.ClaimsMessage.Claim;
 import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.LivingNodes;
 import dev.highlander.internal.request.MoveMessage.Share;
+import dev.highlander.internal.request.WorkReport;
 import dev.highlander.internal.status.Reservations;
 import dev.highlander.internal.verdict.JobFiles;
 import dev.highlander.internal.verdict.NodeVerdict;
@@ -22,6 +23,7 @@ import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.KeyDirectory.Entry;
+import dev.highlander.page.internal.Picture.Interruption;
 import dev.highlander.page.internal.Picture.KeyView;
 import dev.highlander.page.internal.Picture.Permit;
 import dev.highlander.page.internal.Picture.Site;
@@ -36,12 +38,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ReadingHistoryTest {
     private static final Instant START = Instant.parse("2027-03-27T03:00:00Z");
     private static final Key RELAY = Key.of("relay");
+    private static final String A_DOES_NOT_WORK = WorkReport.write("1", "a", List.of());
 
     private final ReadingHistory memory =
             new ReadingHistory(new Site("default", "a test", Permit.OFF, "", Permit.OFF, ""), START);
@@ -49,7 +53,7 @@ class ReadingHistoryTest {
     private final List<Standstill> standstills = new ArrayList<>();
     private Optional<List<Recorded>> ledger = Optional.empty();
     private List<Claim> claimsOfA = List.of();
-    private List<Reading.Gap> gaps = List.of();
+    private Function<Holder, String> answer = holder -> atWork(holder, Duration.ZERO);
     private JobFiles files = JobFiles.NONE;
     private Optional<Reading.Own> own = Optional.empty();
 
@@ -68,6 +72,22 @@ class ReadingHistoryTest {
                 state,
                 Optional.of(new Holder(node, Optional.empty(), OptionalLong.empty(), Optional.empty())),
                 Optional.empty());
+    }
+
+    private static String atWork(Holder holder, Duration age) {
+        return WorkReport.write(
+                "1",
+                holder.node(),
+                List.of(new WorkReport.Sign(RELAY, holder.token().orElse(0), age)));
+    }
+
+    /** Reads while the holder gives another answer about its work. */
+    private Picture readWith(String text, long second, Entry entry) {
+        Function<Holder, String> usual = answer;
+        answer = holder -> text;
+        Picture picture = read(second, entry);
+        answer = usual;
+        return picture;
     }
 
     private static Recorded open(String node, long token, long began) {
@@ -139,10 +159,14 @@ class ReadingHistoryTest {
                         claimsOfA.isEmpty()
                                 ? List.of()
                                 : List.of(new ClaimsMessage("1", "a", true, claimsOfA, List.of())),
+                        WorkReport.in(Stream.of(entries)
+                                .flatMap(entry -> entry.holder().stream())
+                                .map(answer)
+                                .toList()),
                         files,
                         Optional.empty(),
                         own,
-                        gaps),
+                        List.of()),
                 at(second + 1));
     }
 
@@ -225,24 +249,65 @@ class ReadingHistoryTest {
         read(5, running("a", 1, 0));
         for (Claim claim : List.of(
                 new Claim(RELAY, Share.HAS, "", "", false, true),
-                new Claim(RELAY, Share.HAS, "", "STOPPED", false, false),
-                new Claim(RELAY, Share.LEAVES, "", false),
                 new Claim(RELAY, Share.HAS, "it does not stop.", true))) {
             claimsOfA = List.of(claim);
             read(170, running("a", 1, 0));
         }
         claimsOfA = List.of();
+        readWith(A_DOES_NOT_WORK, 171, running("a", 1, 0));
         ledger = Optional.of(List.of(open("b", 2, 178), ended("a", 1, 0, 178, "stepped down")));
 
         assertThat(maxDowntime(read(178, running("b", 2, 178)))).contains(174L);
     }
 
     @Test
-    void the_downtime_is_unknown_if_the_nodes_can_not_be_asked() {
-        gaps = List.of(new Reading.Gap(Reading.Gap.Part.NODES, "Denied."));
-        read(5, running("a", 1, 0));
+    void the_downtime_is_unknown_if_the_holder_says_nothing_of_its_work() {
+        for (String text : List.of("", "claims-work 1 a part", "claims-work 1 b whole")) {
+            assertThat(key(readWith(text, 5, running("a", 1, 0))).terms().get(0).work())
+                    .isEqualTo(Picture.Work.UNSEEN);
+        }
 
         assertThat(maxDowntime(read(7, running("b", 2, 6)))).isEmpty();
+    }
+
+    @Test
+    void the_work_of_a_later_term_on_the_same_node_says_nothing_about_the_listed_one() {
+        Entry later = running("a", 2, 30);
+        read(5, running("a", 1, 0));
+        readWith(atWork(later.holder().orElseThrow(), Duration.ZERO), 30, running("a", 1, 0));
+
+        assertThat(maxDowntime(read(31, later))).contains(27L);
+    }
+
+    @Test
+    void the_downtime_counts_from_the_last_sign_of_work() {
+        Entry hanging = running("a", 1, 0);
+        readWith(atWork(hanging.holder().orElseThrow(), Duration.ofSeconds(60)), 65, hanging);
+
+        assertThat(maxDowntime(read(67, running("b", 2, 66)))).contains(63L);
+    }
+
+    @Test
+    void a_term_that_goes_on_keeps_each_time_in_which_its_work_was_not_seen() {
+        Entry term = running("a", 1, 0);
+        read(1, term);
+        read(5, term);
+        readWith(A_DOES_NOT_WORK, 7, term);
+        read(20, term);
+        read(30, term);
+        read(40, withoutTerm(RELAY, KeyDirectory.State.HELD, "b"));
+        read(130, term);
+        read(140, term);
+        memory.failed("The server is down.", own);
+
+        Picture picture = read(200, term);
+
+        assertThat(key(picture).interruptions())
+                .containsExactly(
+                        new Interruption("a", at(140), at(201)),
+                        new Interruption("a", at(30), at(131)),
+                        new Interruption("a", at(5), at(21)));
+        assertThat(key(picture.limitedTo(3)).interruptions()).hasSize(2);
     }
 
     @Test

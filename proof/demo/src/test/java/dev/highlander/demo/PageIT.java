@@ -186,6 +186,17 @@ class PageIT {
     }
 
     @Test
+    void an_interruption_within_a_term_is_drawn_and_listed() throws Exception {
+        open();
+        showTwoHundredJobs("keys[9].interruptions.push({node: 'a', began: ago(5), ended: ago(3.51)})");
+        assertThat(browser.count(".chart .covering")).isOne();
+
+        browser.run("picture.keys = [picture.keys[9]]; location.hash = 'key=job-9'");
+
+        browser.awaitText(".interruptions", "up to 90 s");
+    }
+
+    @Test
     void a_takeover_of_150_keys_looks_calm_and_the_balance_hides_no_crash() throws Exception {
         open();
         showTwoHundredJobs("addConcern('note', 'wanted', 50, 199)");

@@ -3,6 +3,7 @@ package dev.highlander.listeners;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.State;
+import dev.highlander.internal.health.NodeHealth;
 import dev.highlander.internal.request.Trouble;
 import dev.highlander.lock.Loss;
 import dev.highlander.spring.ClusterSingleton;
@@ -13,6 +14,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerInterceptor;
@@ -78,6 +80,18 @@ class KafkaListenerTest extends ListenerContract {
     Trouble.Kind stopOnPurpose(Lifecycle container) {
         ((MessageListenerContainer) container).stopAbnormally(() -> {});
         return Trouble.Kind.STOPPED_BY_ERROR;
+    }
+
+    @Test
+    void a_paused_listener_is_reported() {
+        Instance instance = start(List.of(singleton()));
+        instance.grant();
+        soon().until(instance::isAtWork);
+
+        ((MessageListenerContainer) container(instance)).pause();
+
+        soon().until(() -> NodeHealth.troubleOf(instance.singleton()).equals(Optional.of(Trouble.NOT_RECEIVING)));
+        assertThat(instance.isAtWork()).isFalse();
     }
 
     @Test

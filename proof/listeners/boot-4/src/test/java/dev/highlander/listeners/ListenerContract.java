@@ -11,6 +11,7 @@ import dev.highlander.State;
 import dev.highlander.drills.fault.SilentProxy;
 import dev.highlander.internal.health.NodeHealth;
 import dev.highlander.internal.request.Trouble;
+import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
@@ -183,6 +184,22 @@ abstract class ListenerContract {
         }
     }
 
+    @Test
+    void a_listener_is_not_at_work_until_it_reaches_its_broker() {
+        try (SilentProxy wire = broker().newWire()) {
+            Instance instance = start(List.of(singleton()), broker().propertiesThrough(wire));
+            wire.silence(false, true);
+            instance.grant();
+            soon().until(() -> wire.bytesToServer() > 0);
+
+            soon().during(Duration.ofSeconds(3)).failFast(instance::isAtWork).until(() -> true);
+
+            wire.heal();
+            soon().until(instance::isAtWork);
+            instance.context.close();
+        }
+    }
+
     /** A JVM with the default outage grace is halted after this time. */
     static void assertStopsWithoutBroker(FakeLocks.FakeHold hold) {
         soon().atMost(Duration.ofSeconds(43)).until(hold::isReleased);
@@ -256,6 +273,7 @@ abstract class ListenerContract {
         soon().until(() -> List.of("orders").equals(health.report().details().get("stopped")));
         assertThat(NodeHealth.troubleOf(instance.singleton()).map(Trouble::kind))
                 .contains(expected);
+        assertThat(instance.isAtWork()).isFalse();
         assertThat(health.report().up()).isTrue();
         assertThat(hold.isReleased()).isFalse();
         assertThat(instance.failures).isEmpty();
@@ -341,6 +359,10 @@ abstract class ListenerContract {
             locks.lose(ORDERS, Loss.DISCONNECTED);
             soon().until(() ->
                     !Set.of(State.STARTING, State.RUNNING).contains(singleton().state()));
+        }
+
+        boolean isAtWork() {
+            return ((OpenSingleton) singleton()).runner().hints().signOfWork().isPresent();
         }
 
         Singleton singleton() {

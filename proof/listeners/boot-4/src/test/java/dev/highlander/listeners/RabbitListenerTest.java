@@ -239,6 +239,22 @@ class RabbitListenerTest extends ListenerContract {
     }
 
     @Test
+    void a_listener_is_not_at_work_while_another_consumer_is_exclusive() {
+        Instance first = start(List.of(Orders.class));
+        ((SimpleMessageListenerContainer) container(first)).setExclusive(true);
+        first.grant();
+        soon().until(first::isAtWork);
+        Instance second = start(List.of(Orders.class));
+
+        second.grant();
+
+        soon().until(second.singleton()::isRunning);
+        soon().during(Duration.ofSeconds(3)).failFast(second::isAtWork).until(() -> true);
+        first.context.close();
+        soon().until(second::isAtWork);
+    }
+
+    @Test
     void a_short_shutdown_timeout_interrupts_the_handler() {
         Instance instance = start(List.of(Orders.class));
         ((SimpleMessageListenerContainer) container(instance)).setShutdownTimeout(100);

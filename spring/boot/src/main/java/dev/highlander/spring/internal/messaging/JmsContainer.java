@@ -119,6 +119,14 @@ public final class JmsContainer extends GatedContainer {
         return gatedListener != null && gatedListener.equals(container.getMessageListener());
     }
 
+    /** Only a container that caches its consumers counts them as registered. */
+    @Override
+    public boolean isReceiving() {
+        return !container.isRecovering()
+                && (container.isRegisteredWithDestination()
+                        || container.getCacheLevel() < DefaultMessageListenerContainer.CACHE_CONSUMER);
+    }
+
     @Override
     boolean isConsuming() {
         return container.isRunning();

@@ -20,6 +20,7 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigDef;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.kafka.config.KafkaListenerContainerFactory;
@@ -125,6 +126,14 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
                     "Remove that setting, and finish each record in the handler."));
         }
         return Optional.empty();
+    }
+
+    @Override
+    public boolean isReceiving() {
+        Collection<TopicPartition> assigned = container.getAssignedPartitions();
+        return !container.isPauseRequested()
+                && assigned != null
+                && !assigned.stream().allMatch(container::isPartitionPaused);
     }
 
     @Override

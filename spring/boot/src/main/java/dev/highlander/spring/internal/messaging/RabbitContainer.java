@@ -6,6 +6,7 @@ import dev.highlander.spring.internal.PrivateFields;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.aopalliance.aop.Advice;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -13,6 +14,7 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.amqp.core.AcknowledgeMode;
 import org.springframework.amqp.core.Queue;
+import org.springframework.amqp.rabbit.listener.BlockingQueueConsumer;
 import org.springframework.amqp.rabbit.listener.ListenerContainerConsumerFailedEvent;
 import org.springframework.amqp.rabbit.listener.MethodRabbitListenerEndpoint;
 import org.springframework.amqp.rabbit.listener.RabbitListenerContainerFactory;
@@ -35,6 +37,7 @@ public final class RabbitContainer extends GatedContainer {
     private final SimpleMessageListenerContainer container;
     private final ListableBeanFactory beans;
     private final ActiveObjectCounter<?> consumerCounter;
+    private final Map<BlockingQueueConsumer, ?> countedConsumers;
     private final MethodInterceptor gateAdvice = this::passGate;
 
     RabbitContainer(Object bean, ListableBeanFactory beans) {
@@ -44,6 +47,7 @@ public final class RabbitContainer extends GatedContainer {
         container.setTaskExecutor(countingExecutor(PrivateFields.require(container, "taskExecutor")));
         container.setRecoveryBackOff(failWhenExhausted(PrivateFields.require(container, "recoveryBackOff")));
         consumerCounter = PrivateFields.require(container, "cancellationLock");
+        countedConsumers = PrivateFields.require(consumerCounter, "locks");
         Optional<ApplicationEventPublisher> publisher = PrivateFields.get(container, "applicationEventPublisher");
         container.setApplicationEventPublisher(observingPublisher(publisher.orElse(null), event -> {
             if (event instanceof ListenerContainerConsumerFailedEvent failed && failed.isFatal()) {
@@ -129,6 +133,13 @@ public final class RabbitContainer extends GatedContainer {
     @Override
     boolean isGated() {
         return adviceChain().indexOf(gateAdvice) == 0;
+    }
+
+    /** The container also counts a consumer that the broker has refused, as it does while another one is exclusive. */
+    @Override
+    public boolean isReceiving() {
+        return countedConsumers.keySet().stream()
+                .anyMatch(each -> !each.getConsumerTags().isEmpty());
     }
 
     @Override

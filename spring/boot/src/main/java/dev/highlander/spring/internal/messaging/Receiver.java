@@ -52,6 +52,11 @@ public abstract class Receiver implements ManagedComponent {
         return source.isRunning();
     }
 
+    /** Whether messages can reach a receiver that {@linkplain #isRunning runs}. A container's start may return long before that. */
+    public boolean isReceiving() {
+        return true;
+    }
+
     /** Whether the library tells that an error, and not the application, is why it does not {@linkplain #isRunning run}. */
     public boolean hasStoppedAfterError() {
         return false;

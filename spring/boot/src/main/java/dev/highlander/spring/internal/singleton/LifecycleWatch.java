@@ -7,7 +7,6 @@ import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.spring.internal.actuator.LocksWatch;
 import dev.highlander.spring.internal.messaging.Receiver;
 import java.lang.System.Logger.Level;
-import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -47,9 +46,16 @@ final class LifecycleWatch {
 
     /** Checks until {@code singleton} is closed, on a thread of its own, because the bean's methods may block. */
     void follow(Singleton singleton, LocksWatch health) {
+        report(singleton, false, null);
         Thread thread = new Thread(new Checks(singleton, health), "highlander-watch " + singleton.key());
         thread.setDaemon(true);
         thread.start();
+    }
+
+    private static void report(Singleton singleton, boolean isAtWork, @Nullable Trouble trouble) {
+        if (singleton instanceof OpenSingleton open) {
+            open.runner().hints().reportCheckOfWork(isAtWork, trouble);
+        }
     }
 
     private final class Checks implements Runnable {
@@ -86,6 +92,8 @@ final class LifecycleWatch {
         private void pollRunning() {
             State state = singleton.state();
             boolean runs = isRunning.getAsBoolean();
+            boolean hasStarted = runs && state == State.RUNNING;
+            boolean isAtWork = hasStarted && (receiver == null || receiver.get().isReceiving());
             if (state != singleton.state()) {
                 return;
             }
@@ -94,10 +102,10 @@ final class LifecycleWatch {
             checksWithoutKey = runs && (state == State.STANDBY || state == State.SETTLING) ? checksWithoutKey + 1 : 0;
             boolean hasStopped = checksStopped >= CHECKS_UNTIL_STOPPED;
             boolean hasFailed = hasStopped && receiver != null && receiver.get().hasStoppedAfterError();
-            if (singleton instanceof OpenSingleton open) {
-                Trouble stop = hasFailed ? STOPPED_BY_ERROR : Trouble.STOPPED;
-                // The note comes at once, because the page counts the downtime from it.
-                open.runner().hints().reportStopOfWork(checksStopped > 0 ? Optional.of(stop) : Optional.empty());
+            if (checksStopped > 0) {
+                report(singleton, false, hasFailed ? STOPPED_BY_ERROR : Trouble.STOPPED);
+            } else {
+                report(singleton, isAtWork, hasStarted && !isAtWork ? Trouble.NOT_RECEIVING : null);
             }
             health.beanChecked(singleton, hasStopped, checksWithoutKey > 0 ? withoutKey() : null);
             if (checksStopped == CHECKS_UNTIL_STOPPED) {
