@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
         customSynopsis = "highlander unreserve KEY --force [--locks URL] [OPTIONS]%n",
         header = "Frees a key that a dead node had reserved, so that the next node need not wait.",
         description = {
-            "A run or a component reserves its key, so after a crash the next holder waits for up to about four minutes. This command watches the"
+            "A run or a component reserves its key, so after a crash the next holder may wait about four minutes. This command watches the"
                     + " reservation for 1.25 leases, and then frees the key. It refuses if the node renews the reservation or has the lock.",
             "",
             "A node that is only cut off looks dead too, and its run would go on beside the next one, on two nodes at once. So first make sure that the"

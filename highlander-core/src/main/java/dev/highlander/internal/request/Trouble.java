@@ -9,7 +9,7 @@ public record Trouble(Kind kind, String text) {
     /** A stop that may be intended. It has no text, because readers up to 0.8.0 make a warning of any text. */
     public static final Trouble STOPPED = new Trouble(Kind.STOPPED, "");
 
-    /** A wait that normally ends by itself, so it has no text either. */
+    /** A listener is paused or waits for its broker. Like {@link #STOPPED}, it has no text, because that may be normal. */
     public static final Trouble NOT_RECEIVING = new Trouble(Kind.NOT_RECEIVING, "");
 
     /** The names are codes in the status and in a metric, so never change one. */

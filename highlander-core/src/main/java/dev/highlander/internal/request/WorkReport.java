@@ -16,8 +16,8 @@ import java.util.zip.CRC32;
  * Nodes up to 0.8.0 send no such list.
  *
  * @param id identifies the sender, because several may have one node name
- * @param isWhole false if terms are left out, because the list takes one text at most
- * @param ages by a checksum of key and token, which is so short that hundreds of terms fit in that text
+ * @param isWhole false if terms were left out to fit the report into one text
+ * @param ages the age of each term's latest sign of work, by a checksum of key and token. Checksums let about 300 terms fit
  */
 public record WorkReport(String id, String node, boolean isWhole, Map<String, Duration> ages) {
     private static final String REPORT = "claims-work";

@@ -378,8 +378,8 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     }
 
     /**
-     * Takes a check of work that can stop although its child has not ended. After the first call, the work of each new child counts as
-     * running only once a check has found it so.
+     * Records a check of work that can stop while its child lives on, such as a listener. After the first call, the work of each new child
+     * counts as running only once a check has found it so.
      */
     public void reportCheckOfWork(boolean isAtWork, @Nullable Trouble stop) {
         stopOfWork = Optional.ofNullable(stop);

@@ -60,9 +60,9 @@ final class TreeWatch implements TreeListener {
     }
 
     @Override
-    public void follow(WorkProbe part, CompletionStage<?> until) {
+    public void follow(WorkProbe part, CompletionStage<?> ended) {
         probes.add(part);
-        var unused = until.thenRun(() -> probes.remove(part));
+        var unused = ended.thenRun(() -> probes.remove(part));
     }
 
     /** See {@link WorkProbe#workedAt}. */

@@ -15,8 +15,8 @@ public interface TreeListener {
     /** {@code limit} is the outage grace of a tree around the child, or null if no such tree has one of its own. */
     default void needsOutageGrace(ChildSpec child, @Nullable Duration limit) {}
 
-    /** {@code part} may also be the singleton's own child. */
-    default void follow(WorkProbe part, CompletionStage<?> until) {}
+    /** Counts {@code part} as part of the singleton's work until it has {@code ended}. It may be the singleton's own child. */
+    default void follow(WorkProbe part, CompletionStage<?> ended) {}
 
     default void starting(String path) {}
 

@@ -5,6 +5,6 @@ public interface WorkProbe {
     long NOW = Long.MAX_VALUE;
     long NOT_AT_WORK = Long.MIN_VALUE;
 
-    /** The time of the latest sign of work in nanoseconds, or one of the constants. So the minimum of all parts describes the whole. */
+    /** The time of the latest sign of work in nanoseconds, or a constant. The constants let the minimum of all parts describe the whole. */
     long workedAt();
 }

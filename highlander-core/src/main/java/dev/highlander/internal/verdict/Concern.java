@@ -42,6 +42,7 @@ public record Concern(Level level, String code, String what, String remedy, List
         HOLDER_DIED,
         STARTING,
         SETTLING,
+        STANDING_ASIDE,
         TERM_FAILED,
         NO_NODE,
         SEVERAL_HOLDERS,

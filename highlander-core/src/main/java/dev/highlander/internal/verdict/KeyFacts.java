@@ -213,6 +213,12 @@ final class KeyFacts {
         return claimsOfHolders().anyMatch(ClaimsMessage.Claim::isStarting);
     }
 
+    /** Whether {@code node} has the key, but does not claim it now. The jobs of a shared key never do so on a standby. */
+    boolean standsAside(String node) {
+        ClaimsMessage.Claim claim = claims.get(node);
+        return claim != null && claim.share() == Share.LEAVES && shared.isEmpty();
+    }
+
     boolean holderReports(Trouble.Kind kind) {
         return claimsOfHolders().anyMatch(claim -> claim.code().equals(kind.name()));
     }

@@ -291,6 +291,15 @@ final class KeyRules {
                     Code.STARTING,
                     "It has started, and is not ready yet.",
                     "If this lasts, read its output or the log of its node.");
+        } else if (state == KeyState.WANTED
+                && !successors.isEmpty()
+                && successors.stream().allMatch(facts::standsAside)) {
+            add(
+                    NOTE,
+                    Code.STANDING_ASIDE,
+                    "No node claims the key, because " + Sentences.list(successors)
+                            + (successors.size() == 1 ? " leaves" : " leave") + " it to others.",
+                    "After a step-down or a move, a node claims the key again by itself, normally within a minute. If this lasts, start a node that is a candidate.");
         } else if (takeover.isPresent()) {
             isTakingOver = true;
             add(
@@ -433,7 +442,7 @@ final class KeyRules {
         } else if (facts.holderReports(Trouble.Kind.NOT_RECEIVING)) {
             concerns.add(NOTE.of(
                     Trouble.Kind.NOT_RECEIVING.name(),
-                    "Its listener on " + Sentences.list(facts.holders()) + " is paused, or waits for its broker.",
+                    "Its listener on " + Sentences.list(facts.holders()) + " is paused or is waiting for its broker.",
                     "A short wait is normal after a start. If this lasts, read the log of that node."));
         }
     }

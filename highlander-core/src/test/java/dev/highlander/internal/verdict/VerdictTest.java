@@ -175,6 +175,10 @@ class VerdictTest {
                         running().paused("relay").trouble("a", HAS, true),
                         "problem running problem TROUBLE PAUSED_BUT_HELD"),
                 row("stopped on purpose", running().says(Trouble.STOPPED), "well running note STOPPED"),
+                row(
+                        "alone after a step-down",
+                        nothing().says("a", true, new ClaimsMessage.Claim(RELAY, LEAVES, "", false)),
+                        "well wanted note STANDING_ASIDE"),
                 row("waiting for its broker", running().says(Trouble.NOT_RECEIVING), "well running note NOT_RECEIVING"),
                 row(
                         "stopped by an error",

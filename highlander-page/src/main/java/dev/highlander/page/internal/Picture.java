@@ -49,7 +49,7 @@ public record Picture(
     public record Site(
             String namespace, String source, Permit control, String controlHint, Permit output, String outputHint) {}
 
-    /** How well the end of a term is known. */
+    /** How well the end of a term or of its work is known. */
     enum Precision {
         EXACT,
         LAST_SEEN,
@@ -163,15 +163,19 @@ public record Picture(
      * reservation, a slow start and a slow stop.
      *
      * @param firstSeen the end of the first such reading
-     * @param lastSeen the beginning of the last one, less the age of the node's latest sign of work
+     * @param lastSeen the beginning of the last one, less the age of the node's latest sign of work; empty if that sign has proved unreliable
      * @param missed the first reading after that which showed the term without its work
      */
     record Work(Optional<Instant> firstSeen, Optional<Instant> lastSeen, Optional<Instant> missed) {
         static final Work UNSEEN = new Work(Optional.empty(), Optional.empty(), Optional.empty());
     }
 
-    /** A time within one term, before and after which the page has seen the work run. It may have run in between too, unseen. */
-    record Interruption(String node, Instant began, Instant ended) {}
+    /**
+     * A period within a term in which the page could not confirm the work. The work may have run anyway.
+     *
+     * @param precision how well {@code began} is known
+     */
+    record Interruption(String node, Instant began, Precision precision, Instant ended) {}
 
     /** Leaves out the older terms and runs of each key, so that about {@code entries} remain. Each list keeps two. */
     Picture limitedTo(int entries) {

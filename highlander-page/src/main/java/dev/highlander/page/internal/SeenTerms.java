@@ -1,5 +1,7 @@
 package dev.highlander.page.internal;
 
+import dev.highlander.internal.request.Trouble;
+import dev.highlander.internal.verdict.Concern;
 import dev.highlander.internal.verdict.KeyState;
 import dev.highlander.internal.verdict.KeyVerdict;
 import dev.highlander.internal.verdict.Reading;
@@ -66,7 +68,10 @@ final class SeenTerms {
 
         /** Returns the interruption that this reading ends, if any. */
         Optional<Interruption> noteWork(KeyVerdict key, Reading reading, Instant readUntil) {
-            Optional<Instant> unseenSince = isInSight ? Optional.empty() : work.lastSeen();
+            Precision precision = work.lastSeen().isPresent() ? Precision.LAST_SEEN : Precision.AT_LATEST;
+            Optional<Instant> unseenSince = isInSight || work.firstSeen().isEmpty()
+                    ? Optional.empty()
+                    : work.lastSeen().or(work::missed);
             Optional<Instant> workedAt = reading.work().stream()
                     .flatMap(each -> each.ageOf(key.key(), token.orElse(0)).stream())
                     .findFirst()
@@ -74,16 +79,19 @@ final class SeenTerms {
             isInSight = workedAt.isPresent() && key.mayBeWorking();
             if (isInSight) {
                 work = new Work(Optional.of(work.firstSeen().orElse(readUntil)), workedAt, Optional.empty());
-                return unseenSince.map(since -> new Interruption(node, since, readUntil));
+                return unseenSince.map(since -> new Interruption(node, since, precision, readUntil));
             }
             // An older node confirms nothing, and its term must not be drawn as one without work.
-            boolean canConfirm = work.lastSeen().isPresent()
+            boolean canConfirm = work.firstSeen().isPresent()
                     || reading.work().stream()
                             .anyMatch(each -> each.isWhole() && each.node().equals(node));
             Optional<Instant> missed = canConfirm || !key.mayBeWorking()
                     ? Optional.of(work.missed().orElse(reading.at()))
                     : Optional.empty();
-            work = new Work(work.firstSeen(), work.lastSeen(), missed);
+            // A listener notices a silent broker only after a timeout, so it may have confirmed its work for too long.
+            boolean mayHaveLostBroker =
+                    key.concerns().stream().map(Concern::code).anyMatch(Trouble.Kind.NOT_RECEIVING.name()::equals);
+            work = new Work(work.firstSeen(), mayHaveLostBroker ? Optional.empty() : work.lastSeen(), missed);
             return Optional.empty();
         }
 
@@ -146,7 +154,7 @@ final class SeenTerms {
         }
     }
 
-    /** A reading has failed. */
+    /** Marks all work as unconfirmed after a failed reading. */
     void loseSight() {
         terms.forEach(term -> term.isInSight = false);
     }

@@ -12,8 +12,10 @@ function moves(keys) {
 // An event is a list of moves that have left one node for one cause, each soon after the other. The latest come first.
 function eventsOf(keys) {
   const all = keys
-    .flatMap(key => key.terms.slice(1).map((term, at) => ({ key: key.key, term, next: key.terms[at], time: Date.parse(key.terms[at].began) })))
-    .filter(({ term, next }) => term.lost || term.node !== next.node)
+    .flatMap(key => key.terms.slice(1)
+      .map((term, at) => ({ key: key.key, term, next: key.terms[at], time: Date.parse(key.terms[at].began) }))
+      // A key that returns to its node after an outage has been down too.
+      .filter(move => move.term.lost || move.term.node !== move.next.node || (gapOf(move) > LONG_GAP && !key.jobs.some(isOfCron))))
     .sort((one, other) => other.time - one.time);
   const events = [];
   const earliest = new Map();

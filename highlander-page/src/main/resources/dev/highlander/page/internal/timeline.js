@@ -82,7 +82,8 @@ function terms(key, scale, node) {
     const within = time => Math.max(began, Math.min(ended, Date.parse(time)));
     // A term that began before the page's first reading is drawn from its beginning.
     const from = began > Date.parse(state.picture.history.seenSince) && term.work.firstSeen ? within(term.work.firstSeen) : began;
-    const to = term.work.missed ? Math.max(from, within(term.work.missed)) : ended;
+    const workedUntil = (term.ended || term.work.missed) && (term.work.lastSeen ?? term.work.missed);
+    const to = workedUntil ? Math.max(from, within(workedUntil)) : ended;
     return [...withoutWork(term.node, began, from), ...withoutWork(term.node, to, ended), ...mark(
       `div.term.${colorOf(term.node)}${term.lost ? '.lost' : ''}`, from, to, scale,
       { title: `${key.key} on ${term.node} from ${clock(term.began)}. ${endOf(term)}` }, !node && !key.jobs.length && h('bdi', term.node))];

@@ -83,19 +83,23 @@ function keyView() {
         cells: [
           nodeName(term.node),
           clock(term.began),
-          term.ended && { exact: '', last_seen: 'after ', at_latest: 'by ' }[term.precision] + clock(term.ended),
+          term.ended && roughClock(term.ended, term.precision),
           at > 0 && downtimeBetween(term, key.terms[at - 1]),
           endOf(term),
         ],
       }))),
       key.terms.length > 1 && remarkOnDowntime(),
-      key.interruptions.length > 0 && [h('h3', 'Not seen at work within a term'),
-        table('list.interruptions', 'Not seen at work', ['Node', 'From', 'Until', 'Possible downtime'], key.interruptions.map(({ node, began, ended }) => ({
-          id: ended,
-          cells: [nodeName(node), clock(began), clock(ended), `up to ${duration(Date.parse(ended) - Date.parse(began), Math.ceil)}`],
-        })))]),
+      key.interruptions.length > 0 && [h('h3', 'Possible interruptions within a term'),
+        table('list.interruptions', 'Possible interruptions', ['Node', 'Began', 'Ended', 'Downtime'], key.interruptions.map(rowOfInterruption))]),
   ];
 }
+
+function rowOfInterruption({ node, began, precision, ended }) {
+  const downtime = precision === 'at_latest' ? 'unknown' : `up to ${duration(Date.parse(ended) - Date.parse(began), Math.ceil)}`;
+  return { id: ended, cells: [nodeName(node), roughClock(began, precision), clock(ended), downtime] };
+}
+
+const roughClock = (time, precision) => ({ exact: '', last_seen: 'after ', at_latest: 'by ' }[precision] + clock(time));
 
 const factList = facts => h('dl.facts', facts.filter(([, value]) => value).map(([name, value]) => h('div', h('dt', name), h('dd', value))));
 

@@ -142,7 +142,7 @@ const CIRCUMSTANCES = {
 const heldSince = ({ holder, terms }) => terms.find(term => term.token === holder.token)?.began ?? holder.since;
 
 function endOf(term) {
-  if (!term.ended) return term.work.missed ? 'Its node still holds the key.' : 'It is still running.';
+  if (!term.ended) return term.work.missed ? `Its node still holds the key, but its work is unconfirmed since ${clock(term.work.lastSeen ?? term.work.missed)}.` : 'It is still running.';
   if (term.lost) return 'Its node crashed, hung or lost its connection.';
   // The ledger has the same stored words for the balance as for a request.
   if (term.reason === 'stepped down') {
@@ -153,7 +153,7 @@ function endOf(term) {
   return term.precision === 'exact' ? 'Its node released the key.' : 'The cause is not recorded.';
 }
 
-const remarkOnDowntime = () => h('p.remark', 'Downtime is the time without a running copy. A copy that hangs counts as running, unless it has to report its progress.');
+const remarkOnDowntime = () => h('p.remark', 'Downtime is the time without a running copy. A copy that hangs, or gets nothing from its broker, may count as running.');
 
 // The longest time for which no copy may have worked between two terms.
 const maxDowntime = (term, next) => (term.work.lastSeen && next.work.firstSeen ? Date.parse(next.work.firstSeen) - Date.parse(term.work.lastSeen) : Infinity);

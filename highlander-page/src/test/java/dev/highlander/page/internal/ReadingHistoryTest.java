@@ -26,6 +26,7 @@ import dev.highlander.lock.KeyDirectory.Entry;
 import dev.highlander.page.internal.Picture.Interruption;
 import dev.highlander.page.internal.Picture.KeyView;
 import dev.highlander.page.internal.Picture.Permit;
+import dev.highlander.page.internal.Picture.Precision;
 import dev.highlander.page.internal.Picture.Site;
 import dev.highlander.spi.TermHistory.Recorded;
 import java.time.Duration;
@@ -304,10 +305,27 @@ class ReadingHistoryTest {
 
         assertThat(key(picture).interruptions())
                 .containsExactly(
-                        new Interruption("a", at(140), at(201)),
-                        new Interruption("a", at(30), at(131)),
-                        new Interruption("a", at(5), at(21)));
+                        new Interruption("a", at(140), Precision.LAST_SEEN, at(201)),
+                        new Interruption("a", at(30), Precision.LAST_SEEN, at(131)),
+                        new Interruption("a", at(5), Precision.LAST_SEEN, at(21)));
         assertThat(key(picture.limitedTo(3)).interruptions()).hasSize(2);
+    }
+
+    @Test
+    void the_downtime_of_a_listener_that_has_lost_its_broker_is_unknown() {
+        Entry term = running("a", 1, 0);
+        for (int second : List.of(50, 60)) {
+            read(second, term);
+            claimsOfA = List.of(new Claim(RELAY, Share.HAS, "", "NOT_RECEIVING", false, false));
+            readWith(A_DOES_NOT_WORK, second + 2, term);
+            claimsOfA = List.of();
+        }
+
+        Picture picture = read(70, running("b", 2, 69));
+
+        assertThat(key(picture).interruptions())
+                .containsExactly(new Interruption("a", at(52), Precision.AT_LATEST, at(61)));
+        assertThat(maxDowntime(picture)).isEmpty();
     }
 
     @Test

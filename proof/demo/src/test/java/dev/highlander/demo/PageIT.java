@@ -188,12 +188,27 @@ class PageIT {
     @Test
     void an_interruption_within_a_term_is_drawn_and_listed() throws Exception {
         open();
-        showTwoHundredJobs("keys[9].interruptions.push({node: 'a', began: ago(5), ended: ago(3.51)})");
+        showTwoHundredJobs(
+                "keys[9].interruptions.push({node: 'a', began: ago(5), precision: 'last_seen', ended: ago(3.51)})");
         assertThat(browser.count(".chart .covering")).isOne();
 
         browser.run("picture.keys = [picture.keys[9]]; location.hash = 'key=job-9'");
 
         browser.awaitText(".interruptions", "up to 90 s");
+        browser.run("picture.keys[0].interruptions[0].precision = 'at_latest'");
+        browser.awaitText(".interruptions", "unknown");
+    }
+
+    @Test
+    void a_key_that_hung_and_came_back_to_its_node_shows_its_whole_gap() throws Exception {
+        open();
+        showTwoHundredJobs("""
+                Object.assign(keys[1].terms[1], {node: 'a', ended: ago(2), reason: 'no progress', work: {lastSeen: ago(9.5)}});
+                keys[1].terms[0].work.firstSeen = ago(1);
+                """);
+
+        assertThat(browser.text(".moves")).contains("job-1 a a", "to 9 min");
+        assertThat(browser.count(".chart .covering")).isOne();
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import dev.highlander.Highlander;
 import dev.highlander.Request;
 import dev.highlander.Term;
+import dev.highlander.drills.fault.SilentProxy;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.testkit.FakeLocks;
 import jakarta.jms.ConnectionFactory;
@@ -72,6 +73,23 @@ class JmsListenerTest extends ListenerContract {
     @Override
     Lifecycle container(Instance instance) {
         return instance.context.getBean(JmsListenerEndpointRegistry.class).getListenerContainer("orders");
+    }
+
+    @Test
+    void a_listener_is_not_at_work_while_it_reconnects() {
+        try (SilentProxy wire = broker().newWire()) {
+            Instance instance = start(List.of(singleton()), broker().propertiesThrough(wire));
+            instance.grant();
+            soon().until(instance::isAtWork);
+
+            wire.refuse();
+            wire.reset(true);
+
+            soon().until(instance::isNotReceiving);
+            wire.heal();
+            soon().until(instance::isAtWork);
+            instance.context.close();
+        }
     }
 
     @Test

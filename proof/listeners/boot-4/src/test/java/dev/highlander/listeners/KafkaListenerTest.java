@@ -3,7 +3,6 @@ package dev.highlander.listeners;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.State;
-import dev.highlander.internal.health.NodeHealth;
 import dev.highlander.internal.request.Trouble;
 import dev.highlander.lock.Loss;
 import dev.highlander.spring.ClusterSingleton;
@@ -14,7 +13,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerInterceptor;
@@ -90,8 +88,7 @@ class KafkaListenerTest extends ListenerContract {
 
         ((MessageListenerContainer) container(instance)).pause();
 
-        soon().until(() -> NodeHealth.troubleOf(instance.singleton()).equals(Optional.of(Trouble.NOT_RECEIVING)));
-        assertThat(instance.isAtWork()).isFalse();
+        soon().until(instance::isNotReceiving);
     }
 
     @Test

@@ -22,6 +22,7 @@ import dev.highlander.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
@@ -359,6 +360,10 @@ abstract class ListenerContract {
             locks.lose(ORDERS, Loss.DISCONNECTED);
             soon().until(() ->
                     !Set.of(State.STARTING, State.RUNNING).contains(singleton().state()));
+        }
+
+        boolean isNotReceiving() {
+            return !isAtWork() && NodeHealth.troubleOf(singleton()).equals(Optional.of(Trouble.NOT_RECEIVING));
         }
 
         boolean isAtWork() {

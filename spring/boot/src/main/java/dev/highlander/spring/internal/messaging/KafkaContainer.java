@@ -131,7 +131,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
     @Override
     public boolean isReceiving() {
         Collection<TopicPartition> assigned = container.getAssignedPartitions();
-        return !container.isPauseRequested()
+        return !container.isContainerPaused()
                 && assigned != null
                 && !assigned.stream().allMatch(container::isPartitionPaused);
     }

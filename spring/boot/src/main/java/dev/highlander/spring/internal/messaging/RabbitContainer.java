@@ -135,7 +135,7 @@ public final class RabbitContainer extends GatedContainer {
         return adviceChain().indexOf(gateAdvice) == 0;
     }
 
-    /** The container also counts a consumer that the broker has refused, as it does while another one is exclusive. */
+    /** Checks the tags, because the container also counts consumers that the broker has refused, as while another is exclusive. */
     @Override
     public boolean isReceiving() {
         return countedConsumers.keySet().stream()
