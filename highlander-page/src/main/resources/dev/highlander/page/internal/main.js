@@ -34,7 +34,9 @@ function alarm() {
   const { picture, failure } = state;
   const shown = picture?.at ? ` The page shows the state of ${clock(picture.at)}, and keeps trying.` : ' The page keeps trying.';
   if (failure) return ['No connection.', failure + shown];
-  if (picture?.error) return ['The lock service is unavailable.', picture.error + shown];
+  // The concerns of a picture already have the error.
+  const effect = picture?.at && 'If the nodes have lost it too, singletons stop and no run begins. They resume by themselves after it is back.';
+  if (picture?.error) return ['The lock service is unavailable.', (effect || picture.error) + shown];
   return picture && now() - Date.parse(picture.at) > STALE_AFTER ? ['The lock service does not answer.', shown.trim()] : null;
 }
 
