@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.amqp.core.AmqpAdmin;
 import org.springframework.amqp.core.AmqpTemplate;
+import org.springframework.amqp.core.QueueBuilder;
 import org.springframework.amqp.rabbit.annotation.Queue;
 import org.springframework.amqp.rabbit.annotation.RabbitListener;
 import org.springframework.amqp.rabbit.config.ContainerCustomizer;
@@ -27,6 +28,7 @@ import org.springframework.amqp.rabbit.listener.AsyncConsumerStoppedEvent;
 import org.springframework.amqp.rabbit.listener.RabbitListenerEndpointRegistry;
 import org.springframework.amqp.rabbit.listener.SimpleMessageListenerContainer;
 import org.springframework.amqp.rabbit.transaction.RabbitTransactionManager;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.Bean;
@@ -255,6 +257,19 @@ class RabbitListenerTest extends ListenerContract {
     }
 
     @Test
+    void a_single_active_consumer_is_at_work_only_after_its_first_message() throws Exception {
+        queue = broker.backlog(BACKLOG, SingleActive.ARGUMENTS);
+        Instance first = start(List.of(Orders.class, SingleActive.class));
+        first.grant();
+        soon().until(first::isAtWork);
+        Instance second = start(List.of(Orders.class, SingleActive.class));
+
+        second.grant();
+
+        soon().during(Duration.ofSeconds(3)).failFast(second::isAtWork).until(second::isNotReceiving);
+    }
+
+    @Test
     void a_short_shutdown_timeout_interrupts_the_handler() {
         Instance instance = start(List.of(Orders.class));
         ((SimpleMessageListenerContainer) container(instance)).setShutdownTimeout(100);
@@ -309,6 +324,15 @@ class RabbitListenerTest extends ListenerContract {
         @ClusterSingleton("orders")
         void receive(List<String> orders) {
             orders.forEach(handler::handle);
+        }
+    }
+
+    static class SingleActive {
+        static final Map<String, Object> ARGUMENTS = Map.of("x-single-active-consumer", true);
+
+        @Bean
+        org.springframework.amqp.core.Queue queue(@Value("${queue}") String name) {
+            return QueueBuilder.durable(name).withArguments(ARGUMENTS).build();
         }
     }
 

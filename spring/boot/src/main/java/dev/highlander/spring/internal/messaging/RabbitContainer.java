@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.aopalliance.aop.Advice;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -40,6 +41,9 @@ public final class RabbitContainer extends GatedContainer {
     private final Map<BlockingQueueConsumer, ?> countedConsumers;
     private final MethodInterceptor gateAdvice = this::passGate;
 
+    /** RabbitMQ does not tell a consumer whether it is the single active one, so only a message proves that. */
+    private volatile boolean mayBeInactive;
+
     RabbitContainer(Object bean, ListableBeanFactory beans) {
         super((Lifecycle) bean);
         this.beans = beans;
@@ -70,10 +74,18 @@ public final class RabbitContainer extends GatedContainer {
 
     @Override
     boolean hasTemporarySubscription() {
+        return declaredQueues().anyMatch(queue -> queue.isAutoDelete() || queue.isExclusive());
+    }
+
+    private boolean hasSingleActiveConsumer() {
+        return declaredQueues()
+                .anyMatch(queue -> Boolean.TRUE.equals(queue.getArguments().get("x-single-active-consumer")));
+    }
+
+    private Stream<Queue> declaredQueues() {
         List<String> names = List.of(container.getQueueNames());
         return beans.getBeansOfType(Queue.class, false, false).values().stream()
-                .anyMatch(queue ->
-                        names.contains(queue.getActualName()) && (queue.isAutoDelete() || queue.isExclusive()));
+                .filter(queue -> names.contains(queue.getActualName()));
     }
 
     private List<Advice> adviceChain() {
@@ -98,6 +110,7 @@ public final class RabbitContainer extends GatedContainer {
         if (!isGated() && !container.getAcknowledgeMode().isAutoAck()) {
             installGate();
         }
+        mayBeInactive = hasSingleActiveConsumer() && isGated();
         container.start();
     }
 
@@ -123,6 +136,7 @@ public final class RabbitContainer extends GatedContainer {
 
     private @Nullable Object passGate(MethodInvocation call) throws Throwable {
         enterGate();
+        mayBeInactive = false;
         try {
             return call.proceed();
         } finally {
@@ -138,8 +152,9 @@ public final class RabbitContainer extends GatedContainer {
     /** Checks the tags, because the container also counts consumers that the broker has refused, as while another is exclusive. */
     @Override
     public boolean isReceiving() {
-        return countedConsumers.keySet().stream()
-                .anyMatch(each -> !each.getConsumerTags().isEmpty());
+        return !mayBeInactive
+                && countedConsumers.keySet().stream()
+                        .anyMatch(each -> !each.getConsumerTags().isEmpty());
     }
 
     @Override
