@@ -213,7 +213,7 @@ final class KeyFacts {
         return claimsOfHolders().anyMatch(ClaimsMessage.Claim::isStarting);
     }
 
-    /** Whether {@code node} has the key, but does not claim it now. The jobs of a shared key never do so on a standby. */
+    /** Whether {@code node} leaves the key to others. A job with a shared key does not count, because its standbys always do that. */
     boolean standsAside(String node) {
         ClaimsMessage.Claim claim = claims.get(node);
         return claim != null && claim.share() == Share.LEAVES && shared.isEmpty();

@@ -440,10 +440,12 @@ final class KeyRules {
                     "It has stopped, and " + Sentences.list(facts.holders()) + " keeps its key.",
                     "The application may intend that." + START_AGAIN));
         } else if (facts.holderReports(Trouble.Kind.NOT_RECEIVING)) {
-            concerns.add(NOTE.of(
-                    Trouble.Kind.NOT_RECEIVING.name(),
-                    "Its listener on " + Sentences.list(facts.holders()) + " is paused or is waiting for its broker.",
-                    "A short wait is normal after a start. If this lasts, read the log of that node."));
+            concerns.add(
+                    NOTE.of(
+                            Trouble.Kind.NOT_RECEIVING.name(),
+                            "Its listener on " + Sentences.list(facts.holders())
+                                    + " is paused or is waiting for its broker.",
+                            "This is normal after a start, and for a single active consumer until its first message. Otherwise read the log of that node."));
         }
     }
 
