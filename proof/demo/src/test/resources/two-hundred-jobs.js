@@ -1,4 +1,4 @@
-// Answers the page's calls with "picture", which a test may change.
+// Answers the page's calls with "picture", which a test may change. It has only the fields of 0.8.0.
 // Node c crashed an hour ago. Since then, the balance has moved one key each minute.
 
 const ago = minutes => new Date(Date.now() - minutes * 60_000).toISOString();
@@ -8,14 +8,11 @@ const keys = Array.from({ length: 200 }, (unused, at) => ({
   state: 'idle',
   holder: { node: 'a' },
   standbys: ['b'],
-  interruptions: [],
   jobs: [{ name: `job-${at}`, state: 'idle', schedule: '30 2 * * * UTC', next: at ? ago(at - 500) : undefined, runs: [] }],
   terms: at < 50
     ? [{ node: 'a', began: ago(at), lost: false }, { node: 'b', began: ago(99), ended: ago(at), precision: 'exact', lost: false, reason: 'stepped down' }]
     : [{ node: 'a', began: ago(60), lost: false }, { node: 'c', began: ago(99), ended: ago(60), precision: 'at_latest', lost: true }],
 }));
-
-keys.flatMap(key => key.terms).forEach(term => { term.work = {}; });
 
 window.picture = {
   site: { namespace: 'large', source: 'a test', control: 'on', output: 'off' },

@@ -36,12 +36,19 @@ async function call(path, { body, withToken, csrf, timeout = 15 * SECOND } = {})
     const text = await response.text();
     const parsed = attempt(() => JSON.parse(text));
     const isOurs = parsed?.site || parsed?.outcome || parsed?.text != null || (parsed?.error && !parsed.status);
+    if (parsed?.site) parsed.keys.forEach(addMissingFields);
     if (isOurs) return { status: response.status, body: parsed, size: text.length };
     const status = response.ok ? 401 : response.status; // a login form has answered
     return { status, body: { error: foreign(status), isForeign: true }, size: 0 };
   } catch {
     return { status: 0, body: { error: 'The server of this page does not answer.', isForeign: true }, size: 0 };
   }
+}
+
+// Behind a load balancer, a node of 0.8.0 may answer during an upgrade.
+function addMissingFields(key) {
+  key.interruptions ??= [];
+  key.terms.forEach(term => { term.work ??= {}; });
 }
 
 // Spring Security wants its CSRF token either as it came with the page, or as it is in a cookie. A request that it refuses has no effect.

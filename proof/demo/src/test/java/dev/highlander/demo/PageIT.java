@@ -189,7 +189,7 @@ class PageIT {
     void an_interruption_within_a_term_is_drawn_and_listed() throws Exception {
         open();
         showTwoHundredJobs(
-                "keys[9].interruptions.push({node: 'a', began: ago(5), precision: 'last_seen', ended: ago(3.51)})");
+                "keys[9].interruptions = [{node: 'a', began: ago(5), precision: 'last_seen', ended: ago(3.51)}]");
         assertThat(browser.count(".chart .covering")).isOne();
 
         browser.run("picture.keys = [picture.keys[9]]; location.hash = 'key=job-9'");
@@ -204,7 +204,7 @@ class PageIT {
         open();
         showTwoHundredJobs("""
                 Object.assign(keys[1].terms[1], {node: 'a', ended: ago(2), reason: 'no progress', work: {lastSeen: ago(9.5)}});
-                keys[1].terms[0].work.firstSeen = ago(1);
+                keys[1].terms[0].work = {firstSeen: ago(1)};
                 """);
 
         assertThat(browser.text(".moves")).contains("job-1 a a", "to 9 min");
