@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  */
 public record Version(String name, Path jar, Path spring, List<String> options) {
     /** The release that tests run beside this version: the latest, unless {@code -Dhighlander.released} names another. */
-    public static final String TESTED = System.getProperty("highlander.released", "0.8.0");
+    public static final String TESTED = System.getProperty("highlander.released", "0.9.0");
 
     /** The commits of the releases. */
     static final Map<String, String> COMMITS = Map.of(
@@ -33,7 +33,8 @@ public record Version(String name, Path jar, Path spring, List<String> options) 
             "0.5.0", "66fbb30c7645f3f39f3784cbe93b573a71387720",
             "0.6.0", "7fad9fd835d82af091f075aec0f86795ef684871",
             "0.7.0", "cbd3a928c6b563a9015d6affb932055a451fc45d",
-            "0.8.0", "b2eccc5fc5874e25474e5735e133a464b8e5bdb9");
+            "0.8.0", "b2eccc5fc5874e25474e5735e133a464b8e5bdb9",
+            "0.9.0", "bcc438782357f63cc438fa8fe796c0f4d4ed1a35");
 
     /** The folders of the module for Spring Boot, in the releases whose applications are tested. */
     private static final Map<String, String> SPRING = Map.of(
@@ -43,7 +44,8 @@ public record Version(String name, Path jar, Path spring, List<String> options) 
             "0.5.0", "spring/boot",
             "0.6.0", "spring/boot",
             "0.7.0", "spring/boot",
-            "0.8.0", "spring/boot");
+            "0.8.0", "spring/boot",
+            "0.9.0", "spring/boot");
 
     private static final Path JAR = Path.of("highlander-cli", "target", "highlander.jar");
     private static final File NOTHING = new File("/dev/null");
