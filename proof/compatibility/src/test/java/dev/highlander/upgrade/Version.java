@@ -25,27 +25,16 @@ public record Version(String name, Path jar, Path spring, List<String> options) 
     public static final String TESTED = System.getProperty("highlander.released", "0.9.0");
 
     /** The commits of the releases. */
-    static final Map<String, String> COMMITS = Map.of(
-            "0.1.0", "f2423bb92abdb0ddbb87414d6fc15f91ad19fe82",
-            "0.2.0", "6f850b0b180f8beb0c4c0c17e81476759db92aac",
-            "0.3.0", "4b902873a09a767c894966183ea29205bb9992e2",
-            "0.4.0", "75bcb02fbbeb3778d74d4d7305b42a371994cba2",
-            "0.5.0", "66fbb30c7645f3f39f3784cbe93b573a71387720",
-            "0.6.0", "7fad9fd835d82af091f075aec0f86795ef684871",
-            "0.7.0", "cbd3a928c6b563a9015d6affb932055a451fc45d",
-            "0.8.0", "b2eccc5fc5874e25474e5735e133a464b8e5bdb9",
-            "0.9.0", "bcc438782357f63cc438fa8fe796c0f4d4ed1a35");
-
-    /** The folders of the module for Spring Boot, in the releases whose applications are tested. */
-    private static final Map<String, String> SPRING = Map.of(
-            "0.2.0", "highlander-spring-boot",
-            "0.3.0", "spring/boot",
-            "0.4.0", "spring/boot",
-            "0.5.0", "spring/boot",
-            "0.6.0", "spring/boot",
-            "0.7.0", "spring/boot",
-            "0.8.0", "spring/boot",
-            "0.9.0", "spring/boot");
+    static final Map<String, String> COMMITS = Map.ofEntries(
+            Map.entry("0.1.0", "f2423bb92abdb0ddbb87414d6fc15f91ad19fe82"),
+            Map.entry("0.2.0", "6f850b0b180f8beb0c4c0c17e81476759db92aac"),
+            Map.entry("0.3.0", "4b902873a09a767c894966183ea29205bb9992e2"),
+            Map.entry("0.4.0", "75bcb02fbbeb3778d74d4d7305b42a371994cba2"),
+            Map.entry("0.5.0", "66fbb30c7645f3f39f3784cbe93b573a71387720"),
+            Map.entry("0.6.0", "7fad9fd835d82af091f075aec0f86795ef684871"),
+            Map.entry("0.7.0", "cbd3a928c6b563a9015d6affb932055a451fc45d"),
+            Map.entry("0.8.0", "b2eccc5fc5874e25474e5735e133a464b8e5bdb9"),
+            Map.entry("0.9.0", "bcc438782357f63cc438fa8fe796c0f4d4ed1a35"));
 
     private static final Path JAR = Path.of("highlander-cli", "target", "highlander.jar");
     private static final File NOTHING = new File("/dev/null");
@@ -82,11 +71,11 @@ public record Version(String name, Path jar, Path spring, List<String> options) 
         try {
             Path sources = Files.createDirectory(work.resolve("sources"));
             Path result = Files.createDirectory(work.resolve("result"));
-            String spring = SPRING.get(number);
-            String modules = "highlander-cli" + (spring == null ? "" : "," + spring);
+            String spring = springFolder(number);
+            String modules = "highlander-cli" + (spring.isEmpty() ? "" : "," + spring);
             build(COMMITS.get(number), modules, sources, work.resolve("build.log"));
             Files.move(sources.resolve(JAR), result.resolve("highlander.jar"));
-            if (spring != null) {
+            if (!spring.isEmpty()) {
                 Files.move(sources.resolve(spring).resolve("target/classes"), result.resolve("spring"));
             }
             Files.move(result, kept, StandardCopyOption.ATOMIC_MOVE);
@@ -101,6 +90,15 @@ public record Version(String name, Path jar, Path spring, List<String> options) 
                 }
             }
         }
+    }
+
+    /** The folder of the module for Spring Boot, or an empty text if no application of this release is tested. */
+    private static String springFolder(String number) {
+        return switch (number) {
+            case "0.1.0" -> "";
+            case "0.2.0" -> "highlander-spring-boot";
+            default -> "spring/boot";
+        };
     }
 
     private static Path mavenRepository() {
