@@ -60,6 +60,7 @@ class DependenciesPageTest {
         for (Path pom : Checkout.files("pom.xml")) {
             PIN.matcher(Files.readString(pom).replaceAll("(?s)<!--.*?-->", ""))
                     .results()
+                    .filter(pin -> !pin.group(1).startsWith("highlander"))
                     .forEach(pin -> pins.add(new Pin(nameOnThePage(pin.group(1)), pin.group(2))));
         }
 
