@@ -53,8 +53,9 @@ class ExamplesTest {
 
     @Test
     void each_example_compiles_and_uses_nothing_deprecated(@TempDir Path classes) throws IOException {
+        List<String> compiledElsewhere = recipesOfFlows();
         List<JavaFileObject> sources = Example.all().stream()
-                .filter(example -> !isExcerpt(example))
+                .filter(example -> !isExcerpt(example) && !compiledElsewhere.contains(example.code()))
                 .map(ExamplesTest::source)
                 .toList();
         List<String> options = List.of("-proc:none", "-Xlint:deprecation", "-Werror", "-d", classes.toString());
@@ -103,7 +104,7 @@ class ExamplesTest {
                 guideClasses().stream().filter(file -> isExample(file, shown)).toList();
 
         assertThat(examples).isNotEmpty().allSatisfy(file -> {
-            String code = Files.readString(file).replaceFirst("^package .*;\n\n", "");
+            String code = withoutPackage(file);
             boolean isShown = shown.contains(code) || shown.contains(code.replaceAll("(?m)^import .*\n+", ""));
             assertThat(isShown).as("a page shows it").isTrue();
         });
@@ -158,6 +159,21 @@ class ExamplesTest {
         return Checkout.files(".java").stream()
                 .filter(file -> file.getParent().endsWith("dev/highlander/guide"))
                 .toList();
+    }
+
+    /** Only {@code proof/listeners} has the libraries for mail and SFTP, and it compiles these recipes with their imports. */
+    private static List<String> recipesOfFlows() throws IOException {
+        List<String> recipes = new ArrayList<>();
+        for (Path file : guideClasses()) {
+            if (file.startsWith(Checkout.ROOT.resolve("proof/listeners"))) {
+                recipes.add(withoutPackage(file));
+            }
+        }
+        return recipes;
+    }
+
+    private static String withoutPackage(Path file) throws IOException {
+        return Files.readString(file).replaceFirst("^package .*;\n\n", "");
     }
 
     private static List<Path> samples() throws IOException {

@@ -12,7 +12,9 @@ import dev.highlander.drills.JavaCommand;
 import dev.highlander.drills.NodeProcess;
 import dev.highlander.drills.fault.SilentProxy;
 import dev.highlander.embedded.PostgresServer;
-import dev.highlander.guide.Inboxes;
+import dev.highlander.guide.FolderInbox;
+import dev.highlander.guide.MailInbox;
+import dev.highlander.guide.SftpInbox;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -111,7 +113,8 @@ class InboxRecipesTest {
     public static void main(String[] args) throws IOException {
         Journal journal = new Journal(Path.of(args[1], "journal"));
         var server = new SftpRemoteFileTemplate(SftpServer.sessions(Integer.parseInt(args[4])));
-        new SpringApplicationBuilder(ListenerContract.Application.class, Inboxes.class)
+        new SpringApplicationBuilder(ListenerContract.Application.class)
+                .sources(MailInbox.class, SftpInbox.class, FolderInbox.class)
                 .properties("highlander.node=" + args[0], "highlander.url=" + args[2], "highlander.outlast=10s")
                 .properties("orders.imap-url=" + args[3], "orders.folder=" + Path.of(args[1], "folder"))
                 .properties("spring.task.scheduling.pool.size=3")
@@ -128,7 +131,8 @@ class InboxRecipesTest {
     }
 
     /** Holds each 25th item until its flow is asked to stop. The one in the outage then fails, as if it had needed the database. */
-    private record WaitingOrders(String node, Journal journal) implements Inboxes.Orders {
+    private record WaitingOrders(String node, Journal journal)
+            implements MailInbox.Orders, SftpInbox.Orders, FolderInbox.Orders {
         @Override
         public void handle(InputStream order) throws IOException {
             String item = new String(order.readAllBytes(), US_ASCII).strip();
