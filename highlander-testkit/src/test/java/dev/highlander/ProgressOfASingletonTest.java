@@ -51,7 +51,7 @@ class ProgressOfASingletonTest {
         puppets.last().end(Exit.stopped());
         assertThat(hints.trouble().map(Trouble::kind)).contains(Trouble.Kind.FAILED_RECENTLY);
         String failure = hints.trouble().orElseThrow().text();
-        hints.reportCheckOfWork(false, Trouble.STOPPED);
+        hints.work().reportCheckOfWork(false, Trouble.STOPPED);
         assertThat(hints.trouble()).contains(new Trouble(Trouble.Kind.STOPPED, failure));
 
         puppets.last().end(Stage.failed("again"));

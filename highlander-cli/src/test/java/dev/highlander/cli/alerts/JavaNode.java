@@ -78,6 +78,6 @@ final class JavaNode implements ScrapedNode {
 
     /** As the starter does for a listener or a bean. */
     void reportStopOfWork(Trouble stop) {
-        ((OpenSingleton) started).runner().hints().reportCheckOfWork(false, stop);
+        ((OpenSingleton) started).runner().hints().work().reportCheckOfWork(false, stop);
     }
 }

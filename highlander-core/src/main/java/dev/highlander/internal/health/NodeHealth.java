@@ -92,7 +92,9 @@ public class NodeHealth implements AutoCloseable {
 
     /** Says why a start waits, or that a run has no lock or no reservation. The words begin in lower case. */
     public static Optional<String> reservationTextOf(Singleton singleton) {
-        return singleton instanceof OpenSingleton open ? open.runner().hints().reservationText() : Optional.empty();
+        return singleton instanceof OpenSingleton open
+                ? open.runner().hints().work().reservationText()
+                : Optional.empty();
     }
 
     /** Lists each {@link #reservationTextOf} with its key. */

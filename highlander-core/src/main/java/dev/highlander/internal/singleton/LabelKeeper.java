@@ -77,12 +77,15 @@ final class LabelKeeper {
         }
     }
 
-    boolean isRemoved() {
-        return removed;
-    }
-
-    /** Runs {@code then} once: when the label has been removed, or after {@code nanos}. The removal is repeated even after that. */
-    void awaitRemoval(long nanos, Runnable then) {
+    /**
+     * Takes the label off, and returns false if it is off already. Otherwise {@code then} runs once: when the label has been removed, or
+     * after {@code nanos}. The removal is repeated even after that.
+     */
+    boolean awaitsRemoval(long nanos, Runnable then) {
+        follow(null);
+        if (removed) {
+            return false;
+        }
         Agenda.Timer limit = decisions.at(Time.plus(time.nanos(), nanos), () -> {
             if (problem == null) {
                 report(new Problem(
@@ -98,6 +101,7 @@ final class LabelKeeper {
             limit.cancel();
             then.run();
         };
+        return true;
     }
 
     /** Abandons the present attempt, and cancels the next one. A request that is under way goes on. */

@@ -15,7 +15,6 @@ import dev.highlander.internal.placement.PlacementRunner;
 import dev.highlander.internal.request.LocalSingleton;
 import dev.highlander.internal.request.MoveMessage;
 import dev.highlander.internal.request.Trouble;
-import dev.highlander.internal.request.Trouble.Kind;
 import dev.highlander.internal.request.WorkReport;
 import dev.highlander.internal.reservation.ReservationReport;
 import dev.highlander.internal.reservation.ReservationStatus;
@@ -24,7 +23,6 @@ import dev.highlander.internal.reservation.UnreservedWarning;
 import dev.highlander.internal.singleton.SingletonMachine.Action;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
 import dev.highlander.internal.supervisor.TreeScope;
-import dev.highlander.internal.supervisor.WorkProbe;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
@@ -33,13 +31,10 @@ import dev.highlander.spi.PodLabel;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.net.URI;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -83,6 +78,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     private final PlacementRunner placements;
     private final @Nullable LabelKeeper label;
     private final Role role;
+    private final WorkCondition work;
 
     /** Whether the child is being stopped so that any other node gets the key. */
     private boolean gives;
@@ -92,10 +88,6 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     private volatile boolean isTargetOfMove;
     private volatile long makesWayUntil = Long.MIN_VALUE;
     private volatile boolean opened;
-    private volatile Optional<Trouble> stopOfWork = Optional.empty();
-
-    /** See {@link #reportCheckOfWork}. It stays {@code NOW} if nothing checks the work. */
-    private volatile long checkedAt = WorkProbe.NOW;
 
     SingletonHints(SingletonRunner runner, Settings settings, NodeRuntime runtime, NodeRuntime.Threads threads) {
         this.runner = runner;
@@ -107,6 +99,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         this.role = settings.machine().isPresent()
                 ? settings.machine().get().roleOf(runner)
                 : new Role(runner, settings.placement());
+        this.work = new WorkCondition(runner);
         PodLabel wanted = settings.label();
         this.label = wanted == null ? null : new LabelKeeper(wanted, key(), locks.time(), threads, runner.reporter());
     }
@@ -148,10 +141,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
 
     /** Called on the decisions thread, while the runner still shows its old state and child. */
     void beforeChange(Action.Changed changed) {
-        stopOfWork = Optional.empty();
-        if (checkedAt != WorkProbe.NOW) {
-            checkedAt = WorkProbe.NOT_AT_WORK;
-        }
+        work.stateChanges();
         endOpening();
         if (!changed.to().hasChild()) {
             isMovedByHand &= !runner.hasChild();
@@ -329,94 +319,23 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
                                 + (time.toSeconds() + 1) + " s."));
     }
 
+    public WorkCondition work() {
+        return work;
+    }
+
     @Override
     public Optional<Trouble> trouble() {
-        Optional<Trouble> fault = fault();
-        Optional<Trouble> stop = state() == State.RUNNING ? stopOfWork : Optional.empty();
-        if (stop.isEmpty()) {
-            return fault;
-        }
-        if (fault.isEmpty() || stop.get().kind().isGrave()) {
-            return stop;
-        }
-        // A node reports one trouble for each key, and neither a stop nor a warning may hide the other.
-        return fault.get().kind().isGrave()
-                ? fault
-                : troubleOf(stop.get().kind(), fault.get().text());
-    }
-
-    private Optional<Trouble> fault() {
-        SingletonReporter reporter = runner.reporter();
-        if (state() == State.STUCK) {
-            return troubleOf(
-                    Kind.STUCK,
-                    "it does not stop although it was told to. "
-                            + runner.whyStuck().orElse("Restart that node."));
-        }
-        Optional<Trouble> ofTree = runner.tree.trouble();
-        if (ofTree.isPresent() && ofTree.get().kind().isGrave()) {
-            return ofTree;
-        }
-        if (reporter.isNeverReady()) {
-            return troubleOf(Kind.NEVER_READY, "it has started, but does not get ready.");
-        }
-        Optional<String> failure = reporter.recentFailure();
-        if (reporter.keepsEnding()) {
-            return troubleOf(Kind.KEEPS_ENDING, failure.orElse("it keeps ending without an error."));
-        }
-        if (failure.isPresent()) {
-            return troubleOf(Kind.FAILED_RECENTLY, failure.get());
-        }
-        if (ofTree.isPresent()) {
-            return ofTree;
-        }
-        return labelProblem().flatMap(problem -> troubleOf(Kind.WRONG_LABEL, "its label is wrong. " + problem));
-    }
-
-    private static Optional<Trouble> troubleOf(Kind kind, String text) {
-        return Optional.of(new Trouble(kind, text));
-    }
-
-    /**
-     * Records a check of work that can stop while its child lives on, such as a listener. After the first call, the work of each new child
-     * counts as running only once a check has found it so.
-     */
-    public void reportCheckOfWork(boolean isAtWork, @Nullable Trouble stop) {
-        stopOfWork = Optional.ofNullable(stop);
-        checkedAt = isAtWork ? locks.time().nanos() : WorkProbe.NOT_AT_WORK;
+        return work.trouble();
     }
 
     @Override
     public Optional<WorkReport.Sign> signOfWork() {
-        // A job begins no run without its lock, although the present run may go on.
-        boolean hasLock = runner.reservation().kind() != ReservationStatus.Kind.WITHOUT_LOCK;
-        HeldTerm term = runner.term().filter(HeldTerm::isHeld).orElse(null);
-        if (term == null || !hasLock || state() != State.RUNNING) {
-            return Optional.empty();
-        }
-        long now = locks.time().nanos();
-        long progressedAt = runner.spec().expectedProgress().isPresent() ? term.progressedAt() : now;
-        long workedAt = Collections.min(List.of(now, progressedAt, checkedAt, runner.tree.workedAt()));
-        return workedAt == WorkProbe.NOT_AT_WORK
-                ? Optional.empty()
-                : Optional.of(new WorkReport.Sign(key(), term.token(), Duration.ofNanos(now - workedAt)));
+        return work.signOfWork();
     }
 
     @Override
     public Optional<ReservationReport> reservationReport() {
-        ReservationStatus status = runner.reservation();
-        if (status.kind() == ReservationStatus.Kind.NONE || !(state() == State.SETTLING || state().hasChild())) {
-            return Optional.empty();
-        }
-        Optional<HeldTerm> term = runner.term();
-        return Optional.of(new ReservationReport(
-                key().normal(),
-                locks.node().name(),
-                status.kind(),
-                status.detail(),
-                runner.settling().orElse(Duration.ZERO),
-                term.map(HeldTerm::token).orElse(0L),
-                term.map(HeldTerm::since).orElse(Instant.EPOCH)));
+        return work.reservationReport();
     }
 
     boolean runsJobs() {
@@ -435,17 +354,6 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
                 job.storesRecords() ? Optional.empty() : job.status().problem();
         return runner.reservedHold()
                 .flatMap(hold -> hold.exposure(job.outlast().setting(), job.storesRecords(), problem));
-    }
-
-    /** The words of the log for the {@link #reservationReport}. Empty for a run that has both its lock and its reservation. */
-    public Optional<String> reservationText() {
-        return reservationReport()
-                .flatMap(report -> LogLines.reservation(
-                        report.node(),
-                        new ReservationStatus(report.kind(), report.detail()),
-                        runner.reservedHold().map(ReservedHold::timeLeft).orElse(Duration.ZERO),
-                        runner.reservesForStop()))
-                .map(LogLines.Line::text);
     }
 
     @Override
@@ -534,19 +442,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
 
     @Override
     public @Nullable ReportedLocation location() {
-        State present = state();
-        boolean mayRunElsewhere = runner.reservation().kind() == ReservationStatus.Kind.WAITS;
-        if (present == State.STANDBY || present == State.CLOSED || mayRunElsewhere) {
-            return null;
-        }
-        Optional<HeldTerm> term = runner.term();
-        return ReportedLocation.at(
-                key().normal(),
-                locks.node().name(),
-                present == State.RUNNING,
-                term.flatMap(HeldTerm::address).or(() -> Optional.ofNullable(settings.address())),
-                term.map(each -> OptionalLong.of(each.token())).orElse(OptionalLong.empty()),
-                term.map(HeldTerm::since));
+        return work.location(settings.address());
     }
 
     Optional<Problem> labelProblem() {
@@ -568,11 +464,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
      */
     boolean awaitsRemovalOfLabel(Runnable then) {
         LabelKeeper keeper = Objects.requireNonNull(label);
-        keeper.follow(null);
-        if (keeper.isRemoved()) {
-            return false;
-        }
-        keeper.awaitRemoval(locks.guarantee().lease().orElse(Lease.DEFAULT).margin(), then);
-        return true;
+        return keeper.awaitsRemoval(
+                locks.guarantee().lease().orElse(Lease.DEFAULT).margin(), then);
     }
 }

@@ -54,7 +54,7 @@ final class LifecycleWatch {
 
     private static void report(Singleton singleton, boolean isAtWork, @Nullable Trouble trouble) {
         if (singleton instanceof OpenSingleton open) {
-            open.runner().hints().reportCheckOfWork(isAtWork, trouble);
+            open.runner().hints().work().reportCheckOfWork(isAtWork, trouble);
         }
     }
 
