@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class HeldTerm implements InterruptibleTerm, Reserver.Source {
     private static final int MANY_HOOKS = 1000;
 
+    final CutOff cutOff;
     private final Hold hold;
     private final String node;
     private final Time time;
@@ -51,6 +52,7 @@ final class HeldTerm implements InterruptibleTerm, Reserver.Source {
     }
 
     private HeldTerm(Hold hold, String node, Time time, Function<String, RuntimeException> notHeld, Instant since) {
+        this.cutOff = new CutOff(time);
         this.hold = hold;
         this.node = node;
         this.time = time;

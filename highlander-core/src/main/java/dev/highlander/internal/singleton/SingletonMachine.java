@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  *       step comes early enough that the child does not overlap with the next holder's child.
  *   <li>An outage grace delays the kill after a loss, but only while the hold still leaves the usual time for a stop. Until its end, a
  *       slow child is treated as in an orderly stop.
+ *   <li>A child is cut off only after its loss, its kill and its outage grace, and only while its halt is still ahead.
  *   <li>A step of the wall clock counts against the lease, so it stops the child. It does not shorten the time for that stop.
  * </ul>
  *
@@ -122,6 +123,9 @@ public final class SingletonMachine {
         record StopChild(StopReason why, long killAt) implements Action {}
 
         record KillChild(StopReason why) implements Action {}
+
+        /** The child has lost its key and used up its time, so its handlers lose their connections. */
+        record CutOffChild(long haltAt) implements Action {}
 
         /** The child has ignored its kill. {@code halting} tells whether the JVM halts unless the child ends in time. */
         record Stuck(boolean lost, boolean halting) implements Action {}
@@ -224,6 +228,7 @@ public final class SingletonMachine {
     private Reason stoppedFor = Reason.STOPPED;
     private long killAt;
     private boolean killed;
+    private boolean isCutOff;
     private boolean halted;
     private boolean foundStuck;
     private @Nullable Throwable failure; // set if the child's own failure began the stop
@@ -239,6 +244,10 @@ public final class SingletonMachine {
 
     State state() {
         return state;
+    }
+
+    boolean mayCutOff() {
+        return policy.halt;
     }
 
     /** Whether the latest hold was lost. */
@@ -354,6 +363,7 @@ public final class SingletonMachine {
         }
         startedAt = now;
         killed = false;
+        isCutOff = false;
         halted = false;
         foundStuck = false;
         failure = null;
@@ -576,7 +586,11 @@ public final class SingletonMachine {
             Throwable cause = Objects.requireNonNull(policy.noProgress).apply(policy.progressNanos);
             fail(StopReason.NO_PROGRESS, Reason.NO_PROGRESS, cause, now);
         }
-        if (state == State.STOPPING && !killed && (foundStuck || now >= killAt)) {
+        boolean kills = state == State.STOPPING && !killed && (foundStuck || now >= killAt);
+        if (kills || killed) {
+            cutOff(now); // first, because the kill may make a handler fail
+        }
+        if (kills) {
             killed = true;
             killAt = now;
             out.add(new Action.KillChild(stopReason));
@@ -588,6 +602,14 @@ public final class SingletonMachine {
         if (state == State.STUCK && lost && policy.halt && !halted && now >= haltAt()) {
             halted = true;
             out.add(new Action.Halt(needsReprieve(now) ? new HaltReprieve(now, lostDeadBy, policy.marginNanos) : null));
+        }
+    }
+
+    /** Rule G8. Once the halt is due, a handler must not be woken, because its clean-up could run beside the successor. */
+    private void cutOff(long now) {
+        if (mayCutOff() && isLosing() && !isCutOff && now < haltAt()) {
+            isCutOff = true;
+            out.add(new Action.CutOffChild(haltAt()));
         }
     }
 

@@ -559,6 +559,8 @@ public final class SingletonRunner implements Child {
                 long at = StopRules.survivesKillAt(locks.time().nanos(), machine.wakeAt(deadBy()));
                 decisions.at(at, () -> NestedStops.afterKill(this));
             }
+        } else if (action instanceof Action.CutOffChild cut) {
+            term().ifPresent(term -> term.cutOff.begin(cut.haltAt()));
         } else if (action instanceof Action.Stuck stuck) {
             stuck(stuck.lost(), stuck.halting());
         } else if (action instanceof Action.Halt halting) {
@@ -625,6 +627,7 @@ public final class SingletonRunner implements Child {
                             locks.time(),
                             runtime.notHeld());
             term.whenPublished(hints::locationChanged);
+            term.cutOff.setPossible(machine.mayCutOff());
             next = new ChildUnderTerm(spec, term, locks.time(), decisions, executor, this::post, tree);
         } catch (Throwable t) {
             post(new Event.Ended(Exit.notStarted(t)));

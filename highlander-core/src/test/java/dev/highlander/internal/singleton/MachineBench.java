@@ -97,7 +97,10 @@ final class MachineBench {
         if (actions.stream().anyMatch(Action.Release.class::isInstance)) {
             deadBy = NEVER;
         }
-        return actions;
+        // The walks and CutOffTest check this action, which accompanies many kills.
+        return actions.stream()
+                .filter(each -> !(each instanceof Action.CutOffChild))
+                .toList();
     }
 
     State state() {

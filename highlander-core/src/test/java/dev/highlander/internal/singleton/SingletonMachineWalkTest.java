@@ -6,6 +6,7 @@ import static dev.highlander.internal.singleton.MachineBench.NEVER;
 import static dev.highlander.internal.singleton.MachineBench.SECOND;
 import static dev.highlander.internal.singleton.MachineBench.STOP;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.Reason;
 import dev.highlander.State;
@@ -23,6 +24,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -31,6 +35,9 @@ import org.junit.jupiter.api.Test;
  */
 class SingletonMachineWalkTest {
     private static final int WALKS = Boolean.getBoolean("highlander.thorough") ? 20_000 : 2_000;
+    private static final String NOT_BESIDE_SUCCESSOR = "no handler is woken while its successor may run";
+    private static final String ONLY_AFTER_GRACE = "a cut-off only after the loss and the outage grace";
+    private static final String ONLY_BEFORE_A_HALT = "a cut-off only where a halt would follow";
     private static final List<Loss> LOSSES = List.of(Loss.values());
 
     @Test
@@ -39,8 +46,9 @@ class SingletonMachineWalkTest {
         int restartsInPlace = 0;
         int restartsAfterFailure = 0;
         int silences = 0;
+        int cutOffs = 0;
         for (int number = 0; number < WALKS; number++) {
-            Walk walk = new Walk(number);
+            Walk walk = new Walk(number, null);
             try {
                 walk.run();
             } catch (Throwable t) {
@@ -49,6 +57,7 @@ class SingletonMachineWalkTest {
             restartsInPlace += walk.restartsInPlace;
             restartsAfterFailure += walk.restartsAfterFailure;
             silences += walk.silences;
+            cutOffs += walk.cutOffs;
             walk.seen.forEach((state, count) -> seen.merge(state, count, Integer::sum));
         }
         for (State state : State.values()) {
@@ -56,9 +65,47 @@ class SingletonMachineWalkTest {
         }
         assertThat(restartsInPlace).as("restarts in place").isGreaterThan(WALKS / 100);
         assertThat(silences).as("silent children").isGreaterThan(WALKS / 100);
+        assertThat(cutOffs).as("children that were cut off").isGreaterThan(WALKS / 100);
         assertThat(restartsAfterFailure)
                 .as("silent or broken children restarted in place")
                 .isGreaterThan(WALKS / 100);
+    }
+
+    @Test
+    void each_mutant_of_the_cut_off_breaks_its_promise() {
+        for (CutOffMutant mutant : CutOffMutant.values()) {
+            assertThatThrownBy(() -> IntStream.range(0, WALKS).forEach(number -> new Walk(number, mutant).run()))
+                    .as("%s", mutant)
+                    .hasMessageContaining(mutant.promise);
+        }
+    }
+
+    /** Machines that lack one condition of rule G8. Each also cuts the child off with a kill for which its predicate holds. */
+    private enum CutOffMutant {
+        CUTS_AFTER_DEADLINE(NOT_BESIDE_SUCCESSOR, walk -> walk.policy.halt() && walk.machine.isLosing()),
+        CUTS_IN_GRACE(ONLY_AFTER_GRACE, walk -> walk.policy.halt() && walk.lost && !walk.machine.isLosing()),
+        CUTS_WITHOUT_HALT(ONLY_BEFORE_A_HALT, walk -> !walk.policy.halt() && walk.machine.isLosing());
+
+        final String promise;
+
+        @SuppressWarnings("ImmutableEnumChecker") // it has no state
+        private final Predicate<Walk> cuts;
+
+        CutOffMutant(String promise, Predicate<Walk> cuts) {
+            this.promise = promise;
+            this.cuts = cuts;
+        }
+
+        List<Action> mutate(List<Action> actions, Walk walk) {
+            boolean adds = cuts.test(walk)
+                    && !walk.isCutOff
+                    && actions.stream().anyMatch(each -> each instanceof Action.KillChild)
+                    && actions.stream().noneMatch(each -> each instanceof Action.CutOffChild);
+            return adds
+                    ? Stream.concat(actions.stream(), Stream.of(new Action.CutOffChild(NEVER)))
+                            .toList()
+                    : actions;
+        }
     }
 
     /** What the child does; it is asked to stop, killed, and gone. */
@@ -72,6 +119,7 @@ class SingletonMachineWalkTest {
         private final Random random;
         private final SingletonMachine machine;
         private final Policy policy;
+        private final CutOffMutant mutant;
         /** Ticks come when they are due; the machine is never suspended. */
         private final boolean prompt;
         /** The child ignores stops and kills. */
@@ -115,13 +163,16 @@ class SingletonMachineWalkTest {
         private long deferredUntil = Long.MIN_VALUE;
         private long killAt;
         private boolean killed;
+        private boolean isCutOff;
+        private int cutOffs;
         private boolean halted;
         private long endsAt = NEVER;
         private int restartsInPlace;
         private int restartsAfterFailure;
         private int silences;
 
-        Walk(int number) {
+        Walk(int number, CutOffMutant mutant) {
+            this.mutant = mutant;
             random = new Random(number);
             for (int i = 0; i < 3; i++) {
                 random.nextInt(); // neighbouring seeds begin alike
@@ -373,6 +424,9 @@ class SingletonMachineWalkTest {
                 lose();
             }
             List<Action> actions = machine.on(event, now, deadBy, disturbances.stepped());
+            if (mutant != null) {
+                actions = mutant.mutate(actions, this);
+            }
             trace.add(actions);
             if (wasOver) {
                 boolean raced = event instanceof Event.Granted;
@@ -423,6 +477,7 @@ class SingletonMachineWalkTest {
                 stopIsForGood = false;
                 heardAt = now;
                 killed = false;
+                isCutOff = false;
                 halted = false;
             } else if (action instanceof Action.StopChild stop) {
                 check(child != Phase.NONE, "only a child is stopped");
@@ -447,9 +502,17 @@ class SingletonMachineWalkTest {
                     endsAt = Math.min(endsAt, now + random(STOP / 5));
                 }
                 killed = true;
+            } else if (action instanceof Action.CutOffChild cut) {
+                long haltAt = Math.min(lostDeadBy, endBy()) - MARGIN;
+                check(policy.halt(), ONLY_BEFORE_A_HALT);
+                check(child != Phase.NONE && isUrgent(), ONLY_AFTER_GRACE);
+                check(lostDeadBy != NEVER && now < haltAt, NOT_BESIDE_SUCCESSOR);
+                check(!isCutOff && cut.haltAt() == haltAt, "one cut-off, which knows its deadline");
+                isCutOff = true;
+                cutOffs++;
             } else if (action instanceof Action.Stuck stuck) {
                 check(killed, "stuck after the kill");
-                boolean isUrgent = lost && now >= Math.min(graceEnd, Math.min(lostDeadBy, endBy()) - STOP - MARGIN);
+                boolean isUrgent = isUrgent();
                 check(stuck.lost() == isUrgent, "stuck says whether the key is lost, and no outage grace is left");
                 check(stuck.halting() == (isUrgent && policy.halt()), "stuck says whether a halt follows");
             } else if (action instanceof Action.Halt) {
@@ -476,6 +539,10 @@ class SingletonMachineWalkTest {
                 check(state == State.CLOSED, "over when closed");
                 over = true;
             }
+        }
+
+        private boolean isUrgent() {
+            return lost && now >= Math.min(graceEnd, Math.min(lostDeadBy, endBy()) - STOP - MARGIN);
         }
 
         /** What holds whenever the machine has been asked. */
@@ -505,6 +572,10 @@ class SingletonMachineWalkTest {
             check(stopped || now < law - STOP - MARGIN, "a stop in time");
             check(killed || now < law - MARGIN - STOP / 5, "a kill in time");
             check(!policy.halt() || halted || now < law - MARGIN, "a halt in time");
+            check(killed || !isCutOff, "no cut-off without a kill");
+            check(
+                    isCutOff || !(policy.halt() && killed && isUrgent() && now < law - MARGIN),
+                    "a cut-off as soon as it is allowed");
             if (prompt && !undead) {
                 check(now < law, "dead in time");
             }
