@@ -2,7 +2,6 @@ package dev.highlander;
 
 import dev.highlander.internal.access.NodeAccess;
 import dev.highlander.internal.job.JobsStart;
-import dev.highlander.internal.job.OpenJob;
 import dev.highlander.internal.job.request.History;
 import dev.highlander.internal.job.request.Requests;
 import dev.highlander.internal.location.LocationMessage;
@@ -25,6 +24,7 @@ import dev.highlander.internal.singleton.SingletonOpener;
 import dev.highlander.internal.singleton.SpecFromTerm;
 import dev.highlander.internal.singleton.StartWithTerm;
 import dev.highlander.internal.status.StatusReader;
+import dev.highlander.internal.supervisor.WorkKind;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.JobTask;
@@ -474,7 +474,7 @@ public final class Highlander implements AutoCloseable {
                         id,
                         JobsStart.of(
                                 Stream.concat(Stream.of(first), Stream.of(more)).toList()))
-                .shutdown(OpenJob.DEFAULT_GRACE);
+                .shutdown(WorkKind.JOB.grace);
     }
 
     // Configure.

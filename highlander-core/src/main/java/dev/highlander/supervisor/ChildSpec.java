@@ -5,6 +5,7 @@ import dev.highlander.internal.supervisor.CloseableService;
 import dev.highlander.internal.supervisor.ComponentRecipe;
 import dev.highlander.internal.supervisor.ServiceStart;
 import dev.highlander.internal.supervisor.TaskStart;
+import dev.highlander.internal.supervisor.WorkKind;
 import dev.highlander.time.DurationText;
 import dev.highlander.time.Time;
 import java.time.Duration;
@@ -24,12 +25,6 @@ import org.jspecify.annotations.Nullable;
  * thread that made the spec, no matter which thread starts or stops the child.
  */
 public final class ChildSpec {
-    /** Below the 30 s for which Kubernetes and Spring wait at a shutdown. */
-    private static final Shutdown GRACE_OF_COMPONENT = Shutdown.grace(Duration.ofSeconds(25));
-
-    /** Above the 30 s for which HikariCP lets a handler wait for a connection. */
-    private static final Duration OUTAGE_GRACE_OF_COMPONENT = Duration.ofSeconds(40);
-
     private final Settings settings;
 
     /** All settings. Only {@link #with} writes to them, before other threads see them. */
@@ -127,9 +122,7 @@ public final class ChildSpec {
      */
     public static ChildSpec component(String id, Callable<? extends ManagedComponent> factory) {
         Objects.requireNonNull(factory, "factory");
-        return of(id, new ComponentRecipe(id, factory))
-                .shutdown(GRACE_OF_COMPONENT)
-                .outageGrace(OUTAGE_GRACE_OF_COMPONENT);
+        return WorkKind.COMPONENT.withGraces(of(id, new ComponentRecipe(id, factory)));
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.highlander.supervisor;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** The state of one child in a {@link SupervisorMachine}. Only the machine writes to it. */
@@ -57,7 +58,8 @@ final class ChildState {
     long upSince;
     int inARow;
 
-    boolean isServiceWithoutGrace;
+    /** Empty if a handover has the usual grace. */
+    OptionalLong handoverGraceNanos = OptionalLong.empty();
 
     // The state of the present stop.
     long killAt;

@@ -3,13 +3,13 @@ package dev.highlander.supervisor;
 import static dev.highlander.time.Time.plus;
 
 import dev.highlander.internal.supervisor.OutageStop;
-import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.supervisor.ChildState.Phase;
 import dev.highlander.supervisor.ChildState.Traits;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,9 +34,9 @@ class SupervisorMachine {
     sealed interface Event {
         record Start() implements Event {}
 
-        record Started(int slot, boolean isServiceWithoutGrace) implements Event {
+        record Started(int slot, OptionalLong handoverGraceNanos) implements Event {
             Started(int slot) {
-                this(slot, false);
+                this(slot, OptionalLong.empty());
             }
         }
 
@@ -226,7 +226,7 @@ class SupervisorMachine {
     private void started(Event.Started event, long now) {
         ChildState child = children.at(event.slot);
         if (child != null && child.phase == Phase.STARTING) {
-            child.isServiceWithoutGrace = event.isServiceWithoutGrace;
+            child.handoverGraceNanos = event.handoverGraceNanos;
             become(child, Phase.RUNNING);
             cameUp(child, now);
         }
@@ -737,8 +737,8 @@ class SupervisorMachine {
         long share = end == NEVER ? NEVER : share(Math.max(0, end - now));
         long beforeKill = share == NEVER ? NEVER : share - share / 5;
         boolean isHandover = reason == StopReason.YIELDED && !isShuttingDown;
-        long graceNanos =
-                isHandover && child.isServiceWithoutGrace ? ServiceChild.HANDOVER_NANOS : child.traits.graceNanos();
+        long usualNanos = child.traits.graceNanos();
+        long graceNanos = isHandover ? child.handoverGraceNanos.orElse(usualNanos) : usualNanos;
         child.killAt = plus(now, Math.min(graceNanos, beforeKill));
         child.shareEnds = plus(now, share);
     }

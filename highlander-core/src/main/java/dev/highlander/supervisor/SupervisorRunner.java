@@ -1,10 +1,9 @@
 package dev.highlander.supervisor;
 
-import dev.highlander.internal.supervisor.ComponentRecipe;
-import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.internal.supervisor.StartPermit;
 import dev.highlander.internal.supervisor.StopFailedException;
 import dev.highlander.internal.supervisor.TreeScope;
+import dev.highlander.internal.supervisor.WorkKind;
 import dev.highlander.internal.supervisor.WorkProbe;
 import dev.highlander.internal.thread.WrongThread;
 import dev.highlander.supervisor.ChildState.Traits;
@@ -397,9 +396,7 @@ final class SupervisorRunner implements Child, WorkProbe {
         /** A nested supervisor reports its own children, which may just be using their outage graces. */
         void reportStuck() {
             if (!(child instanceof SupervisorRunner)) {
-                boolean isComponent = child instanceof ServiceChild<?> service
-                        ? service.isComponent()
-                        : spec.start() instanceof ComponentRecipe;
+                boolean isComponent = WorkKind.of(spec, child) == WorkKind.COMPONENT;
                 scope.listener().stuck(path, isComponent);
                 if (isComponent || spec.type() == ChildType.SUPERVISOR) {
                     log.slowStop(spec.id());
@@ -412,8 +409,7 @@ final class SupervisorRunner implements Child, WorkProbe {
         @Override
         public void started() {
             scope.listener().started(path);
-            post(new Event.Started(
-                    slot, child instanceof ServiceChild && spec.shutdown().equals(Shutdown.DEFAULT)));
+            post(new Event.Started(slot, WorkKind.of(spec, child).handoverGraceNanos(spec)));
         }
 
         @Override

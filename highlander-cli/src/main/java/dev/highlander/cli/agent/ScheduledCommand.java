@@ -8,9 +8,9 @@ import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.run.Launch;
 import dev.highlander.internal.job.CommandRun;
 import dev.highlander.internal.job.CutShortException;
-import dev.highlander.internal.job.OpenJob;
 import dev.highlander.internal.job.record.Notice;
 import dev.highlander.internal.job.record.Suspicion;
+import dev.highlander.internal.supervisor.WorkKind;
 import dev.highlander.job.JobTask;
 import dev.highlander.job.Run;
 import dev.highlander.lock.Lease;
@@ -98,7 +98,7 @@ final class ScheduledCommand implements JobTask, Notice.Listener {
         Duration left = STOP_LIMIT.minus(grace.multipliedBy(keepsBackground ? 2 : 1));
         return left.isNegative()
                 ? Duration.ZERO
-                : Collections.min(List.of(left, Duration.ofNanos(OpenJob.DEFAULT_GRACE.nanos())));
+                : Collections.min(List.of(left, Duration.ofNanos(WorkKind.JOB.grace.nanos())));
     }
 
     /** Stops the present run, for a drain that must not wait. */

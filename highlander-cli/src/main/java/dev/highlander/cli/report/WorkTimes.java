@@ -1,14 +1,12 @@
 package dev.highlander.cli.report;
 
-import dev.highlander.internal.job.OpenJob;
-import dev.highlander.internal.job.RunTerm;
 import dev.highlander.internal.job.schedule.Outlast;
 import dev.highlander.internal.reservation.Reservation;
+import dev.highlander.internal.supervisor.WorkKind;
 import dev.highlander.lock.Bounds.Mishap;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Lease;
 import dev.highlander.spi.Explanation;
-import dev.highlander.supervisor.ChildSpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,8 +18,6 @@ import java.util.function.Function;
 
 /** The table of {@code explain} that compares a loop or command with a component and a job's run, which have the graces of Java. */
 final class WorkTimes {
-    private static final ChildSpec COMPONENT = ChildSpec.component("default", () -> {}, () -> {});
-
     /**
      * One kind of work.
      *
@@ -45,7 +41,7 @@ final class WorkTimes {
         guarantee = texts.guarantee();
         Lease lease = guarantee.lease().orElse(Lease.DEFAULT);
         Duration reservable = texts.harmlessOutage().isPresent() ? new Outlast(outlast, lease).length() : Duration.ZERO;
-        Duration ofRun = Duration.ofNanos(OpenJob.DEFAULT_GRACE.nanos());
+        Duration ofRun = Duration.ofNanos(WorkKind.JOB.grace.nanos());
         columns = List.of(
                 new Column(
                         "loop",
@@ -56,17 +52,12 @@ final class WorkTimes {
                         Duration.ZERO),
                 component(lease, reservable),
                 new Column(
-                        "run",
-                        ofRun,
-                        Duration.ofNanos(RunTerm.CLEAN_UP_NANOS),
-                        min(ofRun, stopBudget(lease)),
-                        reservable,
-                        Duration.ZERO));
+                        "run", ofRun, WorkKind.JOB.cleanUp, min(ofRun, stopBudget(lease)), reservable, Duration.ZERO));
     }
 
     private static Column component(Lease lease, Duration reservable) {
-        Duration grace = Duration.ofNanos(COMPONENT.shutdown().nanos());
-        Duration outageGrace = COMPONENT.outageGrace().orElseThrow();
+        Duration grace = Duration.ofNanos(WorkKind.COMPONENT.grace.nanos());
+        Duration outageGrace = WorkKind.COMPONENT.outageGrace;
         Duration reserved = outageGrace.toNanos() > lease.stopBudget()
                 ? min(Collections.max(List.of(outageGrace, lease.length())), reservable)
                 : Duration.ZERO;

@@ -26,7 +26,7 @@ public interface LeasedDirectory extends LastTerm.Source {
     }
 
     /** Whether runs can reserve their keys on this lock service. Asks nobody, because a visit to a peer cluster takes seconds. */
-    static boolean hasReservations(Access access) {
+    static boolean supportsReservations(Access access) {
         return access.keys() instanceof LeasedDirectory;
     }
 }

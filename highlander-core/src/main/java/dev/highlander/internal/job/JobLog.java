@@ -136,7 +136,7 @@ public final class JobLog {
                         + " times in a row on this node, so its key moves to a standby.");
     }
 
-    static String missesStore(Key key) {
+    static String storeAppearedInTerm(Key key) {
         return "The job's state will be saved once this node has released the key and taken it again, which it does when all jobs of the key are idle. If they are never all idle, or if one of them uses anewEachTerm, use "
                 + Sentences.command("step-down " + Sentences.word(key)) + ".";
     }

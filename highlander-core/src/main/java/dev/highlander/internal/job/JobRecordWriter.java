@@ -217,7 +217,7 @@ final class JobRecordWriter {
             BiConsumer<Optional<JobRecord>, Boolean> conflict) {
         String before = expected;
         Stamp stamp = Stamp.above(version, term.token(), storage.id());
-        String text = new SharedRecord(job.id(), stamp, write.record().content() + job.mark()).text();
+        String text = new SharedRecord(job.id(), stamp, write.record().content() + job.recordSuffix()).text();
         Function<JobRecords, WriteResult> attempt = store -> {
             boolean isWritten = store.replace(job.id(), before, text) || store.replace(job.id(), text, text);
             String stored = isWritten ? text : textIn(store);

@@ -144,7 +144,7 @@ final class JobsChild implements Child {
     /** Lets the next term use a store that has appeared meanwhile. */
     private void renewIfIdle() {
         if (storage.hasComeLate()
-                && jobs.stream().anyMatch(OpenJob::missesStore)
+                && jobs.stream().anyMatch(OpenJob::hasStoreAppearedInTerm)
                 && jobs.stream().allMatch(OpenJob::bearsNewTerm)
                 && mayLeave()) {
             isLeaving = true;

@@ -15,6 +15,7 @@ import dev.highlander.internal.job.schedule.ManualRunAnswer;
 import dev.highlander.internal.job.schedule.Outlast;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.supervisor.JvmExit;
+import dev.highlander.internal.supervisor.WorkKind;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord;
@@ -45,8 +46,6 @@ import org.jspecify.annotations.Nullable;
  * thread. The others run on the agenda of the jobs.
  */
 public final class OpenJob {
-    public static final Shutdown DEFAULT_GRACE = Shutdown.grace(Duration.ofSeconds(30));
-
     /** Even without a grace and a takeover, a busy machine must not lose ticks. */
     private static final long MIN_LATE_MILLIS = 5_000;
     /** Covers the failover of a managed database, and the settle after it. The wait for a long reservation may need more. */
@@ -277,7 +276,7 @@ public final class OpenJob {
     }
 
     /** The text that follows the content of each stored record. */
-    String mark() {
+    String recordSuffix() {
         return settings.file.map(AgentRecords::mark).orElse("");
     }
 
@@ -295,16 +294,16 @@ public final class OpenJob {
                 .mapToLong(Duration::toMillis)
                 .max()
                 .orElse(0);
-        long graceNanos = hasUnlimitedGrace() ? DEFAULT_GRACE.nanos() : settings.graceNanos;
+        long graceNanos = hasUnlimitedGrace() ? WorkKind.JOB.grace.nanos() : settings.graceNanos;
         return Math.max(MIN_LATE_MILLIS, TimeUnit.NANOSECONDS.toMillis(graceNanos) + settings.takeovers * takeover);
     }
 
     public boolean storesRecords() {
-        return !storage.isAbsent() && !missesStore();
+        return !storage.isAbsent() && !hasStoreAppearedInTerm();
     }
 
     boolean isStored() {
-        return storage.isStored() && !missesStore();
+        return storage.isStored() && !hasStoreAppearedInTerm();
     }
 
     void termStores(boolean stores) {
@@ -312,7 +311,7 @@ public final class OpenJob {
     }
 
     /** Whether the store has appeared only during the present term, which can't change over to it. */
-    boolean missesStore() {
+    boolean hasStoreAppearedInTerm() {
         return termLacksStore && isHere() && storage.isStored();
     }
 
@@ -390,8 +389,8 @@ public final class OpenJob {
     }
 
     private Optional<String> problemOf(JobRecord record) {
-        if (missesStore()) {
-            return Optional.of(JobLog.missesStore(key));
+        if (hasStoreAppearedInTerm()) {
+            return Optional.of(JobLog.storeAppearedInTerm(key));
         }
         return isDamaged
                 ? Optional.of(JobLog.damaged(label()))

@@ -3,6 +3,7 @@ package dev.highlander.internal.job;
 import dev.highlander.Term;
 import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.supervisor.StopHooks;
+import dev.highlander.internal.supervisor.WorkKind;
 import dev.highlander.internal.thread.ConnectionHook;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Subscription;
@@ -26,8 +27,6 @@ import org.jspecify.annotations.Nullable;
  * guarded connections. Hooks that are left when the run ends pass to the term itself.
  */
 public final class RunTerm implements Term, Reserver.Source {
-    public static final long CLEAN_UP_NANOS = 3_000_000_000L;
-
     private final Term term;
     private final String job;
     private final Time time;
@@ -87,7 +86,7 @@ public final class RunTerm implements Term, Reserver.Source {
     /** Takes all steps of a stop. Hooks that block delay the later steps by at most {@code timeoutNanos}. */
     void stop(StopReason why, long timeoutNanos, Runnable interrupt) {
         callHooks(why, timeoutNanos, () -> {
-            overAt.compareAndSet(Long.MAX_VALUE, time.nanos() + CLEAN_UP_NANOS);
+            overAt.compareAndSet(Long.MAX_VALUE, time.nanos() + WorkKind.JOB.cleanUp.toNanos());
             killed = true;
             try {
                 take(true, why).forEach(connection -> connection.accept(why));

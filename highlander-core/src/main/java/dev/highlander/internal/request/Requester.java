@@ -262,7 +262,7 @@ public record Requester(
     /** The records among which this asker looks for reservations. Empty if it can't read them, as with a role that may only send requests. */
     private Optional<Collection<String>> keyRecords() throws InterruptedException {
         Optional<Collection<String>> none = Optional.of(List.of());
-        if (access.isEmpty() || !LeasedDirectory.hasReservations(access.get())) {
+        if (access.isEmpty() || !LeasedDirectory.supportsReservations(access.get())) {
             return none;
         }
         boolean isVisitor = access.get().node().isEmpty();

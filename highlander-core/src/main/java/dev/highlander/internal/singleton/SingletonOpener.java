@@ -5,7 +5,6 @@ import dev.highlander.TermStart;
 import dev.highlander.WhenStuck;
 import dev.highlander.internal.job.JobsStart;
 import dev.highlander.internal.job.OpenJob;
-import dev.highlander.internal.job.RunTerm;
 import dev.highlander.internal.job.schedule.Outlast;
 import dev.highlander.internal.reservation.OutageGrace;
 import dev.highlander.internal.singleton.OpenSingletons.Closer;
@@ -13,6 +12,7 @@ import dev.highlander.internal.singleton.SingletonMachine.Policy;
 import dev.highlander.internal.singleton.SingletonMachine.Restarts;
 import dev.highlander.internal.supervisor.ComponentRecipe;
 import dev.highlander.internal.supervisor.TreeScope;
+import dev.highlander.internal.supervisor.WorkKind;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
@@ -77,7 +77,7 @@ public record SingletonOpener(
                         key, recipe, given.shutdown().nanos(), hints.obeysOnlyStored(), ofAgent, outlast));
         ChildSpec child = jobs.isPresent() ? startedBy(given, jobs.get()) : unwrapped;
 
-        Policy policy = policy(child, restarts, jobs.isPresent() ? RunTerm.CLEAN_UP_NANOS : 0);
+        Policy policy = policy(child, restarts, jobs.isPresent() ? WorkKind.JOB.cleanUp.toNanos() : 0);
         SingletonHints.Settings allHints = ofAgent.isPresent() ? hints.with(ofAgent.get()) : hints;
         Optional<OutageGrace> grace = outageGraceOf(child);
 

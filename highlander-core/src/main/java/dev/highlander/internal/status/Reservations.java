@@ -100,7 +100,7 @@ public final class Reservations {
 
     /** Reads only the records. Blocks, and throws {@code LocksUnavailableException} if that fails. */
     public static Reservations read(Access access) throws InterruptedException {
-        if (!LeasedDirectory.hasReservations(access)) {
+        if (!LeasedDirectory.supportsReservations(access)) {
             return NONE;
         }
         Map<String, String> records = access.withJobRecords(store ->

@@ -115,6 +115,10 @@ public final class ServiceChild<S> implements Child, WorkProbe {
         return service instanceof ComponentService;
     }
 
+    WorkKind kind() {
+        return isComponent() ? WorkKind.COMPONENT : WorkKind.SERVICE;
+    }
+
     @Override
     public long workedAt() {
         if (hasDied) {
@@ -171,7 +175,7 @@ public final class ServiceChild<S> implements Child, WorkProbe {
         deadline.expire(why);
         stop(why, Exit.stopped());
         killed = true;
-        if (stopper != null && !isComponent()) {
+        if (stopper != null && kind().isInterruptedByKill) {
             stopper.interrupt();
         }
     }

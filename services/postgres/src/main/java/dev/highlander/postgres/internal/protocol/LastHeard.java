@@ -93,13 +93,13 @@ final class LastHeard {
         count(heard.get(lock), -1);
     }
 
-    /** Whether the result of {@link #takeRunners} has changed since its last call. */
-    boolean haveRunnersChanged() {
+    /** Whether the result of {@link #takeProcessesToWatch} has changed since its last call. */
+    boolean haveProcessesToWatchChanged() {
         return runnersChanged;
     }
 
     /** The announced runs of keys that are wanted here. */
-    Set<Announcement> takeRunners() {
+    Set<Announcement> takeProcessesToWatch() {
         runnersChanged = false;
         return new HashSet<>(runners.keySet());
     }

@@ -529,8 +529,8 @@ public class PostgresProtocol {
     }
 
     private void watchRunners() {
-        if (announcement != null && lastHeard.haveRunnersChanged()) {
-            Set<Announcement> runners = lastHeard.takeRunners();
+        if (announcement != null && lastHeard.haveProcessesToWatchChanged()) {
+            Set<Announcement> runners = lastHeard.takeProcessesToWatch();
             Announcement own = announcement.get();
             runners.removeIf(by -> own != null && by.process().equals(own.process()));
             actions.add(new Action.Watch(runners));

@@ -739,7 +739,7 @@ public final class PostgresSession implements Runnable {
 
     /** Watches the processes that run keys wanted here. */
     private void watch() {
-        Optional<Set<Announcement>> runners = runner.takeRunners();
+        Optional<Set<Announcement>> runners = runner.takeProcessesToWatch();
         if (runners.isPresent()) {
             lifelines.watch(runners.get().stream().map(AnnouncementFormat::wire).collect(Collectors.toSet()));
         }

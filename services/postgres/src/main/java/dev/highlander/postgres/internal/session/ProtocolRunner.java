@@ -232,7 +232,7 @@ public final class ProtocolRunner {
     }
 
     /** Returns the processes to watch, if they have changed since the last call. */
-    public Optional<Set<Announcement>> takeRunners() {
+    public Optional<Set<Announcement>> takeProcessesToWatch() {
         Optional<Set<Announcement>> taken = Optional.ofNullable(runners);
         runners = null;
         return taken;

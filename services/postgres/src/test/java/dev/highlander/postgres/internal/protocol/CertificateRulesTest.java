@@ -218,19 +218,19 @@ class CertificateRulesTest {
         node.claim(2, OTHER_KEY);
         hearRun(7, KEY, 5, ONE);
         hearRun(7, OTHER_KEY, 5, ONE);
-        assertThat(node.takeRunners()).hasValue(Set.of(ONE));
+        assertThat(node.takeProcessesToWatch()).hasValue(Set.of(ONE));
 
         node.withdraw(1);
-        assertThat(node.takeRunners()).as("no change").isEmpty();
+        assertThat(node.takeProcessesToWatch()).as("no change").isEmpty();
         node.withdraw(2);
-        assertThat(node.takeRunners()).hasValue(Set.of());
+        assertThat(node.takeProcessesToWatch()).hasValue(Set.of());
     }
 
     @Test
     void no_process_is_watched_after_the_session_has_ended() {
         node.claim(1, KEY);
         hearRun(7, KEY, 5, ONE);
-        assertThat(node.takeRunners()).hasValue(Set.of(ONE));
+        assertThat(node.takeProcessesToWatch()).hasValue(Set.of(ONE));
 
         assertThat(node.protocol.on(new Event.Disconnected(Loss.DISCONNECTED), node.now))
                 .containsExactly(new Action.Watch(Set.of()));
@@ -254,19 +254,19 @@ class CertificateRulesTest {
     @Test
     void who_runs_what_is_wanted_is_named_and_nobody_else() {
         hearRun(7, KEY, 5, ONE);
-        assertThat(node.takeRunners()).isEmpty();
+        assertThat(node.takeProcessesToWatch()).isEmpty();
 
         node.claim(1, KEY);
-        assertThat(node.takeRunners()).contains(Set.of(ONE));
-        assertThat(node.takeRunners()).isEmpty();
+        assertThat(node.takeProcessesToWatch()).contains(Set.of(ONE));
+        assertThat(node.takeProcessesToWatch()).isEmpty();
 
         hearRun(8, KEY, 6, TWO);
-        assertThat(node.takeRunners()).contains(Set.of(TWO));
+        assertThat(node.takeProcessesToWatch()).contains(Set.of(TWO));
         hearRun(9, KEY, 7, OWN);
-        assertThat(node.takeRunners()).as("not this process").contains(Set.of());
+        assertThat(node.takeProcessesToWatch()).as("not this process").contains(Set.of());
         hearRun(8, KEY, 8, TWO);
         node.withdraw(1);
-        assertThat(node.takeRunners()).contains(Set.of());
+        assertThat(node.takeProcessesToWatch()).contains(Set.of());
     }
 
     @Test
@@ -370,7 +370,7 @@ class CertificateRulesTest {
     @Test
     void without_a_listener_nothing_is_asked_nor_said() {
         HandTurned deaf = HandTurned.connected();
-        assertThat(deaf.takeRunners()).isEmpty();
+        assertThat(deaf.takeProcessesToWatch()).isEmpty();
         deaf.startable(1, KEY, 5);
         deaf.hear(7, "ask");
         assertThat(deaf.next()).isNull();

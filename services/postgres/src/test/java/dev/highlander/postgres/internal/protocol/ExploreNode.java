@@ -281,7 +281,7 @@ final class ExploreNode implements ExploreSingleton.Outside {
     }
 
     private void watch() {
-        conversation.takeRunners().ifPresent(names -> watched = names);
+        conversation.takeProcessesToWatch().ifPresent(names -> watched = names);
     }
 
     private void end() {

@@ -113,7 +113,7 @@ final class HandTurned {
     }
 
     /** Answers the checks and tries that are due. Returns the processes to watch, if they have changed since the last call. */
-    Optional<Set<Announcement>> takeRunners() {
+    Optional<Set<Announcement>> takeProcessesToWatch() {
         answerRoutine();
         Optional<Set<Announcement>> taken = Optional.ofNullable(runners);
         runners = null;

@@ -328,7 +328,7 @@ final class SimTalk {
             end(e.problem());
             return;
         }
-        conversation.takeRunners().ifPresent(names);
+        conversation.takeProcessesToWatch().ifPresent(names);
         if (request != null) {
             ask(request);
         } else if (conversation.isFinished()) {
@@ -366,7 +366,7 @@ final class SimTalk {
         hangUp();
         node.lostItsSession();
         conversation.disconnected(Loss.DISCONNECTED);
-        conversation.takeRunners().ifPresent(names);
+        conversation.takeProcessesToWatch().ifPresent(names);
         boolean refused = refusal != null && Problems.isRefusal(refusal);
         failures++;
         if (node.makes(Mistake.GIVES_UP_CONNECTING) && failures >= 5) {

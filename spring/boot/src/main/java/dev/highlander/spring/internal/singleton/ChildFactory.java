@@ -5,6 +5,7 @@ import dev.highlander.Reason;
 import dev.highlander.SingletonListener;
 import dev.highlander.Term;
 import dev.highlander.TermTask;
+import dev.highlander.internal.supervisor.WorkKind;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Run;
 import dev.highlander.lock.Key;
@@ -55,9 +56,6 @@ import org.springframework.util.ReflectionUtils;
 /** Turns beans and their methods into child specs. */
 final class ChildFactory {
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
-
-    /** Supplies the graces for other children that wait as a component does. */
-    private static final ChildSpec COMPONENT = ChildSpec.component("any", () -> {}, () -> {});
 
     private final ConfigurableListableBeanFactory beans;
     private final Highlander highlander;
@@ -169,11 +167,7 @@ final class ChildFactory {
                 || !beans.getBean(PollingRoles.class).adoptPollers(spec)) {
             return spec;
         }
-        return withOutageGrace(spec.shutdown().equals(Shutdown.DEFAULT) ? spec.shutdown(COMPONENT.shutdown()) : spec);
-    }
-
-    private static ChildSpec withOutageGrace(ChildSpec child) {
-        return child.outageGrace(child.outageGrace().or(COMPONENT::outageGrace).orElseThrow());
+        return WorkKind.COMPONENT.withGraces(spec);
     }
 
     private static void warnOfUnknownContainer(Object bean, String origin) {
@@ -281,7 +275,7 @@ final class ChildFactory {
         ThreadFactory virtual = new VirtualThreadTaskExecutor(loop.id() + "-").getVirtualThreadFactory();
         ClassLoader loader = Thread.currentThread().getContextClassLoader();
         CarrierThreads.addCarrierForLoop(loop.id(), virtual);
-        return (CarrierThreads.canBePinned() ? withOutageGrace(loop) : loop).threads(work -> {
+        return (CarrierThreads.canBePinned() ? WorkKind.COMPONENT.withOutageGrace(loop) : loop).threads(work -> {
             Thread thread = virtual.newThread(work);
             thread.setContextClassLoader(loader);
             return thread;
