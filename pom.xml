@@ -42,8 +42,8 @@
   </modules>
 
   <properties>
-    <!-- A test with one of these tags runs with the profile of the same name. CI uses -Pthorough. -->
-    <tests.without.tag>thorough|drills|majors</tests.without.tag>
+    <!-- A test with one of these tags runs with the profile of the same name. CI uses -Pthorough, which includes "slow". -->
+    <tests.without.tag>slow|thorough|drills|majors</tests.without.tag>
     <!-- A test with this tag needs an argument, such as a seed, so it runs only with -Dtest. -->
     <tests.excluded>${tests.without.tag}|on-request</tests.excluded>
     <!-- A test that hangs fails by name, with a thread dump. A JVM that still hangs is killed after surefire.timeout seconds. -->
@@ -429,6 +429,17 @@
       </build>
     </profile>
 
+    <!-- Adds the tests that only "./mvnw verify" leaves out. It must precede the profiles that add more, because the last value wins. -->
+    <profile>
+      <id>slow</id>
+      <activation>
+        <property><name>test</name></property>
+      </activation>
+      <properties>
+        <tests.without.tag>thorough|drills|majors</tests.without.tag>
+      </properties>
+    </profile>
+
     <!-- Adds the long tests. The profile with this id in the parent adds the slow checks. -->
     <profile>
       <id>thorough</id>
@@ -547,10 +558,11 @@
       </properties>
     </profile>
 
-    <!-- Runs the quick tests of the modules that decide. -->
+    <!-- Runs the quick and the slow tests of the modules that decide. -->
     <profile>
       <id>coverage</id>
       <properties>
+        <tests.without.tag>thorough|drills|majors</tests.without.tag>
         <skipITs>true</skipITs>
       </properties>
       <build>
@@ -587,6 +599,10 @@
     <!-- A module takes part by a profile with this id, which sets its threshold and may add classes and tests. Ordinary tests are skipped. -->
     <profile>
       <id>mutation</id>
+      <properties>
+        <!-- PIT leaves out the same tags as Surefire. -->
+        <tests.without.tag>thorough|drills|majors</tests.without.tag>
+      </properties>
       <build>
         <pluginManagement>
           <plugins>

@@ -30,12 +30,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@link Singleton#await()} ends when the singleton is over, and never waits for something that can't happen. */
+@Tag("slow")
 class AwaitTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 

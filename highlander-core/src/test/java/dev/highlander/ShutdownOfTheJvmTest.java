@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What is closed when the JVM is told to end, and in which order. */
+@Tag("slow")
 class ShutdownOfTheJvmTest {
     private final List<String> told = Collections.synchronizedList(new ArrayList<>());
     private final CountDownLatch never = new CountDownLatch(1);

@@ -305,6 +305,7 @@ class SingletonRunnerTest {
     }
 
     @Test
+    @Tag("slow")
     void closing_one_whose_child_ignores_its_kill_says_so() throws Exception {
         CompletableFuture<Exit> ended = new CompletableFuture<>();
         Singleton singleton =

@@ -25,9 +25,11 @@ import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The jobs of agents on three nodes, in virtual time. */
+@Tag("slow")
 class BalanceOfAgentsTest {
     private static final Logger LOG = Logger.getLogger("dev.highlander");
     private static final Schedule SELDOM = Schedule.cron("0 0 29 2 *");

@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A stop hook that blocks must neither hold up later hooks nor use up the time that the task needs to end. */
+@Tag("slow")
 class BlockedStopHookTest {
     private final Stage stage = Stage.threaded();
     private final List<String> heard = new CopyOnWriteArrayList<>();

@@ -24,11 +24,13 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.logging.Level;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node whose store is too slow for its jobs, or refuses some records. Each write turns the virtual clock. */
+@Tag("slow")
 class JobsDueTogetherTest {
     private static final Schedule DAILY = Schedule.fixedRate(Duration.ofDays(1)).initialDelay(ofSeconds(5));
 

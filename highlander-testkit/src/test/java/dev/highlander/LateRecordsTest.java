@@ -20,9 +20,11 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.logging.Level;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that can store their records only later, as after a grant, in virtual time. */
+@Tag("slow")
 class LateRecordsTest {
     private ManualTime time = ManualTime.create();
     private SharedLocks locks = new SharedLocks(time);

@@ -24,9 +24,11 @@ import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The ways in which a backup fails to happen, and what its agent is told. The backup is due every two hours of virtual time. */
+@Tag("slow")
 class NightsBackupTest {
     private static final Key KEY = Key.of("backup");
 

@@ -31,12 +31,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Agents whose jobs share a machine, in virtual time. */
+@Tag("slow")
 class SameMachineTest {
     private static final Key NAME = Key.of("crontab");
     private static final Schedule SELDOM = Schedule.cron("0 0 29 2 *");

@@ -25,9 +25,11 @@ import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A hundred singletons on five nodes, in virtual time. */
+@Tag("slow")
 class SpreadOverNodesTest {
     private static final int KEYS = 100;
     private static final List<String> FIVE = List.of("a", "b", "c", "d", "e");

@@ -21,11 +21,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.logging.Level;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A job with a reserved run is closed while the lock service is away. */
+@Tag("slow")
 class StopInAnOutageTest {
     private final ManualTime time = ManualTime.withThreads();
     private final FakeLocks locks = FakeLocks.withLease(time, Lease.DEFAULT).automatic();

@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -236,6 +237,7 @@ class StoppingASingletonTest {
 
     @Test
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "The command needs a Unix shell.")
+    @Tag("slow")
     void a_command_has_ended_before_its_key_is_released() throws Exception {
         Stage stage = Stage.threaded();
         ProcessHandle self = ProcessHandle.current();

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Model.CommandSpec;
  *
  * <p>In a row, {@code --name} is an option, {@code NAME=} a variable, and {@code name=} a line of the configuration file.
  */
+@Tag("slow")
 class ChosenLockServiceTest {
     @TempDir
     Path folder;

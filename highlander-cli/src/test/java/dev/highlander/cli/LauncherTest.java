@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The script at the root of a checkout, with stand-ins for Maven and Java. */
 @NeedsUnix
+@Tag("slow")
 class LauncherTest {
     private static final String LAUNCHER = "highlander";
     private static final String CLI = "highlander-cli/target/highlander.jar";

@@ -25,6 +25,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** {@code highlander run} and {@code status} as processes, with lock files. */
 @NeedsUnix
+@Tag("slow")
 class LocalRunTest extends Commands {
     /** Says so, and runs until it is told to end. */
     private static final String UNTIL_TERM = "echo up; exec sleep 1000";

@@ -9,8 +9,10 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class PackagesTest {
     private static final List<String> ORDER =
             List.of(".input", ".log", ".report", ".place", ".run", ".page", ".guard", ".jobfile", ".agent", "");

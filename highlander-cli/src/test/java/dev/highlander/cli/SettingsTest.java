@@ -29,6 +29,7 @@ import picocli.CommandLine.ParseResult;
 
 /** Each option comes from the command line, else from its variable, else from the file, else it has its default. */
 @NeedsUnix
+@Tag("slow")
 class SettingsTest {
 
     /** Of each option: its default, and two values that are not it. An option that is not here fails the test. */

@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A claim may meet an error, as for lack of memory. Without another try, its node would stand by for ever. */
+@Tag("slow")
 class LocalClaimRetryTest {
     @TempDir
     Path directory;

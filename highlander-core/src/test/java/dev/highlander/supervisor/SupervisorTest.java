@@ -21,6 +21,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Supervisors with real threads and real time. */
@@ -201,6 +202,7 @@ class SupervisorTest {
         }
 
         @Test
+        @Tag("slow")
         void one_that_ignores_its_kill_is_reported_and_holds_up_nobody_else() throws Exception {
             SupervisorSpec inner = oneForOne(teller("a"), undead("b"));
             Supervisor app =

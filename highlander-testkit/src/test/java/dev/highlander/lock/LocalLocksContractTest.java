@@ -11,9 +11,11 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 
+@Tag("slow")
 class LocalLocksContractTest {
     /** Nested, so that its tests run beside each other, but not beside those of other classes. */
     @Nested

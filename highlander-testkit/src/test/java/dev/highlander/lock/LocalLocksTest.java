@@ -125,6 +125,7 @@ class LocalLocksTest {
     }
 
     @Test
+    @Tag("slow")
     void a_file_with_foreign_content_is_refused_by_name_left_alone_and_used_again_once_mended() throws Exception {
         Path file = file(KEY);
         Files.writeString(file, "not ours");
@@ -262,6 +263,7 @@ class LocalLocksTest {
     }
 
     @Test
+    @Tag("slow")
     void a_holder_whose_file_is_deleted_loses_the_key() throws Exception {
         Heard heard = claim(locks("us"), KEY);
         heard.startable();

@@ -11,8 +11,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class JobOutputTest {
     private final ByteArrayOutputStream written = new ByteArrayOutputStream();
     private final OutputLog log = new OutputLog(new PrintStream(written, true, StandardCharsets.UTF_8), LogFormat.TEXT);

@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** The order, the rate and the failures of writes, on a real folder. */
 @Execution(ExecutionMode.CONCURRENT)
 @NeedsUnix
+@Tag("slow")
 class OutputWriterTest {
     private static final Key KEY = Key.of("backup");
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.condition.OS;
 
 /** What becomes of a command's processes when somebody in between is killed; as processes, with lock files. */
 @EnabledOnOs(OS.LINUX)
+@Tag("slow")
 class GuardTest extends Commands {
 
     private Wrapper run(Map<String, String> environment, String node, String... more) throws IOException {

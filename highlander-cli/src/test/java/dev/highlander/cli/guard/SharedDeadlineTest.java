@@ -14,12 +14,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /** The deadline of a guard whose commands have reservations of different lengths. The lease is 100 minutes. */
 @EnabledOnOs(OS.LINUX)
+@Tag("slow")
 class SharedDeadlineTest {
     private final List<Guard> shares = new ArrayList<>();
     private final SharedGuard guard;

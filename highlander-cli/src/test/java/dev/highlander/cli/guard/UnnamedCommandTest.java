@@ -12,6 +12,7 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.condition.OS;
  * guard must still find a child of the command that has cleared its environment.
  */
 @EnabledOnOs(OS.LINUX)
+@Tag("slow")
 class UnnamedCommandTest {
     private final String cookie = "unnamed-" + UUID.randomUUID();
     private final List<ProcessHandle> tree = new ArrayList<>();

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @NeedsUnix
+@Tag("slow")
 class CrontabImportTest {
     private static final CronSurroundings WITHOUT_MAIL = machine(false, Set.of());
 

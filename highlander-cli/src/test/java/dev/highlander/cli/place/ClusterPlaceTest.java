@@ -17,8 +17,10 @@ import java.nio.charset.Charset;
 import java.time.Duration;
 import java.util.Map;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ClusterPlaceTest {
     @Test
     void a_cluster_that_looks_for_others_does_not_look_hung() {

@@ -20,11 +20,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A script that switches traffic must survive a failed request, or the traffic would lead nowhere from then on. */
 @NeedsUnix
+@Tag("slow")
 class ChangeHookTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 

@@ -13,6 +13,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>{@code CertificateExplorationTest} shows the reverse: no certificate without a death.
  */
+@Tag("slow")
 class KillExplorationTest {
     private static final long LEASE = 100_000;
     private static final int TURNS = 4;

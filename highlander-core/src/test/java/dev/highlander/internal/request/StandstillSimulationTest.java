@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /** Pauses and drains converge under faults, and stop doing so if any rule is dropped. */
+@Tag("slow")
 class StandstillSimulationTest {
     private static final int SEEDS =
             Integer.getInteger("standstill.seeds", Boolean.getBoolean("highlander.thorough") ? 62 : 6);

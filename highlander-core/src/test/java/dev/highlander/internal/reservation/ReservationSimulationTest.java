@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class ReservationSimulationTest {
     private static final int SEEDS =
             Integer.getInteger("sim.seeds", Boolean.getBoolean("highlander.thorough") ? 2000 : 100);

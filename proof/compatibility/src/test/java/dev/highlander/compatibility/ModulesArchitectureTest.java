@@ -21,9 +21,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The rules of the architecture that span modules. Core and Postgres each have a test of their own packages. */
+@Tag("slow")
 class ModulesArchitectureTest {
     private static final String OURS = "dev.highlander";
     private static final Path FRONT_END_INTERNALS = Path.of("src/test/resources/front-end-internals.txt");

@@ -10,12 +10,14 @@ import java.util.Set;
 import java.util.UUID;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The contract of lock services, mostly on a network inside this JVM. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 final class ClusterLocksContractTest extends LocksContract {
     private final String cluster = "contract-" + UUID.randomUUID();
     private final Loopback network = new Loopback();

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The protocols that Highlander adds to JGroups, so that a merge delays nothing else. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class StackTest {
     private static final InetAddress HERE = InetAddress.getLoopbackAddress();
 

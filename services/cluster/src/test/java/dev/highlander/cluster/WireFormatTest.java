@@ -43,6 +43,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -107,6 +108,7 @@ class WireFormatTest {
 
     @ParameterizedTest
     @MethodSource("messages")
+    @Tag("slow")
     void what_is_cut_short_or_too_long_is_refused(ClusterMessage message) {
         byte[] bytes = WireFormat.write(message);
 
@@ -141,6 +143,7 @@ class WireFormatTest {
     }
 
     @Test
+    @Tag("slow")
     void no_bytes_break_the_reader() throws IOException {
         Random random = new Random(5);
         List<byte[]> real = messages().map(WireFormat::write).toList();

@@ -7,9 +7,11 @@ import com.zaxxer.hikari.HikariDataSource;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An application's own data source. */
+@Tag("slow")
 final class DataSourcesTest {
     private static HikariDataSource pool(String name) {
         HikariConfig config = new HikariConfig();

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @SuppressWarnings("deprecation") // also covers the released directory, which delegates
+@Tag("slow")
 class JdbcDirectoryTest {
     private static final Namespace ORDERS = new Namespace("orders");
 

@@ -12,9 +12,11 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The schema as text, and what a node says about a database that it can't use. */
+@Tag("slow")
 final class JdbcSchemaTest {
     @Test
     void every_database_has_a_schema_of_whole_statements() {

@@ -23,6 +23,7 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.commons.dbcp2.BasicDataSource;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** The table of jobs and its connection, on H2. The contract covers the records themselves. */
 @Execution(ExecutionMode.CONCURRENT)
 @SuppressWarnings("deprecation") // the former methods for visitors must still reach the access
+@Tag("slow")
 final class JobRecordsTest {
     private static final String ID = UUID.randomUUID().toString();
 

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.lock.Bounds.Mishap;
 import dev.highlander.lock.Lease;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** After a restart of the server a node waits for the longest lease that the tables allow, not for its own. */
+@Tag("slow")
 final class LongerLeaseOfOthersTest {
     private static JdbcLocks open(int seconds) {
         return JdbcLocks.builder()

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** The table of output: who creates it, who may use it, and when its rows expire. The contract covers the output itself. */
 @SuppressWarnings("deprecation") // the former methods for visitors must still reach the access
+@Tag("slow")
 final class OutputTableTest {
     private static final Key KEPT = Key.of("kept");
     private static final Key REMOVED = Key.of("removed");

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A user lacks a privilege. Notes that it may not read must not count as empty, because paused keys would run. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 final class PrivilegesTest {
     private static final String ID = UUID.randomUUID().toString();
     private static final String GRANT = "grant select on highlander_note to ORDINARY";

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Servers and errors that are not what they seem. H2 stands in for Oracle and SQL Server, with the views of their manuals. */
+@Tag("slow")
 final class ServerRecognitionTest {
     @Test
     void oracle_is_asked_for_columns_that_it_has_and_is_called_untested() throws Exception {

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Each log-in takes longer than a request may, as with a URL whose first host is silent. */
 @Execution(ExecutionMode.CONCURRENT)
 @SuppressWarnings("deprecation") // also covers the released directory, which delegates
+@Tag("slow")
 final class SlowLogInTest {
     @Test
     @Tag("thorough")

@@ -39,6 +39,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 /** The programs of docs/recipes.md are classes of this package, and run on the tables of the page. */
 @HighlanderTest
+@Tag("slow")
 class RecipesGuideTest {
     private static final Path PAGE = Path.of("../../docs/recipes.md");
 

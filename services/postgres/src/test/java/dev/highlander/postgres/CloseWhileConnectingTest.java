@@ -9,10 +9,12 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** A server that takes connections and says nothing, as when its machine hangs: nobody waits for it to close the locks. */
+@Tag("slow")
 final class CloseWhileConnectingTest {
     /** An attempt takes 18 s and more with it, and closing them a minute at most. */
     private static final Lease LONG = Lease.of(Duration.ofMinutes(1));

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A client that is cut off or gives up leaves nothing on the server, and does not blame the nodes. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 final class CutOffClientsTest {
     private OwnDatabase database;
     private Namespace namespace;

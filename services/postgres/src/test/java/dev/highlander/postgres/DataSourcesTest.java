@@ -18,6 +18,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 /** A data source is where settings are read from; its connections are left alone. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 final class DataSourcesTest {
     private static final Key KEY = Key.of("relay");
 

@@ -36,6 +36,7 @@ import org.postgresql.PGConnection;
 
 /** The status must not call a healthy node silent because it answers late, misses the question, or leaves meanwhile. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 final class DirectoryAnswersTest {
     private static final Key KEY = Key.of("relay");
 

@@ -8,9 +8,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.OptionalInt;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A role may switch {@code synchronous_commit} off. A crash of the server must still lose no runs and no notes. */
+@Tag("slow")
 final class DurabilityTest {
     private static final Key KEY = Key.of("report");
     private static final String ID = UUID.randomUUID().toString();

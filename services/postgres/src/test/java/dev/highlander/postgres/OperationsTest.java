@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Keys that other programs share, names of every kind, and the least that a role must be allowed. */
 @Execution(ExecutionMode.CONCURRENT)
 @SuppressWarnings("deprecation") // also covers the released directory, which delegates
+@Tag("slow")
 final class OperationsTest {
     /** LATIN1 has no ł. */
     private static final Key POLISH_KEY = Key.of("łódź \\u0142");

@@ -9,7 +9,9 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 final class Postgres18LedgerContractTest extends PostgresContract {
     private static final Set<Namespace> OPEN = new HashSet<>();
 

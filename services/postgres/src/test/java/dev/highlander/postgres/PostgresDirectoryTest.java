@@ -22,6 +22,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Who holds what and who waits, as anyone with a connection can see it. */
 @SuppressWarnings("deprecation") // also covers the released directory, which delegates
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 final class PostgresDirectoryTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 

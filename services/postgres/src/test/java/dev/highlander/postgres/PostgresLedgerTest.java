@@ -36,6 +36,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The ledger on a real server. Leases are so long or so short that nothing has to be timed. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 final class PostgresLedgerTest {
     private static final Key KEY = Key.of("relay");
     private static final Lease LONG = Lease.of(Duration.ofMinutes(20));

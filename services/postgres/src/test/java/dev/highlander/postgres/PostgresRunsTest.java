@@ -10,12 +10,14 @@ import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A success in the future must not block its job until that date, and the runs of a job that never succeeds must not pile up. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 final class PostgresRunsTest {
     private static final Key KEY = Key.of("backup");
     private static final Duration DAY = Duration.ofDays(1);

@@ -11,12 +11,14 @@ import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.Statement;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What stands in the way of a session is named, with its remedy. The texts themselves are in ProblemsTest. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 final class RefusalsTest {
     private final Nodes nodes = new Nodes();
 

@@ -13,9 +13,11 @@ import dev.highlander.store.spi.StoreService;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An orderly end must not report an unconfirmed heartbeat, or cron would send a mail after each healthy night. */
+@Tag("slow")
 class ConditionAtCloseTest {
     @Test
     void a_node_that_closes_has_no_problem() throws InterruptedException {

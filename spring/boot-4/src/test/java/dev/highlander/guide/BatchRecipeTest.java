@@ -46,6 +46,7 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.transaction.PlatformTransactionManager;
 
 /** Spring Batch can't record its failure after a lost key. The recipe of docs/recipes.md lets the next term go on. */
+@Tag("slow")
 class BatchRecipeTest {
     private static final Key KEY = Key.of("daily-import");
 

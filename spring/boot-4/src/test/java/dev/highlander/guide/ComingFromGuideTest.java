@@ -10,12 +10,14 @@ import dev.highlander.spring.HighlanderSchedulingAutoConfiguration;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.scheduling.annotation.EnableScheduling;
 
 /** The applications with the starter in docs/coming-from.md. */
+@Tag("slow")
 class ComingFromGuideTest {
     @Test
     void the_loop_runs() {

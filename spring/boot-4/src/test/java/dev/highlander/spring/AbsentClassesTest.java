@@ -6,11 +6,13 @@ import dev.highlander.Highlander;
 import dev.highlander.lock.Lease;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** No class is loaded that needs one which the application does not have. */
+@Tag("slow")
 class AbsentClassesTest {
     @Test
     void without_metrics() {

@@ -26,6 +26,7 @@ import org.springframework.context.annotation.Primary;
 import org.springframework.jdbc.datasource.AbstractDataSource;
 
 /** Wrong settings of the locks fail the start of the application, with the cause and a remedy. */
+@Tag("slow")
 class FailureAnalysisTest {
     private static final String MYSQL = "jdbc:mysql://db.example/books";
 

@@ -15,6 +15,7 @@ import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -23,6 +24,7 @@ import org.springframework.web.client.RestClient;
 import org.springframework.web.reactive.function.client.WebClient;
 
 /** With {@code highlander.enabled=false}, nothing runs, but the beans that the guide names can still be injected. */
+@Tag("slow")
 class SwitchedOffTest {
     private static final String SENT = "http://mail-relay.singleton/sent";
 

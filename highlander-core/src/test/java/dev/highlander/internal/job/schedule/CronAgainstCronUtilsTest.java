@@ -14,9 +14,11 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Random;
 import java.util.StringJoiner;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares random expressions with an independent implementation, in UTC. */
+@Tag("slow")
 class CronAgainstCronUtilsTest {
     private static final int EXPRESSIONS = Boolean.getBoolean("highlander.thorough") ? 3000 : 300;
     private static final List<String> MONTHS =

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /** Jobs keep their promises under faults, and stop doing so if any rule is dropped. */
+@Tag("slow")
 class JobSimulationTest {
     private static final int SEEDS =
             Integer.getInteger("job.seeds", Boolean.getBoolean("highlander.thorough") ? 20 : 2);

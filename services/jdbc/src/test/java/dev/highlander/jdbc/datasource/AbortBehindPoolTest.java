@@ -20,9 +20,11 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An abort reaches the driver, but only while the connection is borrowed. */
+@Tag("slow")
 class AbortBehindPoolTest {
     private final Connection driver;
     private final CarelessHandle handle;

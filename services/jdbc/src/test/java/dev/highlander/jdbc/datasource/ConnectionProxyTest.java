@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import javax.sql.PooledConnection;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyManager;
@@ -24,6 +25,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 import org.postgresql.jdbc.PgConnection;
 
 /** Inside a task, a connection is a proxy. Code that works with the driver's own connection should work there too. */
+@Tag("slow")
 class ConnectionProxyTest {
     private final PGSimpleDataSource driver = new PGSimpleDataSource();
     private final DataSource database = TermDataSource.of(driver);

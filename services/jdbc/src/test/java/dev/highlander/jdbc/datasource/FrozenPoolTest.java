@@ -23,9 +23,11 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** HikariCP ignores an interrupt while it tries out dead connections. A child that waits for it must still end, or its JVM is halted. */
+@Tag("slow")
 class FrozenPoolTest {
     private static final Key KEY = Key.of("relay");
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

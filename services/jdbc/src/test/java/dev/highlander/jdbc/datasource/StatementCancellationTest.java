@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -35,6 +36,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 /** An abort only closes the socket. Unless the statement is cancelled too, Postgres goes on with it beside the next term. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class StatementCancellationTest {
     private static final Key KEY = Key.of("accounts");
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

@@ -29,6 +29,7 @@ import org.postgresql.PGStatement;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** A term owns only its task's connections, and they work as the driver's own do. */
+@Tag("slow")
 class TiedConnectionTest {
     private final PGSimpleDataSource driver = new PGSimpleDataSource();
     private final DataSource database = TermDataSource.of(driver);

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A server stalls in the middle of a body. The JDK's client would wait for ever, and keep the connection. */
+@Tag("slow")
 class StalledReplyTest {
     private static final int TIMEOUT_MILLIS = 60_000;
 

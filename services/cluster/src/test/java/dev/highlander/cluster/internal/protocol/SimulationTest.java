@@ -57,6 +57,7 @@ class SimulationTest {
 
     /** One settle is normal. It takes longer if a member misses a view. */
     @Test
+    @Tag("slow")
     void with_a_quorum_a_node_in_a_crash_loop_keeps_no_key_free_for_longer_than_three_settles() {
         run(SimOptions.withACrashLoop());
 
@@ -65,6 +66,7 @@ class SimulationTest {
 
     /** Without this test, the one above might see nothing. */
     @Test
+    @Tag("slow")
     void a_settle_that_restarts_with_each_node_that_comes_or_goes_is_found() {
         run(SimOptions.withACrashLoop().with(SimMutants.restartsTheSettle()));
 
@@ -73,6 +75,7 @@ class SimulationTest {
 
     /** Two holders occur only with too many members. Then rule 8 stops both. */
     @Test
+    @Tag("slow")
     void with_a_quorum_that_is_too_small_two_holders_are_both_stopped_once_they_meet() {
         run(SimOptions.withQuorum().afterTheFact());
 
@@ -108,6 +111,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void one_seed_decides_everything() {
         for (long seed = 0; seed < 5; seed++) {
             Simulation.Outcome one = Simulation.trace(seed, SimOptions.withQuorum());

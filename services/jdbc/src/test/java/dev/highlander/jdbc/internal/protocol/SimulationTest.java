@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.explore.Seeds;
 import dev.highlander.explore.SimJudge;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,17 +18,20 @@ final class SimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void never_two_copies_with_certificates_of_death() {
         run(Long.getLong("sim.seed", 1), Integer.getInteger("sim.seeds", Seeds.count(300, 2_600)), true, 0);
     }
 
     @ParameterizedTest
     @CsvSource({"1, false", "0.5, false", "0.5, true"})
+    @Tag("slow")
     void never_two_copies_with_portable_nodes(double share, boolean listens) {
         run(Long.getLong("sim.seed", 1), Integer.getInteger("sim.seeds", Seeds.count(100, 600)), listens, share);
     }
 
     @Test
+    @Tag("slow")
     void never_two_copies_if_a_person_deletes_rows() {
         for (long seed = 1; seed <= Seeds.count(100, 600); seed++) {
             SimWorld world = new SimWorld(seed, new Mistakes(), TableRules::new, seed % 2 == 0);

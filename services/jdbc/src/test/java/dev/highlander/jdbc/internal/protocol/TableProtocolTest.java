@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -144,6 +145,7 @@ final class TableProtocolTest {
     }
 
     @Test
+    @Tag("slow")
     void a_node_costs_the_same_with_one_key_and_with_thousands() {
         for (int i = 0; i < 2_000; i++) {
             on(new Event.Claim(i, "key-" + i, "key"));
@@ -731,6 +733,7 @@ final class TableProtocolTest {
     }
 
     @Test
+    @Tag("slow")
     void a_thousand_keys_cost_a_standby_and_a_holder_as_many_requests_as_one() {
         assertThat(new TableProtocolTest().idleRequests(1000)).isEqualTo(new TableProtocolTest().idleRequests(1));
     }

@@ -24,6 +24,7 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class JdbcProviderTest {
     @Test
     void a_url_of_postgres_does_not_mean_tables_where_the_module_for_postgres_is_missing() {

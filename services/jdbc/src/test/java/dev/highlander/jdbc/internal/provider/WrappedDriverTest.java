@@ -16,11 +16,13 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.PGConnection;
 import org.postgresql.jdbc.PreferQueryMode;
 
 /** A driver in front of another one, as in {@code jdbc:p6spy:mysql:}, must not hide the kind of database. */
+@Tag("slow")
 class WrappedDriverTest {
     @Test
     void the_wrapped_driver_gets_the_settings_that_locks_need() throws SQLException {

@@ -31,6 +31,7 @@ import org.postgresql.jdbc.PgConnection;
  * Postgres has {@code synchronous_commit = off}, and a backend crashes. The last commits are lost then, although the start of
  * the server stays the same. Trust must not rest on such a commit.
  */
+@Tag("slow")
 final class AsynchronousCommitTest {
     /** Notes the setting with which a change is committed. */
     private static final String NOTE = """

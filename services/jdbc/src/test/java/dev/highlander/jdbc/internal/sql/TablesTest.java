@@ -24,10 +24,12 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The statements judge by the table as it is, on each database: rules 4 to 7, and 10 to 12. */
+@Tag("slow")
 public final class TablesTest {
     private static final List<MySqlServer> STARTED = new ArrayList<>();
 

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * firewalls that refuse for the living, addresses that become another machine's.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES) // of work alone, seconds; but machines are busy
+@Tag("slow")
 class CertificateSimulationTest {
     private static final long FIRST = Long.getLong("sim.first", 0);
     private static final long SEEDS = Long.getLong("cert.seeds", Seeds.count(600, 2_000));

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * {@code -Dexplore.show=true} {@link ExploreMutantsTest} prints the shortest way to two children for each mistake.
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class ExplorationTest {
     private static final String OTHER = System.getProperty("explore");
     /** {@code -Pdrills} explores the larger bounds. */

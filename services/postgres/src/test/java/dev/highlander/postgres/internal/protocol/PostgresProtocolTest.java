@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the protocol does beside the rules: contention, withdrawal, checks, polls, and what it makes of nonsense. */
@@ -497,6 +498,7 @@ class PostgresProtocolTest {
 
         /** The server walks through all locks of the session after each statement. */
         @Test
+        @Tag("slow")
         void of_ten_times_the_number_take_few_more_statements() {
             assertThat(statementsFor(50_000)).isLessThan(5 * statementsFor(5_000));
         }

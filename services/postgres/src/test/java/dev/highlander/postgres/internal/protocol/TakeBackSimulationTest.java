@@ -12,11 +12,13 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Rule 11 in scripted outages. Most scripts also run with a mistake, which must change their outcome. */
+@Tag("slow")
 final class TakeBackSimulationTest {
     private static final long LEASE = Simulation.LEASE.nanos();
     private static final long BORNE = LEASE * 3 / 10;

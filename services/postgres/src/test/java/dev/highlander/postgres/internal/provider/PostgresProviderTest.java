@@ -19,10 +19,12 @@ import dev.highlander.postgres.PostgresLocks;
 import dev.highlander.spi.LockServiceProvider.Context;
 import dev.highlander.spi.LockServices;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 class PostgresProviderTest {
     /** The module of the tables is on this class path too, so a URL that both accepted would be refused. */
     @ParameterizedTest

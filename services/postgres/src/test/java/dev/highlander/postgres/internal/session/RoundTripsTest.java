@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** How often a handover waits for the server. Each statement takes the time of the way there and back. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 final class RoundTripsTest {
     private static final Key KEY = Key.of("relay");
     /** So long that no check comes in between. */

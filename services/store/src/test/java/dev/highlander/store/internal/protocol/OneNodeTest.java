@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -64,6 +65,7 @@ final class OneNodeTest {
     /** One single write creates the new life. */
     @ParameterizedTest
     @CsvSource({"1,0,201", "25,8,1", "250,2,1"})
+    @Tag("slow")
     void a_hundred_keys_are_taken_back_in_as_few_requests_as_the_store_allows(int size, int batches, int singles) {
         holdHundredKeys(size);
 
@@ -76,6 +78,7 @@ final class OneNodeTest {
     }
 
     @Test
+    @Tag("slow")
     void a_heartbeat_waits_behind_no_more_than_eight_batches() {
         holdHundredKeys(5);
         List<String> keys = records.items().keySet().stream()
@@ -121,6 +124,7 @@ final class OneNodeTest {
     }
 
     @Test
+    @Tag("slow")
     void a_holder_creates_other_keys_only_when_its_own_are_back() {
         holdHundredKeys(250);
         node.claim(101, KEY, KEY, false, true);

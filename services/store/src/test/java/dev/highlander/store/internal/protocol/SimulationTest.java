@@ -39,6 +39,7 @@ final class SimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void a_batch_that_is_late_or_torn_makes_no_second_copy() {
         int count = LONG ? 500 : THOROUGH ? 8 : 2;
         run(1, count, Set.of(Fault.BATCHES, Fault.OUTAGE, Fault.DELETE_ALL, Fault.KILL, Fault.LATE_WRITES));
@@ -60,6 +61,7 @@ final class SimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void a_view_by_polling_makes_no_second_copy() {
         int count = LONG ? 500 : THOROUGH ? 8 : 2;
         run(1, count, Mutant.KEYS_BEFORE_LIVES.faults);
@@ -92,6 +94,7 @@ final class SimulationTest {
 
     /** A node that believed the lease in an edited run could end a living holder after a millisecond. */
     @Test
+    @Tag("slow")
     void an_edit_of_a_run_shortens_no_wait() {
         run(6, 5, Set.of(Fault.EDIT_RUN));
     }

@@ -20,11 +20,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** The application opens these jobs itself, through the {@link Highlander} bean. */
+@Tag("slow")
 class JobsInTheActuatorTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final Schedule TOMORROW =

@@ -18,12 +18,14 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 /** The starter warns of a data source on which a singleton can wait for longer than it has to stop in. */
+@Tag("slow")
 class PoolWaitCheckTest {
     private static final String URL = "jdbc:postgresql://localhost:1/books";
 

@@ -7,6 +7,7 @@ import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
 import java.util.Objects;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
@@ -16,6 +17,7 @@ import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.web.client.RestTemplate;
 
 /** A template from Boot's {@code RestTemplateBuilder} reaches singletons even if it is not a bean. */
+@Tag("slow")
 class BuiltTemplateTest {
     @AutoClose
     private final Receiver receiver = new Receiver();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.lock.Key;
 import java.net.URI;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
@@ -11,6 +12,7 @@ import org.springframework.http.HttpMethod;
 import org.springframework.web.client.RestClient;
 
 /** Requests by {@link RestClient}, and the names of hosts. */
+@Tag("slow")
 class SingletonRequestsTest extends SingletonRequestsContract {
     @Override
     ApplicationContextRunner withBuilder(ApplicationContextRunner application) {

@@ -22,6 +22,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
@@ -36,6 +37,7 @@ import org.springframework.mock.env.MockEnvironment;
  * <p>In a row, {@code @name=} is a data source bean, {@code BOOT=} a database that Boot connects to, and {@code TEST} marks a test.
  * All other words are properties, without their prefix {@code highlander}.
  */
+@Tag("slow")
 class ChosenLockServiceTest {
     private final String host = "127.0.0.1:" + Ports.take();
 

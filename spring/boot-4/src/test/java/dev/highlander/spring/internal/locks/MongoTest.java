@@ -27,6 +27,7 @@ import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
+@Tag("slow")
 class MongoTest {
     private static final boolean IS_BOOT_3 = SpringBootVersion.getVersion().startsWith("3.");
     private static final String PREFIX = IS_BOOT_3 ? "spring.data.mongodb." : "spring.mongodb.";

@@ -37,6 +37,7 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.jdbc.datasource.AbstractDataSource;
 
 /** Applications whose database is not Postgres. */
+@Tag("slow")
 class OtherDatabaseTest {
     private static final String DEVTOOLS =
             "org.springframework.boot.devtools.autoconfigure.LocalDevToolsAutoConfiguration";

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -26,6 +27,7 @@ import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.scheduling.config.TaskExecutionOutcome;
 
 /** The fate of a run, its error and the next tick when the application stops or loses its key. */
+@Tag("slow")
 class EndOfRunsTest extends ScheduledFixture {
     private ApplicationContextRunner withHandler() {
         return withoutScheduler(Failing.class).withBean(ThreadPoolTaskScheduler.class, () -> {

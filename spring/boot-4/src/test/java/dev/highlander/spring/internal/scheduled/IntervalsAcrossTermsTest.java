@@ -7,11 +7,13 @@ import dev.highlander.spring.Ran;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /** By default, a job with a rate of one day must not run whenever an instance gets its key. */
+@Tag("slow")
 class IntervalsAcrossTermsTest extends ScheduledFixture {
     @Test
     void rates_and_delays_go_on_in_the_next_term() {

@@ -10,12 +10,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 
 /** A hung run must not occupy the scheduler's only thread, or the jobs of all other keys would stop in silence. */
+@Tag("slow")
 class JobIsolationTest extends ScheduledFixture {
     @Test
     void another_key_goes_on_with_the_scheduler_of_boot() {

@@ -16,12 +16,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Jobs that the application schedules itself, on the injected {@link Highlander}. */
+@Tag("slow")
 class JobsAtRunTimeTest extends ScheduledFixture {
     @Test
     void a_run_finishes_before_the_beans_that_it_uses_are_destroyed() {

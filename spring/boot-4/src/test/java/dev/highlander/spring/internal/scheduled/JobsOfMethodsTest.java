@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.springframework.beans.factory.FactoryBean;
@@ -30,6 +31,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.scheduling.config.CronTask;
 
 /** Each schedule of a method is a job, with a stable name and with the meaning that Spring gives it. */
+@Tag("slow")
 class JobsOfMethodsTest extends ScheduledFixture {
     @Test
     void jobs_are_named_after_their_methods() {

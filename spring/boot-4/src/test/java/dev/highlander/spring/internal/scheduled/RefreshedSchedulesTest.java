@@ -10,6 +10,7 @@ import dev.highlander.spring.Log;
 import dev.highlander.spring.Ran;
 import dev.highlander.testkit.FakeLocks;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.util.TestPropertyValues;
@@ -22,6 +23,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
 
 /** The schedules of a {@code @RefreshScope} bean follow the configuration. */
+@Tag("slow")
 class RefreshedSchedulesTest extends ScheduledFixture {
     private static final String OFTEN = "reminder.cron=* * * * * *";
     private static final String RARELY = "reminder.cron=0 0 0 29 2 *";

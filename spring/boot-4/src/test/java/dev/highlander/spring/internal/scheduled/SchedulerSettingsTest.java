@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.springframework.beans.BeanWrapper;
@@ -36,6 +37,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.util.ErrorHandler;
 
 /** A run has the settings of its scheduler, whether they can be read or the scheduler has to get the call. */
+@Tag("slow")
 class SchedulerSettingsTest extends ScheduledFixture {
     @TestFactory
     Stream<DynamicTest> a_run_has_the_threads_the_decorator_and_the_handler_of_its_scheduler_and_its_term() {

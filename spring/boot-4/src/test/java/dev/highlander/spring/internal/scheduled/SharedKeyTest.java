@@ -11,11 +11,13 @@ import dev.highlander.spring.Refusals;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.Assert;
 
 /** Scheduled methods of one bean that name the same key. */
+@Tag("slow")
 class SharedKeyTest extends ScheduledFixture {
     @Test
     void they_take_turns_on_a_large_scheduler_and_keep_their_own_settings() {

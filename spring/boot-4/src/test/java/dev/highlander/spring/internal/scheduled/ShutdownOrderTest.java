@@ -13,6 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -24,6 +25,7 @@ import org.springframework.context.support.SimpleThreadScope;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /** The order in which lifecycle beans stop during a run. They have the phases of Kafka's listeners, Boot's web server and an executor. */
+@Tag("slow")
 class ShutdownOrderTest extends ScheduledFixture {
     private final List<String> stopped = new CopyOnWriteArrayList<>();
     private final Work work = new Work(ran, stopped, new Semaphore(0));

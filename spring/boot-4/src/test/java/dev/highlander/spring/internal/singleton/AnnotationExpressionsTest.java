@@ -14,6 +14,7 @@ import dev.highlander.supervisor.Task;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Configuration;
@@ -21,6 +22,7 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /** An expression in {@link ClusterSingleton} must not silently count as text, or all regions of an application would share one key. */
+@Tag("slow")
 class AnnotationExpressionsTest {
     private static final String REGION = "#{@environment.getProperty('region')}";
 

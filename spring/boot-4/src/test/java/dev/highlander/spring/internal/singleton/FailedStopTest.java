@@ -17,6 +17,7 @@ import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.context.Lifecycle;
@@ -31,6 +32,7 @@ import org.springframework.integration.leader.event.OnRevokedEvent;
  * The start or stop of a lifecycle bean may fail half-way, and so may one listener of a role. Neither bean nor role may go on after
  * its key is released, beside the copy of the next instance.
  */
+@Tag("slow")
 class FailedStopTest {
     private static final Key KEY = Key.of("orders");
 

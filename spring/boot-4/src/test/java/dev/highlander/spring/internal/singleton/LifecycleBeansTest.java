@@ -29,6 +29,7 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.data.mongodb.core.messaging.MessageListenerContainer;
 
 /** Singletons that are lifecycle beans. Spring would start such a bean on every instance, together with a lifecycle that uses it. */
+@Tag("slow")
 class LifecycleBeansTest {
     private final FakeLocks locks = FakeLocks.withLease(Time.system(), Lease.DEFAULT);
 

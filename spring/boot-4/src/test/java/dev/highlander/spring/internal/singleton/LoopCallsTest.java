@@ -12,6 +12,7 @@ import jakarta.annotation.PostConstruct;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.springframework.beans.factory.InitializingBean;
@@ -31,6 +32,7 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /** ShedLock locks any call of a method. With {@code @ClusterSingleton} in its place, the method is a loop, and the call is unguarded. */
+@Tag("slow")
 class LoopCallsTest {
     private static final String RARELY = "0 0 0 29 2 *";
 

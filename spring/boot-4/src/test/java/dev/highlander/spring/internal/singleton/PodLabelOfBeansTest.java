@@ -27,6 +27,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -34,6 +35,7 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /** The attribute {@code podLabel} reaches the provider of labels. The tests of highlander-kubernetes cover the real provider. */
+@Tag("slow")
 class PodLabelOfBeansTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final List<String> CALLS = new CopyOnWriteArrayList<>();
