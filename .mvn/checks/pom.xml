@@ -38,11 +38,11 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>17</maven.compiler.release>
 
-    <!-- Each is one argument of javac. Most checks of Error Prone are slow, so they run only with -Pthorough. -->
+    <!-- Each is one argument of javac. Error Prone and NullAway are slow, so they run only with -Pthorough. -->
     <!-- InlineMeSuggester asks each deprecated method for an annotation from a library that no module has. -->
     <errorprone.all>-Xplugin:ErrorProne -Xep:InlineMeSuggester:OFF -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:AnnotatedPackages=dev.highlander</errorprone.all>
     <errorprone.null>-Xep:NullAway:ERROR -Xep:RequireExplicitNullMarking:ERROR</errorprone.null>
-    <errorprone.main>${errorprone.all} -XepDisableAllChecks ${errorprone.null}</errorprone.main>
+    <errorprone.main>${errorprone.none}</errorprone.main>
     <errorprone.test>${errorprone.none}</errorprone.test>
     <!-- An argument that javac ignores. -->
     <errorprone.none>-XDfast</errorprone.none>
@@ -50,6 +50,7 @@
     <checks.sources>${project.build.directory}/generated-sources/checks</checks.sources>
     <unchecked.kept>false</unchecked.kept>
     <spotless.since>NONE</spotless.since>
+    <mdep.analyze.skip>true</mdep.analyze.skip>
   </properties>
 
   <build>
@@ -232,7 +233,7 @@
       </properties>
     </profile>
 
-    <!-- The null check sees only what is compiled. So this deletes the classes of -Pfast, which leaves the folder "unchecked" behind. -->
+    <!-- Error Prone sees only what is compiled. So this deletes the classes of -Pfast, which leaves the folder "unchecked" behind. -->
     <profile>
       <id>after-fast</id>
       <activation>
@@ -268,6 +269,7 @@
       <id>thorough</id>
       <properties>
         <spotless.since>NONE</spotless.since>
+        <mdep.analyze.skip>false</mdep.analyze.skip>
         <errorprone.main>${errorprone.all} ${errorprone.null}</errorprone.main>
         <errorprone.test>${errorprone.all} -Xep:NullAway:OFF ${errorprone.test.warnings}</errorprone.test>
         <!-- The warnings cost most of the time. .ci/full empties this property. -->
