@@ -103,6 +103,14 @@ groups:
         annotations:
           summary: "An error has stopped {{ $labels.key }} on {{ $labels.instance }}, or a child in its tree does not get ready."
           description: "That node keeps the key, so no other node runs it. Read its log, and fix the cause. Then 'highlander step-down {{ $labels.key }}' starts it again."
+      - alert: HighlanderWorkKeepsFailing
+        expr: highlander_trouble{code="WORK_KEEPS_FAILING"} == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The poller or listener {{ $labels.key }} keeps failing on {{ $labels.instance }}."
+          description: "That node keeps the key, and its log has the exception. If only that machine has the fault, 'highlander step-down {{ $labels.key }}' moves the work."
       # min() takes the node that knows the most. The second line is for nodes of 0.3.0, which do not judge their jobs.
       # A pause may cut a run short, so a job has a new hour after its resume.
       - alert: HighlanderJobNotSucceeded

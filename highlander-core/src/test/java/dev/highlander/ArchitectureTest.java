@@ -72,7 +72,7 @@ class ArchitectureTest {
             ACCESS);
 
     private static final String MACHINES = "dev\\.highlander\\.("
-            + "internal\\.singleton\\.(SingletonMachine|StopRules|ProgressWatch|HaltReprieve|LeaseDisturbances|WindDown|LastHolder)"
+            + "internal\\.singleton\\.(SingletonMachine|StopRules|ProgressWatch|HaltReprieve|LeaseDisturbances|WindDown|LastHolder|FailureSeries)"
             + "|internal\\.\\w+\\.((Location|Move|Placement|Request|Standstill)Machine|StandstillRecords|PauseCopy|RollCall|NodeNames|Balance|Mobility|FailingKeys|Failures)"
             + "|internal\\.shared\\.Gossip" + "|internal\\.supervisor\\.OutageStop"
             + "|internal\\.reservation\\.(Reservation(Machine|Wait|Action|Status)?|TallyMachine|WaitTally|ReclaimMachine)"
@@ -344,6 +344,8 @@ class ArchitectureTest {
                 TOP + ".Standstill",
                 TOP + ".Standstill$Kind",
                 REQUEST + ".KnownStandstills",
+                REQUEST + ".Trouble",
+                REQUEST + ".Trouble$Kind",
                 SHARED + ".MessageCodec",
                 SHARED + ".SharedRecord",
                 SHARED + ".Stamp",

@@ -29,6 +29,8 @@ final class KeyMeters {
             Trouble.Kind.STOPPED,
             Trouble.Kind.STOPPED_BY_ERROR,
             Trouble.Kind.NOT_RECEIVING,
+            Trouble.Kind.WORK_FAILED,
+            Trouble.Kind.WORK_KEEPS_FAILING,
             Trouble.Kind.NEVER_READY,
             Trouble.Kind.CHILD_STUCK,
             Trouble.Kind.CHILD_KEEPS_FAILING);

@@ -252,6 +252,11 @@ class UnseenAlertsTest {
         a.reportStopOfWork(new Trouble(Trouble.Kind.STOPPED_BY_ERROR, "it has stopped."));
         timeline.then(ofMinutes(2), a.scrape()).fires("HighlanderWorkStopped STOPPED_BY_ERROR");
         timeline.then(ofMinutes(1), running);
+        a.reportStopOfWork(new Trouble(Trouble.Kind.WORK_FAILED, "it has failed."));
+        timeline.then(ofMinutes(5), a.scrape());
+        a.reportStopOfWork(new Trouble(Trouble.Kind.WORK_KEEPS_FAILING, "it keeps failing."));
+        timeline.then(ofMinutes(2), a.scrape()).fires("HighlanderWorkKeepsFailing WORK_KEEPS_FAILING");
+        timeline.then(ofMinutes(1), running);
         timeline.verify(directory);
     }
 

@@ -111,7 +111,7 @@ public class NodeHealth implements AutoCloseable {
         locks.problems().forEach(problem -> all.add(problem.toString()));
         for (Singleton singleton : singletons) {
             troubleOf(singleton)
-                    .filter(trouble -> !trouble.text().isEmpty())
+                    .filter(trouble -> !trouble.text().isEmpty() && trouble.kind() != Trouble.Kind.WORK_FAILED)
                     .ifPresent(trouble -> all.add(singleton.key() + ": " + trouble.text()));
             reportOf(singleton)
                     .filter(report ->

@@ -39,6 +39,9 @@ public record ClaimsMessage(String id, String node, boolean isWhole, List<Claim>
     /** Follows a list too, with the codes of its first claims, which are those with a trouble. */
     private static final String CODES = "claims-codes";
 
+    /** Follows a list too, with the position of a claim and the text of its note. Up to 0.9.0, any text in the list fails a check. */
+    private static final String NOTE = "claims-note";
+
     /**
      * One singleton.
      *
@@ -52,6 +55,15 @@ public record ClaimsMessage(String id, String node, boolean isWhole, List<Claim>
 
         public boolean hasTrouble() {
             return !trouble.isEmpty() || !code.isEmpty();
+        }
+
+        public boolean hasFault() {
+            return !trouble.isEmpty() && !isNote();
+        }
+
+        /** Whether its text describes a few failures, which may be normal. */
+        public boolean isNote() {
+            return code.equals(Trouble.Kind.WORK_FAILED.name());
         }
     }
 
@@ -76,21 +88,25 @@ public record ClaimsMessage(String id, String node, boolean isWhole, List<Claim>
         StringBuilder words = new StringBuilder();
         StringBuilder starting = new StringBuilder();
         StringBuilder codes = new StringBuilder();
+        StringBuilder notes = new StringBuilder();
         for (int i = 0; i < listed.size(); i++) {
             Claim claim = listed.get(i);
             String mark = claim.isStarting ? (starting.isEmpty() ? ";" + STARTING : "") + " " + i : "";
             String code = claim.code.isEmpty() ? "" : (codes.isEmpty() ? ";" + CODES : "") + " " + claim.code;
+            String text = MessageCodec.fitted(claim.trouble);
+            String note = claim.isNote() ? ";" + MessageCodec.message(NOTE, Integer.toString(i), text) : "";
             String next = MessageCodec.message(
-                    "", claim.key.toString(), MessageCodec.word(claim.share), MessageCodec.fitted(claim.trouble));
-            room -= next.length() + mark.length() + code.length();
+                    "", claim.key.toString(), MessageCodec.word(claim.share), claim.isNote() ? "" : text);
+            room -= next.length() + mark.length() + code.length() + note.length();
             if (room < 0) {
-                return MessageCodec.message(ANSWER, id, node, "part") + words + end + starting + codes;
+                return MessageCodec.message(ANSWER, id, node, "part") + words + end + starting + codes + notes;
             }
             words.append(next);
             starting.append(mark);
             codes.append(code);
+            notes.append(note);
         }
-        return MessageCodec.message(ANSWER, id, node, "whole") + words + end + starting + codes;
+        return MessageCodec.message(ANSWER, id, node, "whole") + words + end + starting + codes + notes;
     }
 
     /** Returns the latest list of each sender in {@code texts}. */
@@ -103,8 +119,12 @@ public record ClaimsMessage(String id, String node, boolean isWhole, List<Claim>
                     text, words -> words[0].equals(PROBLEM) ? new Problem(words[1], words[2], words[3]) : null);
             List<String> starting = wordsAfter(STARTING, text);
             List<String> codes = wordsAfter(CODES, text);
+            Map<String, String> notes = new TreeMap<>();
+            MessageCodec.read(text, words -> words[0].equals(NOTE) ? Map.entry(words[1], words[2]) : null)
+                    .forEach(note -> notes.put(note.getKey(), note.getValue()));
             MessageCodec.read(
-                            text, words -> parse(words, grave.isEmpty() ? 0 : grave.get(0), starting, codes, problems))
+                            text,
+                            words -> parse(words, grave.isEmpty() ? 0 : grave.get(0), starting, codes, notes, problems))
                     .forEach(list -> latest.put(list.id, list));
         }
         return List.copyOf(latest.values());
@@ -117,7 +137,12 @@ public record ClaimsMessage(String id, String node, boolean isWhole, List<Claim>
     }
 
     private static @Nullable ClaimsMessage parse(
-            String[] words, int grave, List<String> starting, List<String> codes, List<Problem> problems) {
+            String[] words,
+            int grave,
+            List<String> starting,
+            List<String> codes,
+            Map<String, String> notes,
+            List<Problem> problems) {
         if (!words[0].equals(ANSWER)) {
             return null;
         }
@@ -127,7 +152,7 @@ public record ClaimsMessage(String id, String node, boolean isWhole, List<Claim>
             claims.add(new Claim(
                     Key.parse(words[i]),
                     share,
-                    words[i + 2],
+                    notes.getOrDefault(Integer.toString(claims.size()), words[i + 2]),
                     claims.size() < codes.size() ? codes.get(claims.size()) : "",
                     claims.size() < grave,
                     starting.contains(Integer.toString(claims.size()))));

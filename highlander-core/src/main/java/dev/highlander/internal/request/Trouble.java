@@ -20,14 +20,20 @@ public record Trouble(Kind kind, String text) {
         CHILD_STUCK,
         CHILD_KEEPS_FAILING,
         STOPPED_BY_ERROR,
+        WORK_KEEPS_FAILING,
         STOPPED,
         NOT_RECEIVING,
         FAILED_RECENTLY,
-        WRONG_LABEL;
+        WRONG_LABEL,
+        WORK_FAILED;
 
         /** Whether a fault keeps the child from its work. */
         public boolean isGrave() {
-            return this != STOPPED && this != NOT_RECEIVING && this != FAILED_RECENTLY && this != WRONG_LABEL;
+            return this != STOPPED
+                    && this != NOT_RECEIVING
+                    && this != FAILED_RECENTLY
+                    && this != WRONG_LABEL
+                    && this != WORK_FAILED;
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.highlander.internal.singleton;
 
 import dev.highlander.Singleton;
+import dev.highlander.Term;
 import dev.highlander.internal.log.LastingLog;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Key;
@@ -67,6 +68,17 @@ public final class OpenSingletons {
                 }
             }
         }
+    }
+
+    static Optional<SingletonRunner> runnerOf(Term term) {
+        List<OpenSingleton> open;
+        synchronized (OPEN) {
+            open = List.copyOf(OPEN.keySet());
+        }
+        return open.stream()
+                .map(OpenSingleton::runner)
+                .filter(runner -> runner.term().filter(term::equals).isPresent())
+                .findFirst();
     }
 
     public static Optional<Singleton> find(Key key) {

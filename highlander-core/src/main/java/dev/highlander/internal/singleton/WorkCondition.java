@@ -13,9 +13,13 @@ import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +27,12 @@ import org.jspecify.annotations.Nullable;
  * reservation and its location. This class only reads its runner, and any thread may call it.
  */
 public final class WorkCondition {
+    private static final Comparator<Trouble> GRAVE_FIRST =
+            Comparator.comparing(it -> !it.kind().isGrave());
+
+    /** The pollers and listeners that have failed at any time. A flow or a tree may have several. */
+    final Set<FailureWatch> failureWatches = ConcurrentHashMap.newKeySet();
+
     private final SingletonRunner runner;
     private volatile Optional<Trouble> stopOfWork = Optional.empty();
 
@@ -42,10 +52,13 @@ public final class WorkCondition {
     }
 
     Optional<Trouble> trouble() {
-        Optional<Trouble> fault = fault();
+        Optional<Trouble> failures = failuresOfWork();
+        Optional<Trouble> fault = Stream.concat(
+                        fault().stream(), failures.filter(it -> it.kind().isGrave()).stream())
+                .min(GRAVE_FIRST);
         Optional<Trouble> stop = runner.state() == State.RUNNING ? stopOfWork : Optional.empty();
         if (stop.isEmpty()) {
-            return fault;
+            return fault.or(() -> failures);
         }
         if (fault.isEmpty() || stop.get().kind().isGrave()) {
             return stop;
@@ -54,6 +67,13 @@ public final class WorkCondition {
         return fault.get().kind().isGrave()
                 ? fault
                 : troubleOf(stop.get().kind(), fault.get().text());
+    }
+
+    private Optional<Trouble> failuresOfWork() {
+        return failureWatches.stream()
+                .filter(any -> runner.state() == State.RUNNING)
+                .flatMap(each -> each.trouble(runner.locks().time().nanos()).stream())
+                .min(GRAVE_FIRST);
     }
 
     private Optional<Trouble> fault() {

@@ -151,7 +151,7 @@ final class KeyFacts {
     /** The claims that describe a fault, by node. */
     Map<String, ClaimsMessage.Claim> troubledClaims() {
         Map<String, ClaimsMessage.Claim> all = new TreeMap<>(claims);
-        all.values().removeIf(claim -> claim.trouble().isEmpty());
+        all.values().removeIf(claim -> !claim.hasFault());
         return all;
     }
 
@@ -162,8 +162,7 @@ final class KeyFacts {
                 .filter(each ->
                         each.getValue().share() == Share.HAS || holders().contains(each.getKey()))
                 .map(Map.Entry::getValue)
-                .anyMatch(claim ->
-                        claim.isGrave() || (hasSpread && !claim.trouble().isEmpty()));
+                .anyMatch(claim -> claim.isGrave() || (hasSpread && claim.hasFault()));
     }
 
     /** The nodes other than the holder that have this key and could run it, even if they are drained. */

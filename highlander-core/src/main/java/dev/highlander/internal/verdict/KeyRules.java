@@ -46,6 +46,12 @@ final class KeyRules {
 
     private static final String START_AGAIN = " To start it again, use " + Concern.command("step-down", "") + ".";
 
+    private static final Map<String, String> FURTHER_REMEDIES = Map.of(
+            Trouble.Kind.STOPPED_BY_ERROR.name(),
+            START_AGAIN,
+            Trouble.Kind.WORK_KEEPS_FAILING.name(),
+            " If only that machine has the fault, move the work with " + Concern.command("step-down", "") + ".");
+
     private record Finding(String code, String text) {}
 
     private final KeyFacts facts;
@@ -433,7 +439,13 @@ final class KeyRules {
         nodesByTrouble.forEach((what, nodes) -> concerns.add(level.of(
                 what.code,
                 "On " + Sentences.list(nodes) + ", " + what.text,
-                what.code.equals(Trouble.Kind.STOPPED_BY_ERROR.name()) ? remedy + START_AGAIN : remedy)));
+                remedy + FURTHER_REMEDIES.getOrDefault(what.code, ""))));
+        facts.claimsOfHolders()
+                .filter(ClaimsMessage.Claim::isNote)
+                .forEach(claim -> concerns.add(NOTE.of(
+                        claim.code(),
+                        "On " + Sentences.list(facts.holders()) + ", " + claim.trouble(),
+                        "The log of that node has the exception. This becomes a problem if it lasts for a minute.")));
         if (facts.holderReports(Trouble.Kind.STOPPED)) {
             concerns.add(NOTE.of(
                     Trouble.Kind.STOPPED.name(),

@@ -72,6 +72,21 @@ class ClaimsMessageTest {
     }
 
     @Test
+    void the_text_of_a_note_follows_the_list_so_that_it_fails_no_check_of_an_older_reader() {
+        Claim note = new Claim(Key.of("a"), Share.HAS, "Failed once.", "WORK_FAILED", false, false);
+        Claim problem = new Claim(Key.of("b"), Share.HAS, "Fails.", "WORK_KEEPS_FAILING", true, false);
+
+        String text = ClaimsMessage.write("7", "n", Stream.of(note, problem), List.of());
+
+        assertThat(text)
+                .isEqualTo("claims 7 n whole b has Fails. a has ;claims-grave 1"
+                        + ";claims-codes WORK_KEEPS_FAILING WORK_FAILED;claims-note 1 Failed+once.");
+        assertThat(ClaimsMessage.in(List.of(text)).get(0).claims()).containsExactly(problem, note);
+        assertThat(ClaimsMessage.write("7", "n", Stream.generate(() -> note).limit(1000), List.of()))
+                .hasSizeLessThanOrEqualTo(Messages.MAX_LENGTH);
+    }
+
+    @Test
     void codes_follow_the_list_so_that_an_older_reader_sees_a_fault_but_no_intended_stop() {
         Claim stopped = new Claim(Key.of("a"), Share.HAS, Trouble.STOPPED.text(), "STOPPED", false, false);
         Claim failed = new Claim(Key.of("b"), Share.HAS, "Failed.", "OF_A_LATER_VERSION", true, false);

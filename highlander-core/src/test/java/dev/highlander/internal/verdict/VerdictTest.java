@@ -184,6 +184,20 @@ class VerdictTest {
                         "stopped by an error",
                         running().says(new Trouble(Trouble.Kind.STOPPED_BY_ERROR, "why")),
                         "problem running problem STOPPED_BY_ERROR"),
+                row(
+                        "a few failed polls",
+                        running().says(new Trouble(Trouble.Kind.WORK_FAILED, "why")),
+                        "well running note WORK_FAILED"),
+                row(
+                        "a few failed polls, and a failure on the standby",
+                        running()
+                                .says(new Trouble(Trouble.Kind.WORK_FAILED, "why"))
+                                .trouble("b", LEAVES, false),
+                        "warning running warning TROUBLE WORK_FAILED"),
+                row(
+                        "polls that keep failing",
+                        running().says(new Trouble(Trouble.Kind.WORK_KEEPS_FAILING, "why")),
+                        "problem running problem WORK_KEEPS_FAILING"),
                 row("two applications", running().reports("a", "SHARED_KEY"), "warning running SHARED_KEY"),
                 row("a loop across agents, held", looping(running()), "problem running problem TROUBLE"),
                 row("a loop across agents, free", looping(nothing()), "problem failing problem TROUBLE"),

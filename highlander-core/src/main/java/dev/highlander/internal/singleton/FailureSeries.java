@@ -1,0 +1,61 @@
+package dev.highlander.internal.singleton;
+
+import dev.highlander.internal.request.Trouble;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The failures of a poller or a listener since it last handled a message. This record decides when they are a problem, and when they are
+ * over although no message has been handled.
+ *
+ * @param pollInterval the time between two polls: zero if it is unknown, and empty for a listener
+ * @param cause the class of the last root cause. Its message could reveal a secret to other nodes
+ */
+record FailureSeries(
+        Optional<Duration> pollInterval, long count, long firstNanos, long lastNanos, int cleanPolls, String cause) {
+    static final FailureSeries NONE = new FailureSeries(Optional.empty(), 0, 0, 0, 0, "");
+
+    private static final int FAILURES_UNTIL_PROBLEM = 3;
+    private static final Duration SPAN_UNTIL_PROBLEM = Duration.ofMinutes(1);
+    private static final int CLEAN_POLLS_UNTIL_OVER = 3;
+
+    /** A listener that has skipped a bad message may get no further one for days. */
+    private static final Duration QUIET_UNTIL_OVER = Duration.ofMinutes(2);
+
+    /** With polls this far apart the last one decides, because three polls of a nightly poller take three days. */
+    private static final Duration LONG_INTERVAL = Duration.ofHours(1);
+
+    FailureSeries afterFailure(long now, String rootCause, Optional<Duration> interval) {
+        return isOver(now)
+                ? new FailureSeries(interval, 1, now, now, 0, rootCause)
+                : new FailureSeries(interval, count + 1, firstNanos, now, 0, rootCause);
+    }
+
+    /** A poll is clean if it has asked its source, and found no message. */
+    FailureSeries afterCleanPoll() {
+        return pollsRarely() || cleanPolls + 1 == CLEAN_POLLS_UNTIL_OVER
+                ? NONE
+                : new FailureSeries(pollInterval, count, firstNanos, lastNanos, cleanPolls + 1, cause);
+    }
+
+    Optional<Trouble> trouble(long now) {
+        if (isOver(now)) {
+            return Optional.empty();
+        }
+        boolean isProblem = pollsRarely()
+                || (count >= FAILURES_UNTIL_PROBLEM && lastNanos - firstNanos >= SPAN_UNTIL_PROBLEM.toNanos());
+        return Optional.of(new Trouble(
+                isProblem ? Trouble.Kind.WORK_KEEPS_FAILING : Trouble.Kind.WORK_FAILED,
+                (pollInterval.isPresent() ? "its poller" : "its listener") + " has failed "
+                        + (count == 1 ? "once, with " : count + " times without handling a message, last with ")
+                        + cause + "."));
+    }
+
+    private boolean isOver(long now) {
+        return count == 0 || (pollInterval.isEmpty() && now - lastNanos >= QUIET_UNTIL_OVER.toNanos());
+    }
+
+    private boolean pollsRarely() {
+        return pollInterval.orElse(Duration.ZERO).compareTo(LONG_INTERVAL) >= 0;
+    }
+}
