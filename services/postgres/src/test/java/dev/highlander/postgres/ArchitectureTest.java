@@ -11,9 +11,11 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import dev.highlander.time.Time;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The directions between the packages of this module. */
+@Tag("slow")
 class ArchitectureTest {
     private static final String TOP = "dev.highlander.postgres";
     private static final String PROTOCOL = TOP + ".internal.protocol";
