@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
+import dev.highlander.drills.fault.SilentProxy;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
@@ -17,6 +18,9 @@ import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Shutdown;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
+import jakarta.mail.Flags;
+import jakarta.mail.Session;
+import jakarta.mail.search.FlagTerm;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,7 +28,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -44,21 +50,29 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.context.Lifecycle;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.integration.config.EnableIntegration;
 import org.springframework.integration.dsl.IntegrationFlow;
 import org.springframework.integration.dsl.IntegrationFlowBuilder;
 import org.springframework.integration.dsl.MessageSourceSpec;
+import org.springframework.integration.dsl.PollerSpec;
+import org.springframework.integration.dsl.Pollers;
 import org.springframework.integration.file.FileHeaders;
 import org.springframework.integration.file.dsl.Files;
+import org.springframework.integration.file.filters.AcceptAllFileListFilter;
 import org.springframework.integration.file.filters.ChainFileListFilter;
 import org.springframework.integration.file.filters.FileListFilter;
 import org.springframework.integration.file.filters.FileSystemPersistentAcceptOnceFileListFilter;
 import org.springframework.integration.mail.MailHeaders;
 import org.springframework.integration.mail.dsl.Mail;
 import org.springframework.integration.mail.support.DefaultMailHeaderMapper;
+import org.springframework.integration.metadata.PropertiesPersistingMetadataStore;
 import org.springframework.integration.metadata.SimpleMetadataStore;
 import org.springframework.integration.sftp.dsl.Sftp;
 import org.springframework.integration.sftp.dsl.SftpInboundChannelAdapterSpec;
@@ -67,6 +81,8 @@ import org.springframework.integration.sftp.filters.SftpSimplePatternFileListFil
 import org.springframework.integration.sftp.session.DefaultSftpSessionFactory;
 import org.springframework.integration.sftp.session.SftpRemoteFileTemplate;
 import org.springframework.messaging.Message;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 
 /** Sources that take several of ten items at once, on real servers. Each stop begins while the first item is in progress. */
 @Tag("thorough")
@@ -88,6 +104,7 @@ class FetchingSourcesTest {
     private final List<Object> handled = new CopyOnWriteArrayList<>();
     private final SharedStore store = new SharedStore();
     private String grace = "10m";
+    private TaskScheduler scheduler;
     private String mailbox;
     private File folder;
 
@@ -117,6 +134,7 @@ class FetchingSourcesTest {
     @AfterEach
     void close() {
         store.isUp.countDown();
+        sftp.beforeRead = () -> {};
         for (Instance instance : instances) {
             instance.mayGoOn.countDown();
             instance.context.close();
@@ -157,6 +175,31 @@ class FetchingSourcesTest {
 
             soon().atMost(Duration.ofMinutes(1)).until(() -> hold.isReleased() && !isAnyThreadInImapIdle());
         }
+    }
+
+    @Test
+    void the_stop_of_imap_idle_does_not_wait_for_a_silent_server() {
+        String direct = mail.mailbox(List.of());
+        try (SilentProxy wire = new SilentProxy(mail.port())) {
+            mailbox = direct.replace(":" + mail.port(), ":" + wire.port());
+            Instance instance = new Instance(Annotated.class, idleMails()).holding();
+            soon().until(() -> instance.singleton().isRunning() && isAnyThreadInImapIdle());
+            wire.silence(true, true);
+
+            instance.singleton().stepDown(Duration.ofHours(1));
+
+            soon().atMost(Duration.ofSeconds(30)).until(instance.hold::isReleased);
+        }
+    }
+
+    @Test
+    void mails_are_handed_over_if_only_the_session_names_their_server() {
+        Properties settings = new Properties();
+        settings.put("mail.imap.host", "127.0.0.1");
+        settings.put("mail.imap.port", mail.port());
+        var source = Mail.imapInboundAdapter().session(Session.getInstance(settings));
+
+        assertThat(warningsOf(polled(source))).singleElement().asString().contains("maxFetchSize(1)");
     }
 
     private static boolean isAnyThreadInImapIdle() {
@@ -247,6 +290,142 @@ class FetchingSourcesTest {
         assertThat(handled).hasSize(handledByFirst);
         assertThat(logged(Level.SEVERE)).isEmpty();
         new Instance(form, source.get()).assertHandlesTheRest();
+    }
+
+    @Test
+    void a_shutdown_hands_over_before_spring_stops_a_store_that_the_flow_uses() {
+        assertHandoverAtShutdown(UsesStore.class);
+    }
+
+    @Test
+    void so_it_does_in_a_role() {
+        assertHandoverAtShutdown(UsesStoreInRole.class);
+    }
+
+    @Test
+    void so_it_does_if_the_flow_also_uses_a_bean_that_must_not_start_with_it() {
+        assertHandoverAtShutdown(UsesPlainLifecycle.class);
+    }
+
+    private void assertHandoverAtShutdown(Class<?> form) {
+        Instance instance = new Instance(form, mails(10)).busy();
+        assertThat(instance.context.getBeansOfType(PlainLifecycle.class).values())
+                .noneMatch(Lifecycle::isRunning);
+
+        CompletableFuture<Void> closed = CompletableFuture.runAsync(instance.context::close);
+        instance.awaitStop();
+        instance.finishStop();
+
+        assertThat(closed).succeedsWithin(Duration.ofMinutes(2));
+        assertThat(handled).containsExactlyElementsOf(ITEMS);
+    }
+
+    @Test
+    void a_stop_ends_a_download_after_the_current_file() {
+        Supplier<IntegrationFlowBuilder> source = () -> polled(downloads()
+                .filter(new SftpPersistentAcceptOnceFileListFilter(store, ""))
+                .localFilter(new FileSystemPersistentAcceptOnceFileListFilter(store, "local")));
+        CountDownLatch mayDownload = new CountDownLatch(1);
+        Instance first = stoppedInFourthDownload(source.get(), mayDownload);
+
+        mayDownload.countDown();
+        first.finishStop();
+
+        assertThat(handled).hasSizeBetween(3, 4); // on a busy machine, the stop interrupts the fourth
+        assertThat(logged(Level.SEVERE)).isEmpty();
+        new Instance(Annotated.class, source.get()).assertHandlesTheRest();
+    }
+
+    @Test
+    void a_stop_leaves_a_slow_file_on_the_server_and_handles_those_before_it() {
+        grace = "20s";
+        Supplier<IntegrationFlowBuilder> source = () -> polled(downloads()
+                .filter(new SftpPersistentAcceptOnceFileListFilter(store, ""))
+                .deleteRemoteFiles(true));
+        CountDownLatch mayDownload = new CountDownLatch(1);
+        try {
+            stoppedInFourthDownload(source.get(), mayDownload).finishStop();
+        } finally {
+            mayDownload.countDown();
+        }
+
+        assertThat(handled).hasSize(3);
+        new Instance(Annotated.class, source.get()).assertHandlesTheRest();
+    }
+
+    @Test
+    void a_download_goes_on_if_its_filter_cannot_forget_the_remaining_files() {
+        Set<String> claimed = ConcurrentHashMap.newKeySet();
+        CountDownLatch mayDownload = new CountDownLatch(1);
+        Instance instance = stoppedInFourthDownload(
+                polled(downloads()
+                        .filter(files -> Stream.of(files)
+                                .filter(file -> claimed.add(file.getFilename()))
+                                .toList())),
+                mayDownload);
+
+        mayDownload.countDown();
+        instance.finishStop();
+
+        assertThat(handled).containsExactlyInAnyOrderElementsOf(ITEMS);
+    }
+
+    private Instance stoppedInFourthDownload(IntegrationFlowBuilder source, CountDownLatch mayDownload) {
+        AtomicInteger begun = new AtomicInteger();
+        sftp.beforeRead = () -> {
+            if (begun.incrementAndGet() == 4) {
+                Handler.pass(mayDownload);
+            }
+        };
+        Instance instance = new Instance(Annotated.class, source).holding();
+        soon().until(() -> begun.get() == 4 && instance.singleton().isRunning());
+        instance.stepDown();
+        return instance;
+    }
+
+    @Test
+    void polls_do_not_overlap_where_only_the_handler_marks_an_item() {
+        assertThat(overlapsPolls(polled(unfilteredFiles()))).isFalse();
+        assertThat(overlapsPolls(streams(new SftpSimplePatternFileListFilter("*"))))
+                .isFalse();
+        assertThat(overlapsPolls(polled(downloads().localFilter(new AcceptAllFileListFilter<>()))))
+                .isFalse();
+        assertThat(overlapsPolls(polled(unmarkedMails()))).isFalse();
+    }
+
+    @Test
+    void all_other_polls_keep_their_overlap() {
+        assertThat(overlapsPolls(notedFiles())).isTrue();
+        assertThat(overlapsPolls(polled(downloads()))).isTrue();
+        var markedMails = Mail.imapInboundAdapter(mailbox)
+                .headerMapper(new DefaultMailHeaderMapper())
+                .maxFetchSize(1);
+        // Two fetches at once would close each other's folder.
+        assertThat(overlapsPolls(polled(markedMails, Pollers.fixedDelay(1000)))).isTrue();
+        assertThat(overlapsPolls(IntegrationFlow.fromSupplier(
+                                () -> "row", adapter -> adapter.poller(poller -> poller.fixedDelay(20)))
+                        .enrichHeaders(Map.of(FileHeaders.FILENAME, "row"))))
+                .isTrue();
+    }
+
+    /** Uses Boot's scheduler for virtual threads, which begins each poll on a new thread. Ticks end at once only if they get no message. */
+    private boolean overlapsPolls(IntegrationFlowBuilder source) {
+        AtomicInteger ticksEnded = new AtomicInteger();
+        SimpleAsyncTaskScheduler threadForEachPoll = new SimpleAsyncTaskScheduler();
+        threadForEachPoll.setTaskDecorator(poll -> () -> {
+            poll.run();
+            ticksEnded.incrementAndGet();
+        });
+        scheduler = threadForEachPoll;
+        Instance instance = new Instance(Annotated.class, source).busy();
+        int before = ticksEnded.get();
+
+        soon().until(() -> instance.begun.get() > 1 || ticksEnded.get() > before + 25);
+
+        boolean overlaps = instance.begun.get() > 1;
+        instance.mayGoOn.countDown();
+        instance.context.close();
+        return overlaps;
     }
 
     @Test
@@ -385,6 +564,23 @@ class FetchingSourcesTest {
     }
 
     @Test
+    void neither_does_it_if_a_filter_of_the_application_has_made_the_stop_keep_them() {
+        Instance instance = new Instance(
+                        Annotated.class,
+                        polled(Files.inboundAdapter(folder)
+                                .preventDuplicates(true)
+                                .filterFunction(File::isFile)))
+                .busy();
+        instance.loseKey();
+        instance.finishStop();
+
+        assertThat(new File(folder, "item-5").delete()).isTrue();
+        handled.add("item-5");
+
+        instance.assertHandlesTheRest();
+    }
+
+    @Test
     void a_returning_key_does_not_bring_back_streams_that_the_filter_now_refuses() {
         Instance instance = new Instance(
                         Annotated.class,
@@ -421,6 +617,32 @@ class FetchingSourcesTest {
                 .isEmpty();
     }
 
+    @Test
+    void a_store_in_a_local_file_gets_the_warning_of_a_filter_in_memory() {
+        var filter = new SftpPersistentAcceptOnceFileListFilter(new PropertiesPersistingMetadataStore(), "");
+
+        assertThat(warningsOf(streams(filter))).singleElement().asString().contains("memory");
+    }
+
+    @Test
+    void a_poller_with_an_executor_is_told_to_remove_it_before_it_relies_on_its_handler() {
+        for (MessageSourceSpec<?, ?> source :
+                List.of(unfilteredFiles(), unmarkedMails(), Files.inboundAdapter(folder), downloads())) {
+            assertThat(warningsOf(polled(source, Pollers.fixedDelay(20).taskExecutor(new SimpleAsyncTaskExecutor()))))
+                    .singleElement()
+                    .asString()
+                    .contains("Remove the poller's taskExecutor");
+        }
+    }
+
+    @Test
+    void a_cron_trigger_gets_one_warning() {
+        assertThat(warningsOf(polled(unfilteredFiles(), Pollers.cron("0 0 3 * * *"))))
+                .singleElement()
+                .asString()
+                .contains("@Scheduled");
+    }
+
     private List<String> warningsOf(IntegrationFlowBuilder source) {
         log.clear();
         new Instance(Annotated.class, source).context.close();
@@ -432,7 +654,7 @@ class FetchingSourcesTest {
         return log.stream()
                 .filter(line -> line.getLevel().equals(level))
                 .map(new SimpleFormatter()::formatMessage)
-                .filter(line -> line.startsWith("The source of inbox"))
+                .filter(line -> line.startsWith("The source of inbox") || line.startsWith("The poller of inbox"))
                 .toList();
     }
 
@@ -440,6 +662,18 @@ class FetchingSourcesTest {
         return polled(Mail.imapInboundAdapter(mailbox)
                 .headerMapper(new DefaultMailHeaderMapper())
                 .maxFetchSize(fetchSize));
+    }
+
+    private MessageSourceSpec<?, ?> unmarkedMails() {
+        return Mail.imapInboundAdapter(mailbox)
+                .headerMapper(new DefaultMailHeaderMapper())
+                .searchTermStrategy((flags, inbox) -> new FlagTerm(new Flags(Flags.Flag.SEEN), false))
+                .shouldMarkMessagesAsRead(false)
+                .maxFetchSize(1);
+    }
+
+    private MessageSourceSpec<?, ?> unfilteredFiles() {
+        return Files.inboundAdapter(folder).patternFilter("*").preventDuplicates(false);
     }
 
     private IntegrationFlowBuilder idleMails() {
@@ -474,8 +708,12 @@ class FetchingSourcesTest {
     }
 
     private static IntegrationFlowBuilder polled(MessageSourceSpec<?, ?> source) {
+        return polled(source, Pollers.fixedDelay(20));
+    }
+
+    private static IntegrationFlowBuilder polled(MessageSourceSpec<?, ?> source, PollerSpec poller) {
         return IntegrationFlow.from(
-                source, adapter -> adapter.role("inbox").autoStartup(false).poller(poller -> poller.fixedDelay(20)));
+                source, adapter -> adapter.role("inbox").autoStartup(false).poller(poller));
     }
 
     private static ConditionFactory soon() {
@@ -500,6 +738,7 @@ class FetchingSourcesTest {
         final FakeLocks locks = FakeLocks.withLease(Time.system(), new Lease(Duration.ofMinutes(10)));
         final CountDownLatch isBusy = new CountDownLatch(1);
         final CountDownLatch mayGoOn = new CountDownLatch(1);
+        final AtomicInteger begun = new AtomicInteger();
         volatile String failsAt = "";
         FakeLocks.FakeHold hold;
 
@@ -508,14 +747,18 @@ class FetchingSourcesTest {
             Map<String, Object> settings = Map.of("highlander.when-stuck", "report", "grace", grace);
             context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("test", settings));
             context.registerBean(FakeLocks.class, () -> locks);
-            context.registerBean(
-                    Inbox.class,
-                    () -> new Inbox(source.handle(message -> handle(message)).get()));
+            if (scheduler != null) {
+                context.getBeanFactory().registerSingleton("taskScheduler", scheduler);
+            }
+            // A handler that starts by itself makes Spring start all beans that its flow uses.
+            source.handle(message -> handle(message), handler -> handler.autoStartup(form != UsesPlainLifecycle.class));
+            context.registerBean(Inbox.class, () -> new Inbox(source.get()));
             context.register(form, HighlanderAutoConfiguration.class, HighlanderIntegrationAutoConfiguration.class);
             context.refresh();
         }
 
         private void handle(Message<?> message) {
+            begun.incrementAndGet();
             isBusy.countDown();
             Handler.pass(mayGoOn);
             Object item = Stream.of(MailHeaders.SUBJECT, FileHeaders.FILENAME, FileHeaders.REMOTE_FILE)
@@ -528,9 +771,14 @@ class FetchingSourcesTest {
             handled.add(item);
         }
 
-        Instance busy() {
+        Instance holding() {
             soon().until(() -> locks.waiting(KEY) == 1);
             hold = locks.grant(KEY);
+            return this;
+        }
+
+        Instance busy() {
+            holding();
             Handler.pass(isBusy);
             soon().until(singleton()::isRunning);
             return this;
@@ -579,6 +827,73 @@ class FetchingSourcesTest {
         @Bean
         @ClusterSingleton(value = "inbox", grace = "${grace}")
         IntegrationFlow inbox(Inbox inbox) {
+            return inbox.flow();
+        }
+    }
+
+    static class PlainLifecycle implements Lifecycle {
+        private volatile boolean isRunning;
+
+        @Override
+        public void start() {
+            isRunning = true;
+        }
+
+        @Override
+        public void stop() {
+            isRunning = false;
+        }
+
+        @Override
+        public boolean isRunning() {
+            return isRunning;
+        }
+    }
+
+    /** Has the phase of a {@code JdbcMetadataStore}. */
+    static class StoreWithLifecycle implements SmartLifecycle {
+        @Override
+        public void start() {}
+
+        @Override
+        public void stop() {}
+
+        @Override
+        public boolean isRunning() {
+            return true;
+        }
+    }
+
+    @EnableIntegration
+    @Import(StoreWithLifecycle.class)
+    static class UsesStore {
+        @Bean
+        @ClusterSingleton(value = "inbox", grace = "${grace}")
+        IntegrationFlow inbox(Inbox inbox, StoreWithLifecycle store) {
+            return inbox.flow();
+        }
+    }
+
+    @EnableIntegration
+    @Import({StoreWithLifecycle.class, PlainLifecycle.class})
+    static class UsesPlainLifecycle {
+        @Bean
+        @ClusterSingleton(value = "inbox", grace = "${grace}")
+        IntegrationFlow inbox(Inbox inbox, StoreWithLifecycle store, PlainLifecycle plain) {
+            return inbox.flow();
+        }
+    }
+
+    @EnableIntegration
+    @Import(StoreWithLifecycle.class)
+    static class UsesStoreInRole {
+        @Bean
+        ChildSpec leader(LeaderRoles roles) {
+            return roles.role("inbox").shutdown(Shutdown.grace(Duration.ofMinutes(10)));
+        }
+
+        @Bean
+        IntegrationFlow inbox(Inbox inbox, StoreWithLifecycle store) {
             return inbox.flow();
         }
     }

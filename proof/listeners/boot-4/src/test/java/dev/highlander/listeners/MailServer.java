@@ -4,6 +4,7 @@ import com.icegreen.greenmail.user.GreenMailUser;
 import com.icegreen.greenmail.util.GreenMail;
 import com.icegreen.greenmail.util.GreenMailUtil;
 import com.icegreen.greenmail.util.ServerSetup;
+import jakarta.mail.URLName;
 import java.util.List;
 import java.util.UUID;
 
@@ -21,9 +22,19 @@ final class MailServer implements AutoCloseable {
     /** Returns the URL of a new mailbox. Each text is the subject and the body of one mail. */
     String mailbox(List<String> texts) {
         String name = UUID.randomUUID().toString();
-        GreenMailUser user = server.setUser(name + "@localhost", name, "secret");
+        server.setUser(name + "@localhost", name, "secret");
+        String url = "imap://" + name + ":secret@127.0.0.1:" + port() + "/INBOX";
+        deliver(url, texts);
+        return url;
+    }
+
+    void deliver(String mailbox, List<String> texts) {
+        GreenMailUser user = server.getUserManager().getUser(new URLName(mailbox).getUsername());
         texts.forEach(text -> user.deliver(GreenMailUtil.newMimeMessage("Subject: " + text + "\r\n\r\n" + text)));
-        return "imap://" + name + ":secret@127.0.0.1:" + server.getImap().getPort() + "/INBOX";
+    }
+
+    int port() {
+        return server.getImap().getPort();
     }
 
     @Override

@@ -9,6 +9,9 @@ import org.apache.sshd.common.file.virtualfs.VirtualFileSystemFactory;
 import org.apache.sshd.common.keyprovider.KeyIdentityProvider;
 import org.apache.sshd.server.SshServer;
 import org.apache.sshd.server.keyprovider.SimpleGeneratorHostKeyProvider;
+import org.apache.sshd.server.session.ServerSession;
+import org.apache.sshd.sftp.server.FileHandle;
+import org.apache.sshd.sftp.server.SftpEventListener;
 import org.apache.sshd.sftp.server.SftpSubsystemFactory;
 import org.springframework.integration.sftp.session.DefaultSftpSessionFactory;
 
@@ -16,11 +19,24 @@ import org.springframework.integration.sftp.session.DefaultSftpSessionFactory;
 final class SftpServer implements AutoCloseable {
     private final SshServer server = SshServer.setUpDefaultServer();
 
+    /** Runs before the server sends the content of a file. */
+    volatile Runnable beforeRead = () -> {};
+
     SftpServer(Path root) throws IOException {
         server.setHost("127.0.0.1");
         server.setKeyPairProvider(new SimpleGeneratorHostKeyProvider());
         server.setPasswordAuthenticator((user, password, session) -> password.equals("secret"));
-        server.setSubsystemFactories(List.of(new SftpSubsystemFactory()));
+        SftpSubsystemFactory sftp = new SftpSubsystemFactory();
+        sftp.addSftpEventListener(new SftpEventListener() {
+            @Override
+            public void reading(
+                    ServerSession session, String id, FileHandle file, long offset, byte[] data, int from, int length) {
+                if (offset == 0) {
+                    beforeRead.run();
+                }
+            }
+        });
+        server.setSubsystemFactories(List.of(sftp));
         server.setFileSystemFactory(new VirtualFileSystemFactory(root));
         server.start();
     }

@@ -1,5 +1,6 @@
 package dev.highlander.spring.internal.messaging;
 
+import java.io.File;
 import java.util.Collection;
 import java.util.Queue;
 import java.util.function.BooleanSupplier;
@@ -21,6 +22,11 @@ record Fetch(
         @Nullable FileFilters filters) {
     boolean mayBlock() {
         return filters != null && filters.mayBlock();
+    }
+
+    /** Another holder may have handled and removed a file that this instance has kept. */
+    boolean isStillThere(Object item) {
+        return !(unwrap.apply(item) instanceof File file) || file.exists();
     }
 
     void giveBackWhile(BooleanSupplier hasTime) {

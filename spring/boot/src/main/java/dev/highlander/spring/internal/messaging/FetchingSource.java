@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import org.springframework.integration.endpoint.SourcePollingChannelAdapter;
 import org.springframework.messaging.Message;
 
 /** A source of Spring Integration that takes several items at once. Its classes are known by name, because version 7 has moved them. */
@@ -21,9 +22,10 @@ interface FetchingSource {
     String IN_FILTER = "noted as seen in its filter";
     String STRANDS = ", so a crash, a lost key or a slow stop can leave some unhandled.";
     String STREAMING_CURE =
-            " Use an inboundStreamingAdapter whose filter(...) only matches names, and remove each file after handling it.";
+            "an inboundStreamingAdapter whose filter(...) only matches names, and remove each file after handling it.";
 
-    static Optional<FetchingSource> of(Object source) {
+    static Optional<FetchingSource> of(SourcePollingChannelAdapter adapter) {
+        Object source = require(adapter, "originalSource");
         Predicate<String> is = name -> Beans.isA(source.getClass(), "org.springframework.integration." + name);
         if (is.test("mail.inbound.MailReceivingMessageSource") || is.test("mail.MailReceivingMessageSource")) {
             return Optional.of(new Mailbox(require(source, "mailReceiver"), require(source, "mailQueue")));
@@ -49,14 +51,39 @@ interface FetchingSource {
         return true;
     }
 
-    /** Says how this source can still strand or repeat work, and the cure. */
-    Optional<String> warning();
+    /** Whether a second poll may get the item in progress, because only the application marks or removes it. */
+    boolean marksOnlyAfterwards();
+
+    /** Says how this source can still strand or repeat work, and the cure. {@code hasExecutor} is about its poller. */
+    Optional<String> warning(boolean hasExecutor);
 
     record Mailbox(Object receiver, Collection<Object> mails) implements FetchingSource {
         @Override
         public List<Fetch> fetches() {
-            String url = receiver.toString().replaceFirst("(//[^:@]*):.*@", "$1@"); // without the password
-            return List.of(new Fetch(mails, "marked as read or deleted in " + url, Mailbox::subjectOf, null));
+            return List.of(new Fetch(mails, "marked as read or deleted in " + name(), Mailbox::subjectOf, null));
+        }
+
+        /** Returns the URL without its password. A receiver has none if its session names the server. */
+        private String name() {
+            Optional<Object> url =
+                    PrivateFields.has(receiver, "url") ? PrivateFields.get(receiver, "url") : Optional.empty();
+            return url.map(each -> each.toString().replaceFirst("(//[^:@]*):.*@", "$1@"))
+                    .orElse("its mailbox");
+        }
+
+        /** Spring's own search leaves out the mails that it has fetched, even if they are unread. POP3 has no marks. */
+        @Override
+        public boolean marksOnlyAfterwards() {
+            if (!PrivateFields.has(receiver, "shouldDeleteMessages")
+                    || require(receiver, "shouldDeleteMessages").equals(true)) {
+                return false;
+            }
+            return !PrivateFields.has(receiver, "searchTermStrategy")
+                    || (Boolean.FALSE.equals(call(receiver, "isShouldMarkMessagesAsRead"))
+                            && !require(receiver, "searchTermStrategy")
+                                    .getClass()
+                                    .getName()
+                                    .startsWith("org.springframework."));
         }
 
         /** The fetch has loaded the subject, so this does not ask the server. */
@@ -68,7 +95,7 @@ interface FetchingSource {
         }
 
         @Override
-        public Optional<String> warning() {
+        public Optional<String> warning(boolean hasExecutor) {
             return !PrivateFields.has(receiver, "maxFetchSize")
                             || require(receiver, "maxFetchSize").equals(1)
                     ? Optional.empty()
@@ -94,9 +121,15 @@ interface FetchingSource {
         }
 
         @Override
-        public Optional<String> warning() {
-            String cure = " Use only patternFilter with preventDuplicates(false), and remove each handled file.";
-            return warningOf(filters(), this, cure);
+        public Optional<String> warning(boolean hasExecutor) {
+            String cure = "only patternFilter with preventDuplicates(false), and remove each handled file.";
+            return warningOf(filters(), this, advise(cure, hasExecutor));
+        }
+
+        /** A watch service offers a file once for each event. */
+        @Override
+        public boolean marksOnlyAfterwards() {
+            return !filters().remembers() && Boolean.FALSE.equals(call(source, "isUseWatchService"));
         }
 
         private static Object fileOf(Object item) {
@@ -119,16 +152,25 @@ interface FetchingSource {
         }
 
         /** A fetch that has failed midway leaves downloads that are not yet in the queue. */
-        void scan() {
-            FileFilters filters = new Folder(localSource).filters();
-            if (!hasNext() && !filters.mayBlock()) {
+        void scan(boolean mayBlock) {
+            if (!hasNext() && (mayBlock || !new Folder(localSource).filters().mayBlock())) {
                 call(localSource, "scanInputDirectory");
             }
         }
 
+        /** Whether the files that a failed fetch has not downloaded are offered again. */
+        boolean canEndEarly() {
+            return FileFilters.of(synchronizer).canRollBack();
+        }
+
         @Override
-        public Optional<String> warning() {
-            return Optional.of("downloads files to one instance" + STRANDS + STREAMING_CURE);
+        public boolean marksOnlyAfterwards() {
+            return new Folder(localSource).marksOnlyAfterwards();
+        }
+
+        @Override
+        public Optional<String> warning(boolean hasExecutor) {
+            return Optional.of("downloads files to one instance" + STRANDS + advise(STREAMING_CURE, hasExecutor));
         }
     }
 
@@ -152,9 +194,19 @@ interface FetchingSource {
         }
 
         @Override
-        public Optional<String> warning() {
-            return warningOf(FileFilters.of(source), this, STREAMING_CURE);
+        public Optional<String> warning(boolean hasExecutor) {
+            return warningOf(FileFilters.of(source), this, advise(STREAMING_CURE, hasExecutor));
         }
+
+        @Override
+        public boolean marksOnlyAfterwards() {
+            return !FileFilters.of(source).remembers();
+        }
+    }
+
+    /** Each cure for files offers a file until it is removed, so the threads of an executor would handle it at once. */
+    private static String advise(String cure, boolean hasExecutor) {
+        return (hasExecutor ? " Remove the poller's taskExecutor, use " : " Use ") + cure;
     }
 
     private static Collection<Object> queueOf(Object source) {
@@ -165,8 +217,10 @@ interface FetchingSource {
         if (filters.remembersInStore() && !source.fetches().isEmpty()) {
             return Optional.of("notes all files of a scan as seen" + STRANDS + cure);
         }
-        return filters.remembersInMemory() && !filters.remembersInStore()
-                ? Optional.of("remembers its files only in memory, so the next holder repeats those that stay." + cure)
+        return filters.remembers() && !filters.remembersInStore()
+                ? Optional.of(
+                        "remembers its files only in memory or in a local file, so the next holder repeats those that stay."
+                                + cure)
                 : Optional.empty();
     }
 }

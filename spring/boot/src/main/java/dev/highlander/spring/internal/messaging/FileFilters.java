@@ -7,6 +7,8 @@ import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.springframework.integration.metadata.PropertiesPersistingMetadataStore;
 import org.springframework.integration.metadata.SimpleMetadataStore;
 import org.springframework.util.ReflectionUtils;
 
@@ -28,8 +30,9 @@ record FileFilters(List<Object> all) {
         return parts.stream().flatMap(part -> flatten(part).stream()).toList();
     }
 
-    boolean remembersInMemory() {
-        return all.stream().anyMatch(FileFilters::isInMemory);
+    /** False also if only the application's own code may remember files. */
+    boolean remembers() {
+        return !resettable().isEmpty();
     }
 
     boolean remembersInStore() {
@@ -43,11 +46,26 @@ record FileFilters(List<Object> all) {
                 && !all.stream().filter(FileFilters::isOpaque).allMatch(filter -> acceptsAgain(filter, file))) {
             return false;
         }
-        boolean isForgotten = resettable().isEmpty();
-        for (Object filter : resettable()) {
-            isForgotten |= Boolean.TRUE.equals(PrivateFields.call(filter, "remove", file));
+        // The next holder asks only the store, which may not show the file yet. Until it does, the memory must keep the
+        // file too.
+        if (remembersInStore() && !removeFrom(filter -> !isInMemory(filter), file)) {
+            return false;
         }
-        return isForgotten;
+        return removeFrom(FileFilters::isInMemory, file) || remembersInStore() || !remembers();
+    }
+
+    private boolean removeFrom(Predicate<Object> filters, Object file) {
+        boolean isRemoved = false;
+        for (Object filter : resettable()) {
+            isRemoved |= filters.test(filter) && Boolean.TRUE.equals(PrivateFields.call(filter, "remove", file));
+        }
+        return isRemoved;
+    }
+
+    /** Whether Spring can make these filters forget the rest of a list after a failed transfer. */
+    boolean canRollBack() {
+        return resettable().stream().allMatch(filter -> is(filter, "ReversibleFileListFilter"))
+                && (remembersInStore() || all.stream().noneMatch(FileFilters::isOpaque));
     }
 
     /** Whether a call to these filters may wait for a store. */
@@ -78,14 +96,15 @@ record FileFilters(List<Object> all) {
                 .toList();
     }
 
-    /** A {@code SimpleMetadataStore} may wrap a distributed map. */
+    /** A {@code SimpleMetadataStore} may wrap a distributed map. A store of properties reads its file only at the start. */
     private static boolean isInMemory(Object filter) {
         if (!is(filter, "AbstractPersistentAcceptOnceFileListFilter")) {
             return is(filter, "AcceptOnceFileListFilter");
         }
         Object store = PrivateFields.require(filter, "store");
-        return store.getClass() == SimpleMetadataStore.class
-                && PrivateFields.require(store, "metadata") instanceof ConcurrentHashMap;
+        return store instanceof PropertiesPersistingMetadataStore
+                || (store.getClass() == SimpleMetadataStore.class
+                        && PrivateFields.require(store, "metadata") instanceof ConcurrentHashMap);
     }
 
     private static boolean is(Object filter, String simpleName) {

@@ -4,10 +4,12 @@ import dev.highlander.spring.internal.Beans;
 import dev.highlander.spring.internal.PrivateFields;
 import java.lang.System.Logger.Level;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.integration.endpoint.AbstractEndpoint;
 
 /** Gives the adapter for IMAP IDLE a queue of fetched mails, as a poller has. Its own stop would drop the rest of a fetch. */
@@ -17,6 +19,7 @@ final class ImapIdle {
     private final AbstractEndpoint adapter;
     private final Consumer<Object> sender;
     private volatile boolean hasFailedInStop;
+    private volatile CompletableFuture<?> closing = CompletableFuture.completedFuture(null);
 
     static boolean isOne(Object endpoint) {
         return Beans.isA(endpoint.getClass(), "org.springframework.integration.mail.inbound.ImapIdleChannelAdapter")
@@ -37,10 +40,12 @@ final class ImapIdle {
     private void run(Runnable idle, HandlerGate gate) {
         // Other code may start the adapter on a standby.
         Receiver.awaitUninterruptibly(() -> !gate.isClosed() || !adapter.isActive());
+        hasFailedInStop = false;
+        sendWhileOpen(gate); // the rest of an earlier term
+        // If a silent server has held up the earlier term's loop, that loop goes on when the server answers.
+        Receiver.awaitUninterruptibly(() -> (closing.isDone() && loop.threads().isEmpty()) || !adapter.isActive());
         loop.enterEvenIfClosed();
         try {
-            hasFailedInStop = false;
-            sendWhileOpen(gate); // the rest of an earlier term
             idle.run();
         } finally {
             loop.leave();
@@ -65,7 +70,8 @@ final class ImapIdle {
 
     Leftovers leftovers(String owner, BooleanSupplier isSynchronous) {
         FetchingSource source = new FetchingSource.Mailbox(PrivateFields.require(adapter, "mailReceiver"), mails);
-        return new Leftovers(owner, source, () -> !hasFailedInStop && isSynchronous.getAsBoolean() && sendNext());
+        return new Leftovers(
+                owner, source, false, () -> !hasFailedInStop && isSynchronous.getAsBoolean() && sendNext());
     }
 
     private boolean sendNext() {
@@ -90,16 +96,23 @@ final class ImapIdle {
         return loop.threads().stream().allMatch(Stacks::waitsForMail);
     }
 
-    /** Closes the mailbox, which the adapter's own stop does only while it counts as running. */
-    void endWait(String owner) {
+    void reportSlowFetch(String owner) {
         if (isIn("receive")) {
             Receiver.LOG.log(
                     Level.ERROR,
                     "The source of " + owner
                             + " stops during a slow fetch. Check its mailbox for mails that are marked as read but were not handled.");
-        } else if (!adapter.isRunning()) {
-            PrivateFields.call(PrivateFields.require(adapter, "mailReceiver"), "cancelPing");
         }
+    }
+
+    /** Replaces the adapter's own stop, which would close the mailbox on this thread, and so wait for a silent server. */
+    void close(String owner) {
+        PrivateFields.set(adapter, "active", false);
+        PrivateFields.set(adapter, "running", false);
+        Object receiver = PrivateFields.require(adapter, "mailReceiver");
+        SimpleAsyncTaskExecutor thread = new SimpleAsyncTaskExecutor(owner + "-close-");
+        thread.setDaemon(true);
+        closing = closing.handleAsync((result, failure) -> PrivateFields.call(receiver, "cancelPing"), thread);
     }
 
     /** Unlike a fetch, this needs no answer from the server. */

@@ -17,6 +17,9 @@ import org.springframework.messaging.PollableChannel;
 /** Gives back, handles or keeps what one source has taken beyond the message in hand. {@link Pollers} decides when. */
 final class Leftovers {
     private static final int MAX_NAMES_IN_LOG = 100;
+    private static final String REPEATS =
+            "offers an item again while it is in progress, so several threads of the poller's executor can handle it at once."
+                    + " Remove the poller's taskExecutor.";
 
     private final String origin;
     private final FetchingSource source;
@@ -24,21 +27,25 @@ final class Leftovers {
     private final List<Runnable> restorations = new ArrayList<>();
 
     /** {@code sendNext} returns whether it has sent a message without a failure. */
-    Leftovers(String owner, FetchingSource source, BooleanSupplier sendNext) {
+    Leftovers(String owner, FetchingSource source, boolean hasExecutor, BooleanSupplier sendNext) {
         this.origin = "The source of " + owner;
         this.source = source;
         this.sendNext = sendNext;
         source.fetches(); // so that an unknown version fails now, and not in a stop
-        source.warning().ifPresent(warning -> Receiver.LOG.log(Level.WARNING, origin + " " + warning));
+        Optional<String> warning =
+                hasExecutor && source.marksOnlyAfterwards() ? Optional.of(REPEATS) : source.warning(hasExecutor);
+        warning.ifPresent(text -> Receiver.LOG.log(Level.WARNING, origin + " " + text));
     }
 
-    static Optional<Leftovers> of(String owner, SourcePollingChannelAdapter adapter, BooleanSupplier isSynchronous) {
-        Object executor = PrivateFields.require(adapter, "taskExecutor");
-        return FetchingSource.of(PrivateFields.require(adapter, "originalSource"))
-                .map(source -> new Leftovers(
-                        owner,
-                        source,
-                        () -> canDeliver(adapter) && isSynchronous.getAsBoolean() && poll(adapter, executor)));
+    static Leftovers of(
+            String owner, SourcePollingChannelAdapter adapter, FetchingSource source, BooleanSupplier isSynchronous) {
+        PollerSettings settings = new PollerSettings(adapter);
+        Object executor = settings.executor();
+        return new Leftovers(
+                owner,
+                source,
+                settings.hasExecutor(),
+                () -> canDeliver(adapter) && isSynchronous.getAsBoolean() && poll(adapter, executor));
     }
 
     private static boolean canDeliver(SourcePollingChannelAdapter adapter) {
@@ -80,7 +87,7 @@ final class Leftovers {
         if (!rest.isEmpty()) {
             fetch.items().clear();
             if (source.keepsRest()) {
-                restorations.add(() -> fetch.items().addAll(rest));
+                restorations.add(() -> rest.stream().filter(fetch::isStillThere).forEach(fetch.items()::add));
             }
             Stream<Object> names = rest.stream().limit(MAX_NAMES_IN_LOG).map(fetch.unwrap());
             Receiver.LOG.log(
@@ -99,10 +106,10 @@ final class Leftovers {
         restorations.clear();
     }
 
-    /** Call this once a stop, when no poll is in progress. */
-    void findDownloads() {
+    /** Call this when no poll is in progress. Does nothing if the local filter may wait for a store, unless {@code mayBlock}. */
+    void findDownloads(boolean mayBlock) {
         if (source instanceof FetchingSource.Downloads downloads) {
-            loggingFailure(downloads::scan);
+            loggingFailure(() -> downloads.scan(mayBlock));
         }
     }
 

@@ -3,22 +3,24 @@ package dev.highlander.spring.internal.messaging;
 import dev.highlander.Term;
 import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.internal.supervisor.StopDeadline;
-import dev.highlander.spring.internal.PrivateFields;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.aopalliance.aop.Advice;
-import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.task.SyncTaskExecutor;
 import org.springframework.integration.channel.QueueChannel;
+import org.springframework.integration.channel.ReactiveStreamsSubscribableChannel;
 import org.springframework.integration.endpoint.AbstractEndpoint;
 import org.springframework.integration.endpoint.AbstractPollingEndpoint;
 import org.springframework.integration.endpoint.PollingConsumer;
@@ -45,6 +47,11 @@ final class Pollers {
     private final List<AbstractPollingEndpoint> endpoints = new ArrayList<>();
     private final List<ImapIdle> idleAdapters = new ArrayList<>();
     private final List<Leftovers> leftovers = new ArrayList<>();
+    private final List<DownloadStop> downloads = new ArrayList<>();
+
+    /** The endpoints whose source would give the item in progress to a second poll. On virtual threads, Spring lets polls overlap. */
+    private final Map<AbstractEndpoint, Lock> onePollAtATime = new HashMap<>();
+
     private volatile Optional<Term> term = Optional.empty();
     private volatile @Nullable Thread handover;
     private volatile boolean hasFailed;
@@ -63,12 +70,20 @@ final class Pollers {
                 installGate(polling);
             }
         }
+        if (endpoints.stream().map(PollerSettings::new).anyMatch(PollerSettings::hasCronTrigger)) {
+            Receiver.LOG.log(
+                    Level.WARNING,
+                    "The poller of " + owner
+                            + " has a cron trigger, whose ticks have no record, so a takeover can drop a tick and a"
+                            + " deployment can cut one short. Do the work in a method with @Scheduled(cron = ...) and @ClusterSingleton"
+                            + " instead, as \"A poll at fixed times\" in docs/reference/flows.md shows.");
+        }
     }
 
     private void adoptSource(AbstractEndpoint endpoint, BooleanSupplier isSynchronous) {
         try {
             if (endpoint instanceof SourcePollingChannelAdapter adapter) {
-                Leftovers.of(owner, adapter, isSynchronous).ifPresent(leftovers::add);
+                FetchingSource.of(adapter).ifPresent(source -> adoptPolled(adapter, source, isSynchronous));
             } else if (ImapIdle.isOne(endpoint)) {
                 ImapIdle idle = new ImapIdle(endpoint, pollGate);
                 idleAdapters.add(idle);
@@ -82,15 +97,42 @@ final class Pollers {
         }
     }
 
-    private void installGate(AbstractPollingEndpoint endpoint) {
-        List<Advice> chain = new ArrayList<>(
-                PrivateFields.<List<Advice>>get(endpoint, "adviceChain").orElse(List.of()));
-        // Outermost, so that it includes the poll's transaction.
-        chain.add(0, (MethodInterceptor) poll -> pollIfOpen(endpoint, poll));
-        endpoint.setAdviceChain(chain);
-        if (PrivateFields.<Boolean>require(endpoint, "syncExecutor")) {
-            endpoint.setTaskExecutor(includingErrorHandler(endpoint, PrivateFields.require(endpoint, "taskExecutor")));
+    private void adoptPolled(
+            SourcePollingChannelAdapter adapter, FetchingSource source, BooleanSupplier isSynchronous) {
+        leftovers.add(Leftovers.of(owner, adapter, source, isSynchronous));
+        if (source.marksOnlyAfterwards()) {
+            onePollAtATime.put(adapter, new ReentrantLock());
         }
+        if (source instanceof FetchingSource.Downloads fetch && fetch.canEndEarly()) {
+            downloads.add(new DownloadStop(new PollerSettings(adapter), fetch.synchronizer(), pollGate));
+        }
+    }
+
+    private void installGate(AbstractPollingEndpoint endpoint) {
+        PollerSettings settings = new PollerSettings(endpoint);
+        settings.addOutermost(poll -> pollIfOpen(endpoint, poll));
+        if (!settings.hasExecutor()) {
+            endpoint.setTaskExecutor(includingErrorHandler(endpoint, skippingOverlaps(endpoint, settings.executor())));
+        }
+    }
+
+    /** A reactive channel lets no polls overlap, and would wait for ever for a skipped one. */
+    private Executor skippingOverlaps(AbstractPollingEndpoint endpoint, Executor own) {
+        Lock polling = onePollAtATime.get(endpoint);
+        if (polling == null || !(endpoint instanceof SourcePollingChannelAdapter adapter)) {
+            return own;
+        }
+        return poll -> {
+            if (adapter.getOutputChannel() instanceof ReactiveStreamsSubscribableChannel) {
+                own.execute(poll);
+            } else if (polling.tryLock()) {
+                try {
+                    own.execute(poll);
+                } finally {
+                    polling.unlock();
+                }
+            }
+        };
     }
 
     /** The consumer of a full queue goes on during a stop, because the poll in hand may wait for room in that queue. */
@@ -167,6 +209,9 @@ final class Pollers {
         }
         stop.await(() -> isIdle() || givesUp.getAsBoolean());
         try {
+            if (term.isPresent()) {
+                idleAdapters.forEach(each -> each.close(owner));
+            }
             force.run();
         } finally {
             stop.await(this::isIdle);
@@ -181,7 +226,7 @@ final class Pollers {
 
     /** Whether all polls are past their sources, whose queues then stay as they are. */
     private boolean areSourcesAtRest() {
-        return pollGate.threads().stream().allMatch(thread -> Stacks.isIn(thread, "messageReceived", "sendMessage"));
+        return pollGate.threads().stream().allMatch(Stacks::isSending);
     }
 
     private final class Stop {
@@ -194,10 +239,10 @@ final class Pollers {
         void handOver(BooleanSupplier givesUp) {
             idleAdapters.forEach(ImapIdle::endAfterFetch);
             await(() -> idleAdapters.stream().allMatch(ImapIdle::isWaiting) || deadline.hasUsed(SHARE_TO_RECEIVE));
-            idleAdapters.forEach(each -> each.endWait(owner));
+            idleAdapters.forEach(each -> each.reportSlowFetch(owner));
             await(() -> areSourcesAtRest() || givesUp.getAsBoolean());
             if (isIdle()) {
-                leftovers.forEach(Leftovers::findDownloads);
+                leftovers.forEach(each -> each.findDownloads(false));
             }
             Thread thread = new Thread(this::giveBackOrHandle, owner + "-handover");
             thread.setDaemon(true);
@@ -211,8 +256,12 @@ final class Pollers {
         }
 
         private void giveBackOrHandle() {
-            leftovers.forEach(each -> each.giveBackWhile(() -> hasTime(SHARE_TO_GIVE_BACK)));
+            giveBack();
             Receiver.awaitUninterruptibly(() -> isIdle() || isOver);
+            giveBack(); // a store shows what a transactional poll has noted only after its commit
+            if (hasTime(SHARE_TO_GIVE_BACK)) {
+                leftovers.forEach(each -> each.findDownloads(true));
+            }
             if (isOver) {
                 return;
             }
@@ -222,6 +271,10 @@ final class Pollers {
             } finally {
                 pollGate.leave();
             }
+        }
+
+        private void giveBack() {
+            leftovers.forEach(each -> each.giveBackWhile(() -> hasTime(SHARE_TO_GIVE_BACK)));
         }
 
         private boolean hasTime(double share) {
@@ -243,13 +296,14 @@ final class Pollers {
 
         private void interruptSources() {
             Predicate<Thread> isDue = thread -> isReceivingOverdue
-                    ? Stacks.isIn(thread, "receiveMessage")
+                    ? Stacks.isReceiving(thread)
                     : Stacks.waitsDirectlyInQueue(thread.getStackTrace());
             List<Thread> polls = pollGate.threads();
             if (isReceivingOverdue && !polls.isEmpty() && polls.stream().allMatch(isDue)) {
                 endpoints.forEach(AbstractPollingEndpoint::stop); // also closes their sources
             }
             polls.stream().distinct().filter(isDue).forEach(Thread::interrupt);
+            downloads.forEach(DownloadStop::interruptTransfer);
         }
     }
 }

@@ -8,6 +8,7 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.integration.dsl.IntegrationFlow;
 import org.springframework.integration.endpoint.AbstractEndpoint;
@@ -71,6 +72,14 @@ public final class PollingRoles {
                             + " endpoints as beans that are not lazy.",
                     role);
         }
+    }
+
+    /** Returns the bean names of the endpoints that a role needs for its handover. */
+    public Stream<String> endpointNames() {
+        return pollers.keySet().stream()
+                .flatMap(role -> endpointsOf(role).stream())
+                .flatMap(source -> flowOf(source).stream())
+                .flatMap(endpoint -> Stream.ofNullable(endpoint.getBeanName()));
     }
 
     /** Usually only the source of a flow is a member of the role. */

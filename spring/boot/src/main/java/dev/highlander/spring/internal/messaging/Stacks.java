@@ -19,6 +19,23 @@ final class Stacks {
         return Stream.of(thread.getStackTrace()).anyMatch(frame -> isOfIntegration(frame, methods));
     }
 
+    /** Whether a poll is still in its source. */
+    static boolean isReceiving(Thread poll) {
+        return isIn(poll, "receiveMessage");
+    }
+
+    /** Whether a poll has left its source with a message. */
+    static boolean isSending(Thread poll) {
+        return isIn(poll, "messageReceived", "sendMessage");
+    }
+
+    /** Whether a poll waits for a file's content in a way that an interrupt ends. Otherwise the interrupt would reach a handler. */
+    static boolean waitsForDownload(Thread poll) {
+        StackTraceElement[] stack = poll.getStackTrace();
+        return Stream.of(stack).anyMatch(frame -> isOfIntegration(frame, "copyRemoteContentToLocalFile"))
+                && stack[0].getClassName().equals(Object.class.getName());
+    }
+
     /** Whether a source itself waits in a queue. A client that it has called may wait there for the answer to a claim. */
     static boolean waitsDirectlyInQueue(StackTraceElement... stack) {
         Set<String> callers = new HashSet<>();

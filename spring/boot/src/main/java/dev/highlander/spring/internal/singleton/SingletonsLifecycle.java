@@ -177,6 +177,7 @@ public final class SingletonsLifecycle
         } else if (closed.getApplicationContext().equals(context)) {
             hasHeardClose = true;
             stopBeforeWhatJobsUse();
+            order.stopBeforeFlows();
         }
     }
 

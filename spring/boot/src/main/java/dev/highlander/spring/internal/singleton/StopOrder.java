@@ -1,16 +1,21 @@
 package dev.highlander.spring.internal.singleton;
 
 import dev.highlander.Highlander;
+import dev.highlander.spring.internal.Beans;
+import dev.highlander.spring.internal.messaging.PollingRoles;
+import dev.highlander.supervisor.ChildSpec;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
@@ -25,6 +30,7 @@ final class StopOrder {
 
     private final ConfigurableListableBeanFactory beans;
     private final int phase;
+    private final Set<String> partsOfFlows = new CopyOnWriteArraySet<>();
 
     /** {@code phase} is that of {@link SingletonsLifecycle}. */
     StopOrder(ConfigurableListableBeanFactory beans, int phase) {
@@ -39,6 +45,41 @@ final class StopOrder {
     void stopBefore(String bean) {
         dependOn(bean);
         lifecyclesUsedBy(bean, other -> other == phase).forEach(this::dependOn);
+        partsOfFlow(bean).filter(partsOfFlows::add).forEach(this::dependOn);
+    }
+
+    /**
+     * Adds the dependencies on flows that {@link #dependOn} has left out. Call this only while the context closes, because no bean starts
+     * then.
+     */
+    void stopBeforeFlows() {
+        partsOfFlows.forEach(part -> beans.registerDependentBean(part, SingletonsLifecycle.BEAN));
+    }
+
+    /**
+     * Returns the beans of Spring Integration that the handover of {@code bean} needs. They count as users of their flow, so Spring would
+     * stop them before any bean that the flow uses, such as a {@code JdbcMetadataStore}.
+     */
+    private Stream<String> partsOfFlow(String bean) {
+        Object singleton = beans.getSingleton(bean);
+        if (singleton instanceof ChildSpec && beans.containsBean(PollingRoles.BEAN_NAME)) {
+            return beans.getBean(PollingRoles.class).endpointNames().filter(beans::containsSingleton);
+        }
+        return isOfIntegration(singleton)
+                ? Stream.concat(Stream.of(bean), Stream.of(beans.getDependentBeans(bean)))
+                        .filter(name -> isOfIntegration(beans.getSingleton(name)))
+                : Stream.empty();
+    }
+
+    private static boolean isOfIntegration(@Nullable Object bean) {
+        return bean != null
+                && Stream.of(
+                                "dsl.IntegrationFlow",
+                                "core.MessageSource",
+                                "endpoint.AbstractEndpoint",
+                                "config.SourcePollingChannelAdapterFactoryBean",
+                                "config.ConsumerEndpointFactoryBean")
+                        .anyMatch(type -> Beans.isA(bean.getClass(), "org.springframework.integration." + type));
     }
 
     /** Returns the lifecycle beans of these phases among {@code bean} and all beans that it uses, even indirectly. */

@@ -59,6 +59,9 @@ final class UnguardedCalls {
             "DeleteOperation",
             "ManagedOperation");
 
+    /** Annotations that make a method the source or a step of a flow of Spring Integration. */
+    private static final Set<String> FLOW_STEPS = Set.of("InboundChannelAdapter", "ServiceActivator");
+
     /** Interfaces whose methods Spring calls while the application starts. */
     private static final List<Class<?>> AT_START = List.of(
             InitializingBean.class, SmartInitializingSingleton.class, ApplicationRunner.class, CommandLineRunner.class);
@@ -180,6 +183,10 @@ final class UnguardedCalls {
                     + " For a guarded run whenever an instance gets the key, add a second @Scheduled(initialDelay = 0). It may come only"
                     + " after the application is ready. If that is too late, add a start-up method of its own that calls "
                     + method.getName() + "(). That call runs unguarded on every instance.";
+        }
+        if (annotations(method).stream().map(UnguardedCalls::simpleName).anyMatch(FLOW_STEPS::contains)) {
+            return "Put @ClusterSingleton on the bean that the messages come from instead: an IntegrationFlow, an inbound adapter, or a"
+                    + " @Bean method with @InboundChannelAdapter that returns a MessageSource. docs/reference/flows.md shows how.";
         }
         if (isMessageListener(method)
                 && ListenerLibrary.ofListenerMethod(method).isEmpty()) {

@@ -1,0 +1,60 @@
+package dev.highlander.spring.internal.messaging;
+
+import dev.highlander.spring.internal.PrivateFields;
+import java.io.InterruptedIOException;
+import java.util.concurrent.CancellationException;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.expression.Expression;
+import org.springframework.integration.expression.FunctionExpression;
+import org.springframework.messaging.MessagingException;
+
+/**
+ * Ends a fetch by FTP or SFTP when a stop begins, so that there is time to handle the files that it has downloaded. Spring sees a failed
+ * transfer, and removes the remaining files from its filter.
+ */
+final class DownloadStop {
+    private final HandlerGate pollGate;
+    private final HandlerGate ownPolls = new HandlerGate();
+
+    DownloadStop(PollerSettings poller, Object synchronizer, HandlerGate pollGate) {
+        this.pollGate = pollGate;
+        // The local name is the only thing for which every version calls the application before each file.
+        ProxyFactory localName = new ProxyFactory(PrivateFields.get(synchronizer, "localFilenameGeneratorExpression")
+                .orElseGet(() -> new FunctionExpression<>(name -> name)));
+        localName.addAdvice((MethodInterceptor) this::beginFile);
+        PrivateFields.set(synchronizer, "localFilenameGeneratorExpression", (Expression)
+                localName.getProxy(Expression.class.getClassLoader()));
+        poller.addInnermost(this::poll);
+    }
+
+    private @Nullable Object beginFile(MethodInvocation naming) throws Throwable {
+        if (pollGate.isClosed() && ownPolls.threads().contains(Thread.currentThread())) {
+            throw new CancellationException("The flow stops, and leaves the remaining files on the server.");
+        }
+        return naming.proceed();
+    }
+
+    /** An ended fetch counts as an empty poll, because a rollback would make the filter forget the downloaded files too. */
+    private @Nullable Object poll(MethodInvocation poll) throws Throwable {
+        ownPolls.enterEvenIfClosed();
+        try {
+            return poll.proceed();
+        } catch (MessagingException e) {
+            boolean isEnded = e.contains(CancellationException.class) || e.contains(InterruptedIOException.class);
+            if (isEnded && e.getFailedMessage() == null && pollGate.isClosed()) {
+                return null;
+            }
+            throw e;
+        } finally {
+            ownPolls.leave();
+        }
+    }
+
+    /** Ends the transfer of the current file, which stays on the server. */
+    void interruptTransfer() {
+        ownPolls.threads().stream().filter(Stacks::waitsForDownload).forEach(Thread::interrupt);
+    }
+}
