@@ -67,6 +67,7 @@ module dev.highlander.core {
             dev.highlander.micrometer,
             dev.highlander.spring;
     exports dev.highlander.internal.job to
+            dev.highlander.jdbc,
             dev.highlander.spring;
     exports dev.highlander.internal.job.record to
             dev.highlander.micrometer,

@@ -7,6 +7,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.springframework.dao.DataAccessException;
 
 /** Notes the numbers that one instance has handled. A test can hold one of them in progress, and make another kill its consumer. */
 final class Handler {
@@ -21,8 +22,23 @@ final class Handler {
 
     final AtomicInteger calls = new AtomicInteger();
 
+    /** Where a call is held, if not in {@link #mayGoOn}. It counts {@link #isHolding} down itself. */
+    volatile Runnable waitsIn;
+
+    /** Whether a failure of the database ends a call as a success would. */
+    volatile boolean swallowsFailures;
+
     void handle(String message) {
-        int number = Integer.parseInt(message);
+        try {
+            handle(Integer.parseInt(message));
+        } catch (DataAccessException e) {
+            if (!swallowsFailures) {
+                throw e;
+            }
+        }
+    }
+
+    private void handle(int number) {
         int call = calls.incrementAndGet();
         if (call <= maxFailures) {
             if (call == 2) {
@@ -43,8 +59,12 @@ final class Handler {
     }
 
     void hold() {
-        isHolding.countDown();
-        pass(mayGoOn);
+        if (waitsIn != null) {
+            waitsIn.run();
+        } else {
+            isHolding.countDown();
+            pass(mayGoOn);
+        }
     }
 
     static void pass(CountDownLatch signal) {

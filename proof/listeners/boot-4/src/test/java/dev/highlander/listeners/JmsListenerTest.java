@@ -39,6 +39,7 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.backoff.FixedBackOff;
 
@@ -73,6 +74,26 @@ class JmsListenerTest extends ListenerContract {
     @Override
     Lifecycle container(Instance instance) {
         return instance.context.getBean(JmsListenerEndpointRegistry.class).getListenerContainer("orders");
+    }
+
+    /** Only the broker does that, after several deliveries. */
+    @Override
+    void discardFailures(Lifecycle container) {}
+
+    @Override
+    void useTransactions(Lifecycle container, PlatformTransactionManager transactions) {
+        ((DefaultMessageListenerContainer) container).setTransactionManager(transactions);
+    }
+
+    /** Spring JMS commits its session first, unless both are in one JTA transaction. */
+    @Override
+    boolean acknowledgesAfterCommit() {
+        return false;
+    }
+
+    @Test
+    void retries_outlive_a_silent_database() {
+        assertRetriesOutliveSilence(retried());
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.highlander.listeners;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.State;
+import dev.highlander.drills.fault.SilentProxy;
 import dev.highlander.internal.request.Trouble;
 import dev.highlander.lock.Loss;
 import dev.highlander.spring.ClusterSingleton;
@@ -36,9 +37,13 @@ import org.springframework.kafka.core.ConsumerFactory;
 import org.springframework.kafka.listener.ConcurrentMessageListenerContainer;
 import org.springframework.kafka.listener.ConsumerAwareRebalanceListener;
 import org.springframework.kafka.listener.ContainerProperties;
+import org.springframework.kafka.listener.DefaultErrorHandler;
 import org.springframework.kafka.listener.KafkaMessageListenerContainer;
 import org.springframework.kafka.listener.MessageListener;
 import org.springframework.kafka.listener.MessageListenerContainer;
+import org.springframework.kafka.support.Acknowledgment;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.util.backoff.FixedBackOff;
 
 class KafkaListenerTest extends ListenerContract {
     private static KafkaBroker broker;
@@ -78,6 +83,66 @@ class KafkaListenerTest extends ListenerContract {
     Trouble.Kind stopOnPurpose(Lifecycle container) {
         ((MessageListenerContainer) container).stopAbnormally(() -> {});
         return Trouble.Kind.STOPPED_BY_ERROR;
+    }
+
+    @Override
+    void discardFailures(Lifecycle container) {
+        ((ConcurrentMessageListenerContainer<?, ?>) container)
+                .setCommonErrorHandler(new DefaultErrorHandler(new FixedBackOff(0, 0)));
+    }
+
+    @Override
+    @SuppressWarnings("removal") // the only way to give the container a transaction on a database
+    void useTransactions(Lifecycle container, PlatformTransactionManager transactions) {
+        ((MessageListenerContainer) container).getContainerProperties().setTransactionManager(transactions);
+    }
+
+    @Test
+    void a_batch_outlives_a_silent_database() {
+        assertSwallowingLosesNothing(Batches.class, "spring.kafka.consumer.max-poll-records=10");
+    }
+
+    @Test
+    void retries_outlive_a_silent_database() {
+        assertRetriesOutliveSilence(Orders.class);
+    }
+
+    /** The error handler calls the listener itself, without the interceptors. */
+    @Test
+    void the_retries_of_a_batch_outlive_a_silent_database() {
+        assertRetriesOutliveSilence(Batches.class, "spring.kafka.consumer.max-poll-records=10");
+    }
+
+    @Test
+    void a_handler_that_was_cut_off_cannot_acknowledge_by_hand() {
+        assertSwallowingLosesNothing(Acknowledging.class, "spring.kafka.listener.ack-mode=manual_immediate");
+    }
+
+    @Test
+    void a_commit_of_the_handler_ends_in_a_cut_from_broker_and_locks() throws Exception {
+        for (Class<?> listener : List.of(Acknowledging.class, Committing.class)) {
+            queue = broker.backlog(BACKLOG);
+            try (SilentProxy wire = broker.newWire()) {
+                Instance instance = busy(
+                        start(
+                                List.of(listener),
+                                broker.propertiesThrough(wire)[0],
+                                "highlander.when-stuck=halt",
+                                "spring.kafka.listener.ack-mode=manual_immediate",
+                                "commits=last"),
+                        3);
+                wire.silence(true, true);
+                instance.handler.mayGoOn.countDown();
+
+                SilentDatabase.loseKeyUntilReleased(
+                        instance, instance.locks.holds().get(0));
+
+                wire.heal();
+                instance.grant();
+                soon().until(() -> instance.handler.handled.containsAll(numbers(0, BACKLOG)));
+                instance.context.close();
+            }
+        }
     }
 
     @Test
@@ -242,13 +307,24 @@ class KafkaListenerTest extends ListenerContract {
         }
     }
 
+    record Acknowledging(Handler handler) {
+        @KafkaListener(id = "orders", idIsGroup = false, topics = "${queue}")
+        @ClusterSingleton("orders")
+        void receive(String order, Acknowledgment acknowledgment) {
+            handler.handle(order);
+            acknowledgment.acknowledge();
+        }
+    }
+
     record Committing(Handler handler, Environment settings) implements ConsumerAwareRebalanceListener {
         @KafkaListener(id = "orders", idIsGroup = false, topics = "${queue}")
         @ClusterSingleton("orders")
         void receive(String order, Consumer<?, ?> consumer) {
             commitIf("first", consumer::commitSync);
             handler.handle(order);
-            if (order.equals("1")) {
+            if (order.equals("3")) {
+                commitIf("last", consumer::commitSync);
+            } else if (order.equals("1")) {
                 commitIf("async", consumer::commitAsync);
             }
         }

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -39,6 +40,10 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.Lifecycle;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Tests an annotated listener on each real broker. Each instance has fake locks of its own, so the test decides who holds the key. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -59,6 +64,15 @@ abstract class ListenerContract {
     abstract Class<?> ordinary();
 
     abstract Lifecycle container(Instance instance);
+
+    /** Makes the container drop a message whose handler fails, if it can. */
+    abstract void discardFailures(Lifecycle container);
+
+    abstract void useTransactions(Lifecycle container, PlatformTransactionManager transactions);
+
+    boolean acknowledgesAfterCommit() {
+        return true;
+    }
 
     @BeforeEach
     void fillQueue() throws Exception {
@@ -197,6 +211,75 @@ abstract class ListenerContract {
 
             wire.heal();
             soon().until(instance::isAtWork);
+            instance.context.close();
+        }
+    }
+
+    @Test
+    void a_silent_database_halts_nothing_and_the_failed_message_is_not_discarded() {
+        inSilence(singleton(), (database, instance) -> {
+            discardFailures(container(instance));
+            database.assertIsOutlived(instance);
+        });
+    }
+
+    @Test
+    void a_handler_that_swallows_the_failure_of_a_silent_database_loses_no_message() {
+        assertSwallowingLosesNothing(singleton());
+    }
+
+    final void assertSwallowingLosesNothing(Class<?> listener, String... properties) {
+        inSilence(
+                listener,
+                (database, instance) -> {
+                    instance.handler.swallowsFailures = true;
+                    database.assertIsOutlived(instance);
+                },
+                properties);
+    }
+
+    /** The statement is the second attempt at the first message. */
+    final void assertRetriesOutliveSilence(Class<?> listener, String... properties) {
+        inSilence(
+                listener,
+                (database, instance) -> {
+                    instance.handler.maxFailures = 2;
+                    instance.handler.swallowsFailures = true;
+                    database.assertIsOutlived(instance, database.grantUntilSilence(instance));
+                },
+                properties);
+    }
+
+    @Test
+    void a_silent_database_halts_nothing_in_the_commit_of_the_containers_transaction() {
+        inSilence(singleton(), (database, instance) -> {
+            useTransactions(container(instance), SilentDatabase.transactionsOf(instance));
+            discardFailures(container(instance));
+            instance.handler.waitsIn = () -> {
+                new JdbcTemplate(SilentDatabase.poolOf(instance)).execute("select 1"); // or there is nothing to commit
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void beforeCommit(boolean readOnly) {
+                        database.wire.silence(true, true);
+                        instance.handler.isHolding.countDown();
+                    }
+                });
+            };
+            instance.handler.holds = 3;
+            FakeLocks.FakeHold hold = instance.grant();
+            Handler.pass(instance.handler.isHolding);
+            if (acknowledgesAfterCommit()) {
+                instance.handler.handled.remove((Integer) 3);
+            }
+
+            database.assertIsOutlived(instance, hold);
+        });
+    }
+
+    final void inSilence(Class<?> listener, BiConsumer<SilentDatabase, Instance> test, String... properties) {
+        try (SilentDatabase database = new SilentDatabase()) {
+            Instance instance = start(List.of(listener, SilentDatabase.Beans.class), database.properties(properties));
+            test.accept(database, instance);
             instance.context.close();
         }
     }

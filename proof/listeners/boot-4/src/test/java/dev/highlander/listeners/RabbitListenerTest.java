@@ -2,6 +2,7 @@ package dev.highlander.listeners;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.rabbitmq.client.Channel;
 import dev.highlander.State;
 import dev.highlander.drills.fault.SilentProxy;
 import dev.highlander.spring.ClusterSingleton;
@@ -28,10 +29,13 @@ import org.springframework.amqp.rabbit.listener.AsyncConsumerStoppedEvent;
 import org.springframework.amqp.rabbit.listener.RabbitListenerEndpointRegistry;
 import org.springframework.amqp.rabbit.listener.SimpleMessageListenerContainer;
 import org.springframework.amqp.rabbit.transaction.RabbitTransactionManager;
+import org.springframework.amqp.support.AmqpHeaders;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.Bean;
+import org.springframework.messaging.handler.annotation.Header;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -70,6 +74,32 @@ class RabbitListenerTest extends ListenerContract {
     /** This container works until Highlander notices it. */
     @Override
     void assertHandledWithoutKey(List<Integer> handled) {}
+
+    @Override
+    void discardFailures(Lifecycle container) {
+        ((SimpleMessageListenerContainer) container).setDefaultRequeueRejected(false);
+    }
+
+    @Override
+    void useTransactions(Lifecycle container, PlatformTransactionManager transactions) {
+        ((SimpleMessageListenerContainer) container).setTransactionManager(transactions);
+        ((SimpleMessageListenerContainer) container).setChannelTransacted(true);
+    }
+
+    @Test
+    void a_batch_outlives_a_silent_database() {
+        assertSwallowingLosesNothing(Batches.class, SIMPLE + "consumer-batch-enabled=true", SIMPLE + "batch-size=10");
+    }
+
+    @Test
+    void retries_outlive_a_silent_database() {
+        assertRetriesOutliveSilence(Orders.class, SIMPLE + "retry.enabled=true");
+    }
+
+    @Test
+    void a_handler_that_was_cut_off_cannot_acknowledge_by_hand() {
+        assertSwallowingLosesNothing(Acknowledging.class, SIMPLE + "acknowledge-mode=manual");
+    }
 
     @Test
     void a_batch_is_finished() {
@@ -301,6 +331,15 @@ class RabbitListenerTest extends ListenerContract {
         @ClusterSingleton(value = "orders", grace = "${grace:}")
         void receive(String order) {
             handler.handle(order);
+        }
+    }
+
+    record Acknowledging(Handler handler) {
+        @RabbitListener(id = "orders", queues = "${queue}")
+        @ClusterSingleton("orders")
+        void receive(String order, Channel channel, @Header(AmqpHeaders.DELIVERY_TAG) long tag) throws IOException {
+            handler.handle(order);
+            channel.basicAck(tag, false);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.highlander.jdbc.datasource;
 
+import dev.highlander.jdbc.internal.connection.DetachedCall;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;

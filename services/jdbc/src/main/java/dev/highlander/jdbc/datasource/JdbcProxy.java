@@ -1,5 +1,6 @@
 package dev.highlander.jdbc.datasource;
 
+import dev.highlander.jdbc.internal.connection.DetachedCall;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -119,6 +120,9 @@ final class JdbcProxy implements InvocationHandler {
         if (owner.isCut()) {
             return afterCut(name);
         }
+        if (handsOutDriverObject(method)) {
+            owner.noteDriverObject();
+        }
         if (arguments != null && arguments.length == 1 && asksForTarget(name, arguments[0])) {
             return name.equals("unwrap") ? target : true;
         }
@@ -127,6 +131,14 @@ final class JdbcProxy implements InvocationHandler {
                         .orElse(null)
                 : call(method, arguments);
         return result == null ? null : wrap(self, method.getReturnType(), result);
+    }
+
+    /** Whether the result lets its caller wait for the server without a proxy, as {@code getCopyAPI()} of the Postgres driver does. */
+    private boolean handsOutDriverObject(Method method) {
+        Class<?> type = method.getReturnType();
+        return method.getName().equals("unwrap")
+                || (parent == null
+                        && (type == Connection.class || !type.getPackageName().startsWith("java.")));
     }
 
     /** Compares the targets, because each call of {@code getResultSet()} makes a new proxy of the same result set. */

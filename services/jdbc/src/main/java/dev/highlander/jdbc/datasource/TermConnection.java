@@ -3,11 +3,13 @@ package dev.highlander.jdbc.datasource;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import dev.highlander.Term;
+import dev.highlander.internal.job.RunTerm;
 import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.thread.ConnectionHook;
 import dev.highlander.internal.thread.Daemons;
-import dev.highlander.jdbc.datasource.DetachedCall.Work;
 import dev.highlander.jdbc.internal.connection.Abort;
+import dev.highlander.jdbc.internal.connection.DetachedCall;
+import dev.highlander.jdbc.internal.connection.DetachedCall.Work;
 import dev.highlander.jdbc.internal.connection.PublicUrl;
 import dev.highlander.lock.Subscription;
 import dev.highlander.supervisor.StopReason;
@@ -65,6 +67,9 @@ final class TermConnection {
 
     /** How long a connection may take to return to its pool before it counts as hanging. */
     private static final long GIVING_BACK_MILLIS = 100;
+
+    /** How long a killed loop may keep a connection on which it can wait unseen, as in {@code LISTEN}. It is stuck after a second. */
+    private static final long UNSEEN_CALL_MILLIS = 500;
 
     private static final ScheduledThreadPoolExecutor WATCH =
             new ScheduledThreadPoolExecutor(1, work -> Daemons.shared("highlander-connections", work));
@@ -129,6 +134,7 @@ final class TermConnection {
 
     private volatile @Nullable String url;
     private volatile boolean isCutByOutage;
+    private volatile boolean hasHandedOutDriverObject;
 
     private TermConnection(Connection connection, Term term, boolean detached) {
         this.connection = connection;
@@ -162,6 +168,10 @@ final class TermConnection {
 
     boolean isTied() {
         return state != State.UNTIED;
+    }
+
+    void noteDriverObject() {
+        hasHandedOutDriverObject = true;
     }
 
     /** Detaches the connection from the term, so that the end of the term no longer cuts it. */
@@ -237,18 +247,7 @@ final class TermConnection {
         } catch (SQLException | RuntimeException expected) {
             // This failure makes HikariCP evict the aborted connection. Otherwise the next user would get it.
         }
-        closeQuietly(connection);
-    }
-
-    static void closeQuietly(Connection connection) {
-        try {
-            connection.close();
-        } catch (SQLException | RuntimeException e) {
-            LOG.log(
-                    Level.DEBUG,
-                    "Closing a connection to the database failed, after this node had lost the key or stopped the work.",
-                    e);
-        }
+        Abort.closeQuietly(connection);
     }
 
     private Call begin(Object target, String method) {
@@ -313,15 +312,21 @@ final class TermConnection {
                     System.currentTimeMillis() + reserver.withinLease(remaining).toMillis();
         }
         // A kill cuts only if a call is in progress. The child still has its key, so it may clean up.
-        if (term.isKilled() && !killSeen.getAndSet(true) && !calls.isEmpty()) {
+        if (!term.isKilled() || killSeen.getAndSet(true)) {
+            return;
+        }
+        if (!calls.isEmpty()) {
             cut();
+        } else if (hasHandedOutDriverObject && !(term instanceof RunTerm)) {
+            var unused = WATCH.schedule(this::cut, UNSEEN_CALL_MILLIS, MILLISECONDS);
         }
     }
 
     private void reconnected(Duration ago) {
         long atNanos = System.nanoTime() - ago.toNanos();
         DetachedCall.THREADS.execute(() -> {
-            if (waitsSince(atNanos) && hasUrlOfLocks()) {
+            // A call in place ends only by an abort, which this driver must not send to a new server.
+            if (waitsSince(atNanos) && hasUrlOfLocks() && (detached || !Abort.killsBySessionNumber(connection))) {
                 cutByOutage(atNanos);
             }
         });
@@ -430,6 +435,9 @@ final class TermConnection {
                                                 : "This node's ownership of the key ")
                                         + term.key()
                                         + " is over: aborting a database connection that its task still uses.");
+                if (isCutByOutage && Abort.killsBySessionNumber(connection)) {
+                    callsEnded().join(); // an idle connection is aborted without a KILL
+                }
                 if (closing) { // only the pool knows whether the driver's connection is still the child's
                     connection.abort(Runnable::run);
                 } else {

@@ -2,7 +2,9 @@ package dev.highlander.jdbc.datasource;
 
 import dev.highlander.Term;
 import dev.highlander.internal.thread.ConnectionHook;
-import dev.highlander.jdbc.datasource.DetachedCall.Work;
+import dev.highlander.jdbc.internal.connection.Abort;
+import dev.highlander.jdbc.internal.connection.DetachedCall;
+import dev.highlander.jdbc.internal.connection.DetachedCall.Work;
 import dev.highlander.jdbc.internal.connection.PoolSettings;
 import dev.highlander.lock.Subscription;
 import dev.highlander.supervisor.StopReason;
@@ -96,7 +98,7 @@ public final class TermDataSource implements DataSource {
 
     private static Connection tie(Connection connection, Term term, boolean detached) throws SQLException {
         if (!term.isHeld()) {
-            DetachedCall.THREADS.execute(() -> TermConnection.closeQuietly(connection));
+            DetachedCall.THREADS.execute(() -> Abort.closeQuietly(connection));
             throw over(term);
         }
         TermConnection tied =
@@ -137,7 +139,7 @@ public final class TermDataSource implements DataSource {
             throw over(term);
         }
         Connection connection = isPool
-                ? DetachedCall.run(request, () -> term.isHeld() ? null : over(term), TermConnection::closeQuietly)
+                ? DetachedCall.run(request, () -> term.isHeld() ? null : over(term), Abort::closeQuietly)
                 : takeHere(request, term);
         return tie(connection, term, isPool);
     }

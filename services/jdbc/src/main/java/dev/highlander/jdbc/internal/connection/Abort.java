@@ -1,11 +1,18 @@
 package dev.highlander.jdbc.internal.connection;
 
+import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Aborts a connection that may be a pool's handle. */
 public final class Abort {
+    /** In versions 3 and 2 of the driver. */
+    private static final List<String> MARIADB_CONNECTIONS =
+            List.of("org.mariadb.jdbc.Connection", "org.mariadb.jdbc.MariaDbConnection");
+
     private Abort() {}
 
     /**
@@ -25,6 +32,35 @@ public final class Abort {
             if (!handle.isClosed()) {
                 handle.abort(Runnable::run);
             }
+        }
+    }
+
+    /**
+     * Whether the connection is of MariaDB's own driver. That aborts a call by sending {@code KILL} with the number of its session, which
+     * ends nothing on a silent server, and may be somebody else's session on a new primary.
+     */
+    public static boolean killsBySessionNumber(Connection handle) {
+        return MARIADB_CONNECTIONS.stream().anyMatch(name -> {
+            try {
+                return handle.isWrapperFor(
+                        Class.forName(name, false, driverOf(handle).getClass().getClassLoader()));
+            } catch (ClassNotFoundException | SQLException | RuntimeException e) {
+                return false;
+            }
+        });
+    }
+
+    public static void closeQuietly(@Nullable Connection connection) {
+        try {
+            if (connection != null) {
+                connection.close();
+            }
+        } catch (SQLException | RuntimeException e) {
+            System.getLogger("dev.highlander.postgres")
+                    .log(
+                            Level.DEBUG,
+                            "Closing a connection to the database failed, after this node had lost the key or stopped the work.",
+                            e);
         }
     }
 

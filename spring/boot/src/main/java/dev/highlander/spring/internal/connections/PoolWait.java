@@ -1,6 +1,7 @@
 package dev.highlander.spring.internal.connections;
 
 import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.HikariPoolMXBean;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
@@ -23,8 +24,22 @@ final class PoolWait {
         return HIKARI ? Hikari.of(source, tied) : Optional.empty();
     }
 
+    /** Lets a thread that waits for {@code source} notice its interrupt after the check of the present connection. */
+    static void shorten(Object source) {
+        if (HIKARI) {
+            Hikari.evictIdle(source);
+        }
+    }
+
     /** A separate class, because HikariCP may be absent. */
     private static final class Hikari {
+        static void evictIdle(Object source) {
+            HikariPoolMXBean pool = source instanceof HikariDataSource hikari ? hikari.getHikariPoolMXBean() : null;
+            if (pool != null) {
+                pool.softEvictConnections();
+            }
+        }
+
         /**
          * HikariCP validates its idle connections one by one. After each dead connection it checks its timeout, but not the
          * interrupt flag.

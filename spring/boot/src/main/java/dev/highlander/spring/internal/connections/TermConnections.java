@@ -12,6 +12,7 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
@@ -31,7 +32,8 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Turns each data source of the application into a {@link TermDataSource} for the threads of singletons. A singleton's
- * connections are aborted when its key is lost. Other threads get their connections unchanged.
+ * connections are aborted when its key is lost. Other threads get their connections unchanged, but a {@link HandlerCutOff} may
+ * note them.
  *
  * <p>The proxy extends the class of the data source, because applications inject that class. This post-processor runs first, so
  * that all other wrappers wrap the proxy.
@@ -171,7 +173,13 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
                         : call.proceed();
             }
             try {
-                return Term.current().isPresent() ? tied(call).getConnection() : call.proceed();
+                if (Term.current().isPresent()) {
+                    return tied(call).getConnection();
+                }
+                HandlerConnections handler = HandlerCutOff.ofCurrentThread();
+                return handler == null
+                        ? call.proceed()
+                        : handler.borrow(Objects.requireNonNull(call.getThis()), rest(call)::getConnection);
             } finally {
                 if (PoolWait.HIKARI) {
                     HikariField.show(call);

@@ -3,7 +3,8 @@
  * may use this package.
  *
  * <p>{@code TermConnections} makes each data source a {@code TermDataSource} for the threads of singletons. Other
- * threads get their connections unchanged. {@code PoolWaitCheck} gives the warning.
+ * threads get their connections unchanged. {@code HandlerCutOff} notes those of listeners and pollers, and aborts them
+ * before a halt. {@code PoolWaitCheck} gives the warnings.
  */
 @NullMarked
 package dev.highlander.spring.internal.connections;

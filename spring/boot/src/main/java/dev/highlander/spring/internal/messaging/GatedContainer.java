@@ -20,6 +20,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.context.Lifecycle;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.util.ReflectionUtils;
@@ -41,15 +42,18 @@ abstract class GatedContainer extends ListenerContainer {
     private volatile CompletableFuture<Void> latestStop = CompletableFuture.completedFuture(null);
     private volatile @Nullable Term term;
 
-    GatedContainer(Lifecycle container) {
-        super(container);
+    GatedContainer(Lifecycle container, BeanFactory beans) {
+        super(container, beans);
         this.container = container;
         CustomizableThreadFactory threads = new CustomizableThreadFactory("highlander-listener-");
         threads.setDaemon(true);
         brokerCalls = new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
     }
 
-    /** Installs the gate if a refused message would return to the broker, and starts the container. */
+    /** Whether a refused message would return to the broker. */
+    abstract boolean canBeGated();
+
+    /** Installs the gate if it {@link #canBeGated}, and starts the container. */
     abstract void startConsumers();
 
     /** May be called again while consumers are left. */
@@ -64,6 +68,9 @@ abstract class GatedContainer extends ListenerContainer {
     /** The exception that makes the container return a message to the broker. */
     abstract RuntimeException refusal();
 
+    /** Keeps the handlers in progress from acknowledging or rejecting their messages themselves, if the client allows that. */
+    void preventAcknowledgements() {}
+
     @Override
     final void startContainer() {
         term = Term.current().orElse(null);
@@ -71,6 +78,7 @@ abstract class GatedContainer extends ListenerContainer {
             warn("starts when the consumers of its last term have ended. They wait for the broker.");
         }
         await(brokerCalls.submit(() -> {})); // runs after the latest stop
+        prepareCutOff(canBeGated(), this::preventAcknowledgements);
         gate.open();
         await(brokerCalls.submit(this::startConsumers));
     }
@@ -157,6 +165,14 @@ abstract class GatedContainer extends ListenerContainer {
     final void enterGate() {
         while (isKeyLost() || !gate.tryEnter()) {
             refuseIfStopped();
+        }
+    }
+
+    /** Returns the message of a handler that was cut off to the broker, whatever its outcome. */
+    final void leaveGate() {
+        gate.leave();
+        if (cutOff.hasBegun()) {
+            throw refusal();
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.Advised;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.context.Lifecycle;
 import org.springframework.jms.config.JmsListenerContainerFactory;
 import org.springframework.jms.config.JmsListenerEndpoint;
@@ -29,8 +30,8 @@ public final class JmsContainer extends GatedContainer {
     private final DefaultMessageListenerContainer container;
     private volatile @Nullable Object gatedListener;
 
-    JmsContainer(Object bean) {
-        super((Lifecycle) bean);
+    JmsContainer(Object bean, BeanFactory beans) {
+        super((Lifecycle) bean, beans);
         container = (DefaultMessageListenerContainer) bean;
         container.setTaskExecutor(countingExecutor(PrivateFields.require(container, "taskExecutor")));
         container.setBackOff(failWhenExhausted(PrivateFields.require(container, "backOff")));
@@ -74,7 +75,8 @@ public final class JmsContainer extends GatedContainer {
     }
 
     /** Other modes acknowledge on receipt. A subclass may call its listener in a way of its own. */
-    private boolean canBeGated() {
+    @Override
+    boolean canBeGated() {
         return container.getClass() == DefaultMessageListenerContainer.class
                 && (container.isSessionTransacted()
                         || container.getSessionAcknowledgeMode() == Session.CLIENT_ACKNOWLEDGE);
@@ -100,7 +102,7 @@ public final class JmsContainer extends GatedContainer {
                 try {
                     ((SessionAwareMessageListener<Message>) listener).onMessage(message, session);
                 } finally {
-                    gate.leave();
+                    leaveGate();
                 }
             };
         }
@@ -109,7 +111,7 @@ public final class JmsContainer extends GatedContainer {
             try {
                 ((MessageListener) listener).onMessage(message);
             } finally {
-                gate.leave();
+                leaveGate();
             }
         };
     }

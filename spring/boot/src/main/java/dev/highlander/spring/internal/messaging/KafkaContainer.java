@@ -4,12 +4,14 @@ import dev.highlander.Term;
 import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.internal.supervisor.StopDeadline;
 import dev.highlander.spring.internal.PrivateFields;
+import dev.highlander.spring.internal.connections.HandlerCutOff;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
@@ -20,8 +22,11 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigDef;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.kafka.config.KafkaListenerContainerFactory;
 import org.springframework.kafka.config.KafkaListenerEndpoint;
@@ -37,13 +42,18 @@ import org.springframework.kafka.listener.CompositeBatchInterceptor;
 import org.springframework.kafka.listener.CompositeRecordInterceptor;
 import org.springframework.kafka.listener.ConcurrentMessageListenerContainer;
 import org.springframework.kafka.listener.ContainerProperties;
+import org.springframework.kafka.listener.ListenerMetadata;
 import org.springframework.kafka.listener.MessageListenerContainer;
+import org.springframework.kafka.listener.OffsetAndMetadataProvider;
 import org.springframework.kafka.listener.RecordInterceptor;
 
 /** A container of Spring Kafka. Its own stop waits only for consumers that it counts as running, so for none after one has died. */
 public final class KafkaContainer<K, V> extends ListenerContainer {
     /** How long a stop waits for commits after the last handler. Without a broker they take minutes, which would halt the JVM. */
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(5);
+
+    /** How long a stop waits for the consumers after a cut-off. The halt may be only 0.6 s away. */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(250);
 
     private static final Set<Reason> FATAL_STOP_REASONS =
             Set.of(Reason.ERROR, Reason.AUTH, Reason.FENCED, Reason.NO_OFFSET);
@@ -52,15 +62,16 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
     private final ConsumerFactory<?, ?> factory;
     private final HandlerGate handlerGate = new HandlerGate();
     private final Set<KafkaPositions> allPositions = ConcurrentHashMap.newKeySet();
+    private final Map<Thread, Consumer<?, ?>> consumers = new ConcurrentHashMap<>();
     private volatile Optional<Term> term = Optional.empty();
     private List<Optional<Object>> ownInterceptors = List.of();
 
-    static ListenerContainer of(Object container) {
-        return new KafkaContainer<>((AbstractMessageListenerContainer<?, ?>) container);
+    static ListenerContainer of(Object container, BeanFactory beans) {
+        return new KafkaContainer<>((AbstractMessageListenerContainer<?, ?>) container, beans);
     }
 
-    private KafkaContainer(AbstractMessageListenerContainer<K, V> container) {
-        super(container);
+    private KafkaContainer(AbstractMessageListenerContainer<K, V> container, BeanFactory beans) {
+        super(container, beans);
         this.container = container;
         this.factory = PrivateFields.require(container, "consumerFactory");
         ContainerProperties settings = container.getContainerProperties();
@@ -143,6 +154,9 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
 
     @Override
     void startContainer() {
+        if (cutOff.hasBegun()) {
+            awaitEarlierConsumers(); // each ends by an Error, at which Spring stops the whole container
+        }
         // Only a concurrent container has new consumers at each start. Another would revive one that was left behind.
         if (!(container instanceof ConcurrentMessageListenerContainer)
                 && !container.isRunning()
@@ -154,8 +168,51 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         if (!ownInterceptors.isEmpty()) {
             observePolls();
         }
+        prepareCutOff(isGated(), () -> {}); // the veto needs no step of its own
+        if (cutOff.isPossible()) {
+            ContainerProperties settings = container.getContainerProperties();
+            OffsetAndMetadataProvider own = settings.getOffsetAndMetadataProvider();
+            settings.setOffsetAndMetadataProvider(
+                    new CommitVeto(own instanceof CommitVeto old ? old.own : own, cutOff));
+        }
         handlerGate.open();
         container.start();
+    }
+
+    private boolean isGated() {
+        return interceptors().equals(ownInterceptors);
+    }
+
+    /** Spring notes a record as handled before an interceptor learns of its end, and commits such notes even after an Error. */
+    private record CommitVeto(@Nullable OffsetAndMetadataProvider own, HandlerCutOff cutOff)
+            implements OffsetAndMetadataProvider {
+        @Override
+        public OffsetAndMetadata provide(ListenerMetadata listener, long offset) {
+            if (cutOff.hasBegun()) {
+                throw new VetoedCommitException();
+            }
+            return own == null ? new OffsetAndMetadata(offset) : own.provide(listener, offset);
+        }
+    }
+
+    private static final class VetoedCommitException extends IllegalStateException {
+        private static final long serialVersionUID = 1;
+
+        VetoedCommitException() {
+            super("The listener has lost its key and used up its time to stop, so it commits nothing more.");
+        }
+    }
+
+    @Override
+    void runConsumer(Runnable run) {
+        try {
+            run.run();
+        } catch (VetoedCommitException lastCommit) {
+            // Spring has skipped its own close, and an open consumer would keep its partitions from the next holder.
+            Objects.requireNonNull(consumers.get(Thread.currentThread())).close();
+        } finally {
+            consumers.remove(Thread.currentThread());
+        }
     }
 
     /** Comes after the application's own interceptors, so that it sees the records that the listener gets. */
@@ -176,11 +233,12 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
 
     @Override
     void stopAndWait() {
-        boolean mayLeaveConsumers = interceptors().equals(ownInterceptors);
+        boolean mayLeaveConsumers = isGated();
         StopDeadline deadline = ServiceChild.currentDeadline();
         AtomicLong lastWork = new AtomicLong(System.nanoTime());
         awaitUninterruptibly(() -> {
             container.stop(false); // repeated, because it may restart itself after a failed authentication
+            endCommitsIfCutOff();
             if (isHandlerAtWork()) {
                 lastWork.set(System.nanoTime());
             }
@@ -192,13 +250,36 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
             return haveConsumersEnded() || (mayLeaveConsumers && waited.compareTo(commitTimeout(deadline)) > 0);
         });
         handlerGate.close();
-        awaitUninterruptibly(() -> !isHandlerAtWork());
+        awaitUninterruptibly(() -> {
+            endCommitsIfCutOff();
+            return !isHandlerAtWork();
+        });
         if (!haveConsumersEnded()) {
             LOG.log(
                     Level.WARNING,
                     "The listener {0} has stopped without an answer from Kafka, so its last records may be delivered again.",
                     name());
+            if (cutOff.hasBegun()) {
+                LOG.log(
+                        Level.WARNING,
+                        "If the handler of {0} commits its consumer''s position, that commit may still arrive. Check that the group"
+                                + " does not skip these offsets: {1}.",
+                        name(),
+                        allPositions.stream()
+                                .map(KafkaPositions::firstUnhandled)
+                                .toList());
+            }
             allPositions.forEach(this::reportSkipped);
+        }
+    }
+
+    /** Must be repeated, because each wakeup ends only one call, and a handler may commit again. */
+    private void endCommitsIfCutOff() {
+        if (cutOff.hasBegun()) {
+            handlerGate.threads().stream()
+                    .map(consumers::get)
+                    .filter(Objects::nonNull)
+                    .forEach(Consumer::wakeup);
         }
     }
 
@@ -208,6 +289,9 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
 
     /** The time left shrinks while the wait grows, so a wait that it limits takes half of it. */
     private Duration commitTimeout(StopDeadline deadline) {
+        if (cutOff.hasBegun()) {
+            return CLOSE_TIMEOUT;
+        }
         if (isKeyLost(deadline)) {
             return Collections.min(List.of(COMMIT_TIMEOUT, deadline.timeLeft()));
         }
@@ -238,7 +322,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
 
     private void rewind(Consumer<?, ?> consumer) {
         try {
-            positions().rewind(consumer);
+            positions().rewind(consumer, cutOff.hasBegun());
         } catch (RuntimeException e) {
             LOG.log(Level.WARNING, "The listener " + name() + " could not seek back.", e);
         }
@@ -269,10 +353,19 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         return records;
     }
 
+    /** Keeps a record from the error handler, whatever the outcome of its handler. */
+    private void endConsumerIfCutOff() {
+        if (cutOff.hasBegun()) {
+            handlerGate.leave();
+            throw new Error("The listener " + name() + " was cut off, so it leaves its records to the next holder.");
+        }
+    }
+
     /** A failed record or batch stays in progress until the next, because the error handler runs without an interceptor. */
     private final class Guard implements RecordInterceptor<K, V>, BatchInterceptor<K, V> {
         @Override
         public void setupThreadState(Consumer<?, ?> consumer) {
+            consumers.put(Thread.currentThread(), consumer);
             positions().forgetRevokedPartitions(consumer);
         }
 
@@ -290,11 +383,13 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
 
         @Override
         public void success(ConsumerRecord<K, V> record, Consumer<K, V> consumer) {
+            endConsumerIfCutOff();
             positions().finish(record);
         }
 
         @Override
         public void success(ConsumerRecords<K, V> records, Consumer<K, V> consumer) {
+            endConsumerIfCutOff();
             records.forEach(positions()::finish);
             handlerGate.leave();
         }
@@ -302,10 +397,22 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         /** A record that can't be deserialized fails before it is intercepted. */
         @Override
         public void failure(ConsumerRecord<K, V> record, Exception failure, Consumer<K, V> consumer) {
+            endConsumerIfCutOff();
             positions().begin(record);
             if (!handlerGate.threads().contains(Thread.currentThread())) {
                 handlerGate.enterEvenIfClosed();
             }
+        }
+
+        @Override
+        public void failure(ConsumerRecords<K, V> records, Exception failure, Consumer<K, V> consumer) {
+            endConsumerIfCutOff();
+        }
+
+        /** Follows the error handler, which may have been cut off too. */
+        @Override
+        public void afterRecord(ConsumerRecord<K, V> record, Consumer<K, V> consumer) {
+            endConsumerIfCutOff();
         }
 
         @Override

@@ -59,23 +59,36 @@ public final class KafkaPositions {
         }
     }
 
-    /** Seeks back, and takes back each commit beyond that point. Call this on the consumer's thread, before its partitions are revoked. */
-    void rewind(Consumer<?, ?> consumer) {
+    /**
+     * Seeks back, and takes back each commit beyond that point. Call this on the consumer's thread, before its partitions are revoked.
+     *
+     * @param asksBroker whether a commit may have ended by a wakeup, after which it can still take effect unseen
+     */
+    void rewind(Consumer<?, ?> consumer, boolean asksBroker) {
         try {
             forgetRevokedPartitions(consumer);
             firstUnhandled.replaceAll((partition, first) -> Math.min(first, consumer.position(partition)));
             firstUnhandled.forEach(consumer::seek);
             if (!firstUnhandled.isEmpty()) {
                 consumer.commitSync(Map.of()); // only waits for asynchronous commits
+                if (asksBroker) {
+                    consumer.committed(firstUnhandled.keySet())
+                            .forEach((partition, commit) ->
+                                    committed.put(partition, commit == null ? 0 : commit.offset()));
+                }
                 skipped()
                         .forEach((partition, first) ->
                                 consumer.commitSync(Map.of(partition, new OffsetAndMetadata(first))));
             }
         } catch (WakeupException meantForPoll) {
-            rewind(consumer);
+            rewind(consumer, asksBroker);
         } catch (InvalidGroupIdException withoutGroup) {
             // Such a consumer has no commits to take back.
         }
+    }
+
+    Map<TopicPartition, Long> firstUnhandled() {
+        return Map.copyOf(firstUnhandled);
     }
 
     /** Returns the first unhandled offset of each partition whose commit lies beyond it. Any thread may call this. */

@@ -1,16 +1,21 @@
 package dev.highlander.spring.internal.messaging;
 
 import dev.highlander.internal.supervisor.DeadComponentException;
+import dev.highlander.lock.Subscription;
+import dev.highlander.spring.internal.connections.HandlerCutOff;
 import java.lang.reflect.Method;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.Lifecycle;
 import org.springframework.core.task.AsyncTaskExecutor;
@@ -21,10 +26,20 @@ import org.springframework.util.backoff.BackOffExecution;
 public abstract class ListenerContainer extends Receiver {
     private final AtomicInteger activeConsumers = new AtomicInteger();
     private final Set<Thread> consumerThreads = ConcurrentHashMap.newKeySet();
+    private final boolean abortsConnections;
     private volatile @Nullable RuntimeException failure;
 
-    ListenerContainer(Lifecycle container) {
+    /** That of the latest start. */
+    volatile HandlerCutOff cutOff = HandlerCutOff.NEVER;
+
+    ListenerContainer(Lifecycle container, BeanFactory beans) {
         super(container);
+        abortsConnections = HandlerCutOff.isSwitchedOn(beans);
+    }
+
+    /** Call this before the consumers start. Without a gate, a handler that is made to fail could lose its message. */
+    final void prepareCutOff(boolean hasGate, Runnable fence) {
+        cutOff = hasGate && abortsConnections ? HandlerCutOff.prepare(false, fence) : HandlerCutOff.NEVER;
     }
 
     abstract void startContainer();
@@ -70,6 +85,17 @@ public abstract class ListenerContainer extends Receiver {
         return activeConsumers.get() == 0;
     }
 
+    /** Lets a start wait for the consumers of the last term, and forgets their failures. An interrupt calls that start off. */
+    final void awaitEarlierConsumers() {
+        while (!haveConsumersEnded()) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw new IllegalStateException("The start of the listener was called off.");
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+        }
+        failure = null;
+    }
+
     /** Counts each task from its submission, because a consumer that waits for a thread may still receive a message. */
     final AsyncTaskExecutor countingExecutor(Executor threads) {
         return new AsyncTaskExecutor() {
@@ -94,13 +120,20 @@ public abstract class ListenerContainer extends Receiver {
         };
     }
 
+    /** Covers the whole thread, because the container's own transaction begins before the gate and commits after it. */
     private void runListed(Runnable consumer) {
         consumerThreads.add(Thread.currentThread());
+        Subscription cover = cutOff.cover();
         try {
-            consumer.run();
+            runConsumer(consumer);
         } finally {
+            cover.close();
             consumerThreads.remove(Thread.currentThread());
         }
+    }
+
+    void runConsumer(Runnable consumer) {
+        consumer.run();
     }
 
     final Stream<Thread> consumerThreads() {

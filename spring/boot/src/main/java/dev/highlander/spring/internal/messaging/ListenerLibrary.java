@@ -62,8 +62,8 @@ public enum ListenerLibrary {
                 .filter(each -> Beans.isA(target.getClass(), each.containerType))
                 .findFirst()
                 .map(library -> switch (library) {
-                    case KAFKA -> KafkaContainer.of(target);
-                    case JMS -> new JmsContainer(target);
+                    case KAFKA -> KafkaContainer.of(target, beans);
+                    case JMS -> new JmsContainer(target, beans);
                     case RABBIT -> new RabbitContainer(target, beans);
                 });
     }

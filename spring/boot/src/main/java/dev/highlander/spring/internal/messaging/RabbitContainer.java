@@ -2,12 +2,18 @@ package dev.highlander.spring.internal.messaging;
 
 import static org.springframework.amqp.rabbit.listener.AbstractMessageListenerContainer.DEFAULT_SHUTDOWN_TIMEOUT;
 
+import com.rabbitmq.client.Channel;
+import dev.highlander.internal.thread.Daemons;
 import dev.highlander.spring.internal.PrivateFields;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.aopalliance.aop.Advice;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -15,6 +21,7 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.amqp.core.AcknowledgeMode;
 import org.springframework.amqp.core.Queue;
+import org.springframework.amqp.rabbit.connection.ChannelProxy;
 import org.springframework.amqp.rabbit.listener.BlockingQueueConsumer;
 import org.springframework.amqp.rabbit.listener.ListenerContainerConsumerFailedEvent;
 import org.springframework.amqp.rabbit.listener.MethodRabbitListenerEndpoint;
@@ -40,12 +47,13 @@ public final class RabbitContainer extends GatedContainer {
     private final ActiveObjectCounter<?> consumerCounter;
     private final Map<BlockingQueueConsumer, ?> countedConsumers;
     private final MethodInterceptor gateAdvice = this::passGate;
+    private final Set<Channel> channels = ConcurrentHashMap.newKeySet();
 
     /** RabbitMQ does not tell a consumer whether it is the single active one, so only a message proves that. */
     private volatile boolean mayBeInactive;
 
     RabbitContainer(Object bean, ListableBeanFactory beans) {
-        super((Lifecycle) bean);
+        super((Lifecycle) bean, beans);
         this.beans = beans;
         container = (SimpleMessageListenerContainer) bean;
         container.setTaskExecutor(countingExecutor(PrivateFields.require(container, "taskExecutor")));
@@ -59,12 +67,12 @@ public final class RabbitContainer extends GatedContainer {
             }
         }));
         // Returns the prefetched messages to the broker, unless it has already forgotten them.
-        container.setForceStop(!container.getAcknowledgeMode().isAutoAck());
+        container.setForceStop(canBeGated());
     }
 
     @Override
     Optional<UnprotectedReason> unprotectedReason() {
-        if (container.getAcknowledgeMode().isAutoAck()) {
+        if (!canBeGated()) {
             return Optional.of(new UnprotectedReason(
                     "it has the acknowledge mode NONE, so it can't stop before the end of a backlog without losing the rest",
                     "Use the mode AUTO, which is the default."));
@@ -107,7 +115,7 @@ public final class RabbitContainer extends GatedContainer {
 
     @Override
     void startConsumers() {
-        if (!isGated() && !container.getAcknowledgeMode().isAutoAck()) {
+        if (!isGated() && canBeGated()) {
             installGate();
         }
         mayBeInactive = hasSingleActiveConsumer() && isGated();
@@ -135,13 +143,44 @@ public final class RabbitContainer extends GatedContainer {
     }
 
     private @Nullable Object passGate(MethodInvocation call) throws Throwable {
+        noteChannel((Channel) call.getArguments()[0]);
         enterGate();
         mayBeInactive = false;
         try {
             return call.proceed();
         } finally {
-            gate.leave();
+            leaveGate();
         }
+    }
+
+    /** Notes the client's own channel, because Spring's cache ignores a close. */
+    private void noteChannel(@Nullable Channel given) {
+        Channel channel = given instanceof ChannelProxy cached ? cached.getTargetChannel() : given;
+        if (channel != null && !channels.contains(channel)) {
+            channels.removeIf(each -> !each.isOpen());
+            channels.add(channel);
+        }
+    }
+
+    /** A channel counts as closed at once, but its abort then waits for the broker. */
+    @Override
+    void preventAcknowledgements() {
+        channels.forEach(
+                each -> Daemons.shared("highlander-cut-off", () -> abort(each)).start());
+        awaitUninterruptibly(() -> channels.stream().noneMatch(Channel::isOpen));
+    }
+
+    private static void abort(Channel channel) {
+        try {
+            channel.abort();
+        } catch (IOException e) {
+            LOG.log(Level.DEBUG, "The broker has not confirmed the close of a channel.", e);
+        }
+    }
+
+    @Override
+    boolean canBeGated() {
+        return !container.getAcknowledgeMode().isAutoAck();
     }
 
     @Override

@@ -1,4 +1,4 @@
-package dev.highlander.jdbc.datasource;
+package dev.highlander.jdbc.internal.connection;
 
 import dev.highlander.internal.thread.Daemons;
 import java.sql.SQLException;
@@ -18,15 +18,15 @@ import org.jspecify.annotations.Nullable;
  * Calls a pool or a driver on another thread, so that the caller can stop waiting. Nothing else ends every wait for a frozen database:
  * sockets and pools ignore interrupts, and {@code Connection.abort} may block or do nothing.
  */
-final class DetachedCall<T> implements Runnable {
+public final class DetachedCall<T> implements Runnable {
     /** How often a caller checks whether to give up. */
     private static final long LOOK_MILLIS = 10;
 
     private static final String IDLE = "highlander-jdbc-call";
 
-    static final ExecutorService THREADS = Executors.newCachedThreadPool(work -> Daemons.shared(IDLE, work));
+    public static final ExecutorService THREADS = Executors.newCachedThreadPool(work -> Daemons.shared(IDLE, work));
 
-    interface Work<T> {
+    public interface Work<T> {
         T run() throws SQLException;
     }
 
@@ -54,7 +54,8 @@ final class DetachedCall<T> implements Runnable {
      * @param giveUp returns the exception with which the wait ends, or null to go on waiting
      * @param late gets a result that comes after the wait has ended
      */
-    static <T> T run(Work<T> work, Supplier<@Nullable SQLException> giveUp, Consumer<T> late) throws SQLException {
+    public static <T> T run(Work<T> work, Supplier<@Nullable SQLException> giveUp, Consumer<T> late)
+            throws SQLException {
         DetachedCall<T> call = new DetachedCall<>(work, late);
         THREADS.execute(call);
         return call.await(giveUp);
@@ -136,7 +137,7 @@ final class DetachedCall<T> implements Runnable {
     }
 
     /** Throws {@code failure} if it is unchecked, and else returns it for the caller to throw. */
-    static SQLException unchecked(Throwable failure) {
+    public static SQLException unchecked(Throwable failure) {
         if (failure instanceof RuntimeException unchecked) {
             throw unchecked;
         }

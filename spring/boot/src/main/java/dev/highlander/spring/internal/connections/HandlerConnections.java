@@ -1,0 +1,127 @@
+package dev.highlander.spring.internal.connections;
+
+import dev.highlander.Term;
+import dev.highlander.internal.thread.Daemons;
+import dev.highlander.jdbc.datasource.TermDataSource;
+import dev.highlander.jdbc.internal.connection.Abort;
+import dev.highlander.jdbc.internal.connection.DetachedCall;
+import java.lang.System.Logger.Level;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLNonTransientConnectionException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import javax.annotation.concurrent.GuardedBy;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.ClassUtils;
+
+/** The connections that one consumer thread or poll has borrowed. They are not wrapped, so a healthy application sees no change. */
+final class HandlerConnections {
+    private final Thread thread = Thread.currentThread();
+    private final Term term;
+    private final BooleanSupplier isRefusing;
+    private final boolean keepsInterrupt;
+
+    @GuardedBy("this")
+    private final List<Connection> borrowed = new ArrayList<>();
+
+    /** The data sources whose {@code getConnection} is in progress, from the outermost to the innermost. */
+    @GuardedBy("this")
+    private final List<Object> asked = new ArrayList<>();
+
+    @GuardedBy("this")
+    private boolean hasInterrupted;
+
+    HandlerConnections(Term term, BooleanSupplier isRefusing, boolean keepsInterrupt) {
+        this.term = term;
+        this.isRefusing = isRefusing;
+        this.keepsInterrupt = keepsInterrupt;
+    }
+
+    /** Runs {@code request}, which calls {@code source}. After a lost key, a known pool is called on another thread. */
+    @Nullable
+    Connection borrow(Object source, DetachedCall.Work<Connection> request) throws SQLException {
+        begin(source);
+        Connection taken = null;
+        boolean isAllowed;
+        try {
+            taken = !term.isHeld() && TermDataSource.isKnownPool(ClassUtils.getUserClass(source))
+                    ? DetachedCall.run(request, () -> isRefusing.getAsBoolean() ? refusal() : null, Abort::closeQuietly)
+                    : request.run();
+        } finally {
+            isAllowed = end(taken);
+        }
+        if (!isAllowed) {
+            Connection late = taken;
+            fork(() -> Abort.closeQuietly(late));
+            throw refusal();
+        }
+        return taken;
+    }
+
+    private synchronized void begin(Object source) throws SQLException {
+        if (isRefusing.getAsBoolean()) {
+            throw refusal();
+        }
+        asked.add(source);
+    }
+
+    /** Notes only the outermost connection, because a pool shares those that it takes from the data source behind it. */
+    private synchronized boolean end(@Nullable Connection taken) {
+        asked.remove(asked.size() - 1);
+        if (asked.isEmpty() && hasInterrupted && !keepsInterrupt) {
+            hasInterrupted = false;
+            Thread.interrupted(); // it must not end a wait for anything else, such as a worker
+        }
+        if (taken == null || !asked.isEmpty()) {
+            return true;
+        }
+        boolean isAllowed = !isRefusing.getAsBoolean();
+        if (isAllowed) {
+            borrowed.removeIf(each -> each == taken || isClosed(each));
+            borrowed.add(taken);
+        }
+        return isAllowed;
+    }
+
+    /** Each abort gets a thread, because it may wait for the server. */
+    synchronized void cut() {
+        borrowed.forEach(connection -> fork(() -> abort(connection)));
+        asked.forEach(pool -> fork(() -> PoolWait.shorten(pool)));
+        if (!asked.isEmpty()) {
+            hasInterrupted = true;
+            thread.interrupt();
+        }
+    }
+
+    private void abort(Connection connection) {
+        try {
+            if (!connection.isClosed() && !Abort.killsBySessionNumber(connection)) {
+                Abort.inDriver(connection);
+            }
+        } catch (SQLException | RuntimeException e) {
+            HandlerCutOff.LOG.log(
+                    Level.WARNING, "A connection of the singleton " + term.key() + " can't be aborted.", e);
+        }
+    }
+
+    private SQLException refusal() {
+        return new SQLNonTransientConnectionException(
+                "The key " + term.key()
+                        + " is lost, and the time to stop is over. End this handler: it gets no connection any more.",
+                "08003");
+    }
+
+    private static void fork(Runnable work) {
+        Daemons.shared("highlander-cut-off", work).start();
+    }
+
+    private static boolean isClosed(Connection connection) {
+        try {
+            return connection.isClosed();
+        } catch (SQLException | RuntimeException e) {
+            return true;
+        }
+    }
+}
