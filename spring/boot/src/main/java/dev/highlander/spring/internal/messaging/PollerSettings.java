@@ -1,13 +1,22 @@
 package dev.highlander.spring.internal.messaging;
 
 import dev.highlander.spring.internal.PrivateFields;
+import java.time.Duration;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.aopalliance.aop.Advice;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.integration.endpoint.AbstractPollingEndpoint;
+import org.springframework.scheduling.support.CronExpression;
 import org.springframework.scheduling.support.CronTrigger;
+import org.springframework.scheduling.support.PeriodicTrigger;
 
 /** The settings of a polling endpoint that have no getter. A change takes effect at the endpoint's next start. */
 record PollerSettings(AbstractPollingEndpoint endpoint) {
@@ -41,6 +50,26 @@ record PollerSettings(AbstractPollingEndpoint endpoint) {
     }
 
     boolean hasCronTrigger() {
-        return PrivateFields.require(endpoint, "trigger") instanceof CronTrigger;
+        return trigger() instanceof CronTrigger;
+    }
+
+    /** The time between two polls, or zero if it is unknown. An application's own trigger is not asked, because it may keep a state. */
+    Duration interval() {
+        if (trigger() instanceof CronTrigger cron) {
+            CronExpression expression = CronExpression.parse(cron.getExpression());
+            List<LocalDateTime> ticks = Stream.iterate(
+                            expression.next(LocalDateTime.now(ZoneOffset.UTC)), Objects::nonNull, expression::next)
+                    .limit(3)
+                    .toList();
+            return IntStream.range(1, ticks.size())
+                    .mapToObj(i -> Duration.between(ticks.get(i - 1), ticks.get(i)))
+                    .min(Comparator.naturalOrder())
+                    .orElse(Duration.ZERO);
+        }
+        return trigger() instanceof PeriodicTrigger periodic ? periodic.getPeriodDuration() : Duration.ZERO;
+    }
+
+    private Object trigger() {
+        return PrivateFields.require(endpoint, "trigger");
     }
 }

@@ -1,6 +1,7 @@
 package dev.highlander.spring.internal.messaging;
 
 import dev.highlander.Term;
+import dev.highlander.internal.singleton.FailureWatch;
 import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.internal.supervisor.StopDeadline;
 import java.lang.System.Logger.Level;
@@ -48,6 +49,7 @@ final class Pollers {
     private final List<ImapIdle> idleAdapters = new ArrayList<>();
     private final List<Leftovers> leftovers = new ArrayList<>();
     private final List<DownloadStop> downloads = new ArrayList<>();
+    private final List<FailureWatch> failures = new ArrayList<>();
 
     /** The endpoints whose source would give the item in progress to a second poll. On virtual threads, Spring lets polls overlap. */
     private final Map<AbstractEndpoint, Lock> onePollAtATime = new HashMap<>();
@@ -110,6 +112,7 @@ final class Pollers {
 
     private void installGate(AbstractPollingEndpoint endpoint) {
         PollerSettings settings = new PollerSettings(endpoint);
+        failures.add(PollOutcomes.watch(settings));
         settings.addOutermost(poll -> pollIfOpen(endpoint, poll));
         if (!settings.hasExecutor()) {
             endpoint.setTaskExecutor(includingErrorHandler(endpoint, skippingOverlaps(endpoint, settings.executor())));
@@ -179,6 +182,7 @@ final class Pollers {
     /** Call this on a thread of the term. */
     void resume() {
         term = Term.current();
+        failures.forEach(each -> each.begin(term));
         leftovers.forEach(Leftovers::restore);
         pollGate.open();
     }
