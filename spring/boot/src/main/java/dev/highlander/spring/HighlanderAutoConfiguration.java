@@ -14,6 +14,7 @@ import dev.highlander.spring.internal.connections.TermConnections;
 import dev.highlander.spring.internal.locks.InitializedDatabase;
 import dev.highlander.spring.internal.locks.LockProblems;
 import dev.highlander.spring.internal.locks.LocksFactory;
+import dev.highlander.spring.internal.locks.StageWatch;
 import dev.highlander.spring.internal.locks.WaitAdvice;
 import dev.highlander.spring.internal.messaging.Receivers;
 import dev.highlander.spring.internal.singleton.OtherContextCheck;
@@ -238,5 +239,17 @@ public class HighlanderAutoConfiguration {
                         .bind("highlander.jobs.anew-each-term", Boolean.class)
                         .orElse(false),
                 locks.guarantee().lease().orElse(Lease.DEFAULT).length());
+    }
+
+    /** Eager even with lazy initialization, because no bean depends on it. It comes last, to see a data source that a singleton has created. */
+    @Bean
+    @Lazy(false)
+    StageWatch highlanderStageWatch(
+            Locks locks,
+            Highlander highlander,
+            ConfigurableListableBeanFactory beans,
+            HighlanderProperties properties,
+            Environment environment) {
+        return new StageWatch(locks, highlander, beans, environment, properties.namespace());
     }
 }

@@ -1,9 +1,14 @@
 package dev.highlander.spring.internal.locks;
 
 import dev.highlander.spi.WrappingDrivers;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** Reads the kind of database from a JDBC URL, also behind a wrapping driver. */
+/** Reads the kind and the address of a database from a JDBC URL, also behind a wrapping driver. */
 public final class JdbcUrls {
+    /** SQL Server names its database among the options. */
+    private static final Pattern DATABASE_OPTION = Pattern.compile("(?i);database(Name)?=[^;]*");
+
     private JdbcUrls() {}
 
     static boolean isPostgres(String url) {
@@ -25,6 +30,16 @@ public final class JdbcUrls {
                 && !begins(url, "derby://")
                 && !begins(url, "h2:tcp:")
                 && !begins(url, "h2:ssl:");
+    }
+
+    /** Returns the server and the database of a URL, without credentials or other options. */
+    static String address(String url) {
+        String unquoted = WrappingDrivers.removedFrom(url).replaceAll("\"[^\"]*\"|\\{[^}]*}", "");
+        Matcher name = DATABASE_OPTION.matcher(unquoted);
+        return unquoted.replaceFirst("(?s)[?;].*", "")
+                        .replaceFirst("(?s).*@", "")
+                        .replaceAll("(?i)(user|password|pwd)\\w*\\s*=[^,)]*", "")
+                + (name.find() ? name.group() : "");
     }
 
     private static boolean begins(String url, String prefix) {
