@@ -84,6 +84,9 @@ class RefusedJobsTest extends ScheduledFixture {
                 context.getAutowireCapableBeanFactory().initializeBean(new Export(), "export");
 
                 assertThat(log.all()).anyMatch(line -> line.contains("Export") && line.contains("is not a bean"));
+                assertThat(log.all())
+                        .as("Quartz makes its jobs this way")
+                        .anyMatch(line -> line.contains("every instance"));
             });
         }
     }

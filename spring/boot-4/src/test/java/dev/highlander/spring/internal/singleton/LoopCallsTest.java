@@ -107,6 +107,25 @@ class LoopCallsTest {
         }
     }
 
+    /** No search finds a call that a {@code TaskScheduler} or a {@code SchedulingConfigurer} makes. */
+    @Test
+    void the_first_return_of_a_method_or_a_runnable_bean_warns_of_other_schedulers() {
+        for (Class<?> loop : List.of(Returns.class, Report.class)) {
+            try (Log log = Log.of("dev.highlander")) {
+                Fakes.granted()
+                        .withUserConfiguration(Ran.class, loop)
+                        .run(context -> assertThat(log.awaits("no @Scheduled"))
+                                .contains("TaskScheduler", "every instance", "highlander.schedule"));
+            }
+        }
+    }
+
+    @ClusterSingleton("report")
+    static class Report implements Runnable {
+        @Override
+        public void run() {}
+    }
+
     private static ApplicationContextRunner application(Class<?> caller) {
         return withoutScheduling(caller).withUserConfiguration(Scheduling.class);
     }

@@ -139,6 +139,22 @@ class UnguardedCallsTest {
                 .run(context -> assertThat(context.getBean(Ran.class).next()).isEqualTo("ran"));
     }
 
+    @Test
+    void a_runner_and_an_event_listener_are_led_to_one_run_in_each_term() {
+        for (Class<?> refused : List.of(ListeningMethod.class, AtStart.class)) {
+            Refusals.assertRefused(
+                    Fakes.granted().withUserConfiguration(refused),
+                    "Spring also calls",
+                    "@Scheduled(initialDelay = 0), which runs it once in each term");
+        }
+    }
+
+    static class AtStart implements CommandLineRunner {
+        @Override
+        @ClusterSingleton("relay")
+        public void run(String... arguments) {}
+    }
+
     @EnableScheduling
     record SecondSchedule(Ran ran) {
         @Scheduled(cron = "@yearly")

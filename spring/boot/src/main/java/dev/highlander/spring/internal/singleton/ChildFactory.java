@@ -106,7 +106,7 @@ final class ChildFactory {
                     .restart(annotation.restart());
             return run == null && bean instanceof Lifecycle lifecycle
                     ? singleton(annotation, key, child, origin, name).watchedBy(new LifecycleWatch(origin, lifecycle))
-                    : singleton(annotation, key, run == null ? child : onThreadOfLoop(child), origin, name);
+                    : ofLoop(annotation, key, run == null ? child : onThreadOfLoop(child), origin, name);
         } catch (IllegalArgumentException e) {
             throw SingletonProblems.badSingleton(origin, e);
         }
@@ -237,17 +237,16 @@ final class ChildFactory {
                     ? highlander.task(key.toString(), term -> Beans.call(invocable, bean, term))
                     : ChildSpec.task(key.toString(), () -> Beans.call(invocable, bean));
             ChildSpec loop = onThreadOfLoop(with(annotation, child)).restart(annotation.restart());
-            Highlander here = highlanderFor(annotation);
-            return new SingletonBean(
-                    key,
-                    loop,
-                    origin,
-                    name,
-                    loop.restart() == Restart.ALWAYS ? here.listener(firstReturn(origin)) : here,
-                    null);
+            return ofLoop(annotation, key, loop, origin, name);
         } catch (IllegalArgumentException e) {
             throw SingletonProblems.badSingleton(origin, e);
         }
+    }
+
+    private SingletonBean ofLoop(ClusterSingleton annotation, Key key, ChildSpec loop, String origin, String name) {
+        Highlander here = highlanderFor(annotation);
+        Highlander watching = loop.restart() == Restart.ALWAYS ? here.listener(firstReturn(origin)) : here;
+        return new SingletonBean(key, loop, origin, name, watching, null);
     }
 
     /** Warns when a loop first returns, because {@link LoopCalls} can't see every call. It uses the logger that reports the restart. */
@@ -258,8 +257,10 @@ final class ChildFactory {
                 System.getLogger("dev.highlander")
                         .log(
                                 Level.WARNING,
-                                "{0} has returned. It has no @Scheduled, so it is a loop, and Highlander repeats it for ever. If"
-                                        + " that is not intended, move @ClusterSingleton to the @Scheduled method that calls it.",
+                                "{0} has returned. It has no @Scheduled, so it is a loop, and Highlander repeats it for ever. If a"
+                                        + " TaskScheduler, a SchedulingConfigurer, Quartz or other code calls it too, those calls run"
+                                        + " unguarded on every instance. For a job, put @ClusterSingleton on a @Scheduled method instead,"
+                                        + " or remove it and call highlander.schedule(name, schedule, task).",
                                 origin);
             }
         };

@@ -143,8 +143,8 @@ final class SingletonProblems {
     static SetupException loopAtStart(String origin, String caller, Restart restart) {
         return problem(
                 calledLoop(origin, "the start-up method " + caller, restart),
-                "@ClusterSingleton belongs on a @Scheduled method or an endless loop. For work at the start, remove it and keep a lock"
-                        + " such as ShedLock's, as \"Locks outside of schedules\" in docs/coming-from.md shows.");
+                "@ClusterSingleton belongs on a @Scheduled method or an endless loop. For work at the start, remove the call and add"
+                        + " @Scheduled(initialDelay = 0), which runs it once in each term. Or keep a lock such as ShedLock's, as \"Locks outside of schedules\" in docs/coming-from.md shows.");
     }
 
     private static String calledLoop(String origin, String caller, Restart restart) {
@@ -208,9 +208,10 @@ final class SingletonProblems {
         return problem(
                 "An object of " + type.getName()
                         + " is a @ClusterSingleton, or has one, but it is not a bean of the context."
-                        + " It would run on no instance.",
-                "Define it as a bean with a name, instead of using createBean, initializeBean or an inner bean. For a job that is"
-                        + " known only at run time, call highlander.schedule(name, schedule, task).");
+                        + " Highlander never runs it, and if Quartz or other code calls it, that call runs unguarded on every instance.",
+                "Define it as a bean with a name, instead of using createBean, initializeBean or an inner bean. For a job, give"
+                        + " that bean a @Scheduled method, or call highlander.schedule(name, schedule, task). To keep Quartz, remove"
+                        + " the annotation, and follow \"Quartz in Spring Boot\" in docs/recipes.md.");
     }
 
     static SetupException badSingleton(String origin, RuntimeException why) {

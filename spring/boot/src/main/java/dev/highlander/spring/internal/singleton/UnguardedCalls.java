@@ -194,8 +194,8 @@ final class UnguardedCalls {
                     + " in a ChildSpec.component instead, as \"Other listeners\" in docs/reference/listeners.md shows.";
         }
         return call.remedy()
-                + " Highlander calls the method on one instance, and calls it again after it has returned. To repeat"
-                + " work at intervals, use @Scheduled.";
+                + " For work at the start, add @Scheduled(initialDelay = 0), which runs it once in each term, and so again after each"
+                + " takeover. Without @Scheduled it is a loop, which Highlander calls again whenever it returns.";
     }
 
     /** Whether any library calls {@code method} with messages, as opposed to the application's own events. */
