@@ -184,6 +184,7 @@
             <testExclude>**/components/*Test.java</testExclude>
             <testExclude>**/guide/Components.java</testExclude>
             <testExclude>**/guide/FluxLoop.java</testExclude>
+            <testExclude>**/guide/QuartzBeans.java</testExclude>
           </testExcludes>
         </configuration>
       </plugin>
