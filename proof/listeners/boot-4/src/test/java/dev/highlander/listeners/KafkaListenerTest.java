@@ -157,6 +157,11 @@ class KafkaListenerTest extends ListenerContract {
     }
 
     @Test
+    void the_failure_of_a_batch_is_reported() {
+        assertFailureIsReported(Batches.class, "spring.kafka.consumer.max-poll-records=10");
+    }
+
+    @Test
     void a_batch_is_finished() {
         assertHandover(Batches.class, 10, "spring.kafka.consumer.max-poll-records=10");
     }

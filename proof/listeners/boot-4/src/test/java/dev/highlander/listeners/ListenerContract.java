@@ -310,6 +310,30 @@ abstract class ListenerContract {
     }
 
     @Test
+    void a_failure_is_reported_until_a_message_is_handled() {
+        assertFailureIsReported(singleton());
+    }
+
+    final void assertFailureIsReported(Class<?> listener, String... properties) {
+        Instance instance = start(List.of(listener), properties);
+        instance.handler.maxFailures = 2;
+        instance.grant();
+        Handler.pass(instance.handler.isHolding);
+
+        Trouble trouble = soon().until(
+                        () -> NodeHealth.troubleOf(instance.singleton()).orElse(Trouble.NOT_RECEIVING),
+                        each -> each.kind() == Trouble.Kind.WORK_FAILED);
+
+        assertThat(trouble.text())
+                .contains(IllegalStateException.class.getName())
+                .doesNotContain("on purpose");
+        instance.handler.mayGoOn.countDown();
+        // Sooner than the two minutes after which it would end by itself.
+        soon().atMost(Duration.ofSeconds(90))
+                .until(() -> NodeHealth.troubleOf(instance.singleton()).isEmpty());
+    }
+
+    @Test
     void switches_that_have_no_effect_get_a_warning(CapturedOutput log) {
         String[] off = {
             "spring.kafka.listener.auto-startup=false",

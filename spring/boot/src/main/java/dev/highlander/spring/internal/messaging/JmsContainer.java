@@ -97,23 +97,27 @@ public final class JmsContainer extends GatedContainer {
     @SuppressWarnings("unchecked")
     private Object behindGate(Object listener) {
         if (listener instanceof SessionAwareMessageListener<?>) {
-            return (SessionAwareMessageListener<Message>) (message, session) -> {
-                enterGate();
-                try {
-                    ((SessionAwareMessageListener<Message>) listener).onMessage(message, session);
-                } finally {
-                    leaveGate();
-                }
-            };
+            return (SessionAwareMessageListener<Message>) (message, session) ->
+                    passGate(() -> ((SessionAwareMessageListener<Message>) listener).onMessage(message, session));
         }
-        return (MessageListener) message -> {
-            enterGate();
-            try {
-                ((MessageListener) listener).onMessage(message);
-            } finally {
-                leaveGate();
-            }
-        };
+        return (MessageListener) message -> passGate(() -> ((MessageListener) listener).onMessage(message));
+    }
+
+    private interface Delivery<E extends Exception> {
+        void run() throws E;
+    }
+
+    private <E extends Exception> void passGate(Delivery<E> delivery) throws E {
+        enterGate();
+        try {
+            delivery.run();
+            outcomes.messageHandled();
+        } catch (Exception e) {
+            outcomes.messageFailed(e);
+            throw e;
+        } finally {
+            leaveGate();
+        }
     }
 
     @Override

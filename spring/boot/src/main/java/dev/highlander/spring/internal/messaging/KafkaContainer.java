@@ -385,12 +385,14 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         public void success(ConsumerRecord<K, V> record, Consumer<K, V> consumer) {
             endConsumerIfCutOff();
             positions().finish(record);
+            outcomes.messageHandled();
         }
 
         @Override
         public void success(ConsumerRecords<K, V> records, Consumer<K, V> consumer) {
             endConsumerIfCutOff();
             records.forEach(positions()::finish);
+            outcomes.messageHandled();
             handlerGate.leave();
         }
 
@@ -398,6 +400,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         @Override
         public void failure(ConsumerRecord<K, V> record, Exception failure, Consumer<K, V> consumer) {
             endConsumerIfCutOff();
+            outcomes.messageFailed(failure);
             positions().begin(record);
             if (!handlerGate.threads().contains(Thread.currentThread())) {
                 handlerGate.enterEvenIfClosed();
@@ -407,6 +410,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         @Override
         public void failure(ConsumerRecords<K, V> records, Exception failure, Consumer<K, V> consumer) {
             endConsumerIfCutOff();
+            outcomes.messageFailed(failure);
         }
 
         /** Follows the error handler, which may have been cut off too. */

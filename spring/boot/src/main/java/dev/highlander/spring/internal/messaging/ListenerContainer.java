@@ -1,5 +1,7 @@
 package dev.highlander.spring.internal.messaging;
 
+import dev.highlander.Term;
+import dev.highlander.internal.singleton.FailureWatch;
 import dev.highlander.internal.supervisor.DeadComponentException;
 import dev.highlander.lock.Subscription;
 import dev.highlander.spring.internal.connections.HandlerCutOff;
@@ -31,6 +33,9 @@ public abstract class ListenerContainer extends Receiver {
 
     /** That of the latest start. */
     volatile HandlerCutOff cutOff = HandlerCutOff.NEVER;
+
+    /** Hears the outcome of each message that passes the gate. */
+    final FailureWatch outcomes = new FailureWatch();
 
     ListenerContainer(Lifecycle container, BeanFactory beans) {
         super(container);
@@ -64,6 +69,7 @@ public abstract class ListenerContainer extends Receiver {
     @Override
     final void startReceiving() {
         failure = null;
+        outcomes.begin(Term.current());
         startContainer();
     }
 

@@ -147,7 +147,12 @@ public final class RabbitContainer extends GatedContainer {
         enterGate();
         mayBeInactive = false;
         try {
-            return call.proceed();
+            Object result = call.proceed();
+            outcomes.messageHandled();
+            return result;
+        } catch (Exception e) {
+            outcomes.messageFailed(e);
+            throw e;
         } finally {
             leaveGate();
         }
