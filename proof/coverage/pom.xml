@@ -262,6 +262,9 @@
                 <include>dev/highlander/internal/singleton/NodeRuntime.class</include>
                 <include>dev/highlander/internal/singleton/ChildUnderTerm.class</include>
                 <include>dev/highlander/internal/singleton/SingletonRunner*.class</include>
+                <include>dev/highlander/internal/singleton/Reserving*.class</include>
+                <include>dev/highlander/internal/singleton/StuckChild.class</include>
+                <include>dev/highlander/internal/singleton/ThreadTerms.class</include>
                 <include>dev/highlander/internal/singleton/OpenSingleton.class</include>
                 <include>dev/highlander/internal/reservation/ReservedHold.class</include>
                 <include>dev/highlander/internal/job/JobRunner.class</include>

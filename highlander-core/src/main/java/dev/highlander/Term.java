@@ -1,6 +1,6 @@
 package dev.highlander;
 
-import dev.highlander.internal.singleton.SingletonRunner;
+import dev.highlander.internal.singleton.ThreadTerms;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Subscription;
 import dev.highlander.supervisor.StopReason;
@@ -42,7 +42,7 @@ public interface Term {
      * that a child has started itself.
      */
     static Optional<Term> current() {
-        return SingletonRunner.termOf(Thread.currentThread());
+        return ThreadTerms.current();
     }
 
     /** The key that this node holds during the term. */

@@ -171,7 +171,8 @@ class ArchitectureTest {
     void the_code_that_safety_rests_on_knows_neither_placement_nor_requests_nor_labels() {
         noClasses()
                 .that()
-                .haveNameMatching(SINGLETON + "\\.(Singleton(Machine|Runner)|ChildUnderTerm)(\\$.*)?")
+                .haveNameMatching(
+                        SINGLETON + "\\.(Singleton(Machine|Runner)|ChildUnderTerm|Reserving|StuckChild)(\\$.*)?")
                 .should()
                 .dependOnClassesThat(
                         resideInAnyPackage(LOCATION, PLACEMENT, REQUEST, STATUS).or(nameMatching(".*Label.*")))

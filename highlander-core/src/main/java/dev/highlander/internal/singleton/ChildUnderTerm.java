@@ -2,19 +2,18 @@ package dev.highlander.internal.singleton;
 
 import dev.highlander.internal.log.LastingLog;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
-import dev.highlander.internal.supervisor.ComponentRecipe;
 import dev.highlander.internal.supervisor.OutageStop;
 import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.internal.supervisor.StopFailedException;
 import dev.highlander.internal.supervisor.StopHooks;
 import dev.highlander.internal.supervisor.TreeScope;
+import dev.highlander.internal.supervisor.WorkKind;
 import dev.highlander.internal.thread.ThreadDump;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildRun;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Command;
 import dev.highlander.supervisor.Exit;
-import dev.highlander.supervisor.Shutdown;
 import dev.highlander.supervisor.Start;
 import dev.highlander.supervisor.StopReason;
 import dev.highlander.time.Agenda;
@@ -81,7 +80,7 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
     }
 
     boolean owns(Thread thread) {
-        return run.owns(thread);
+        return run.owns(thread) || term.equals(ThreadTerms.lentTo(thread));
     }
 
     void begin() {
@@ -178,8 +177,7 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
     }
 
     private boolean isComponent() {
-        ServiceChild<?> present = service;
-        return present == null ? spec.start() instanceof ComponentRecipe : present.isComponent();
+        return WorkKind.of(spec, service) == WorkKind.COMPONENT;
     }
 
     /** Says why the child is stuck and what to do, unless it has simply ignored its kill. */
@@ -210,7 +208,7 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
 
     @Override
     public void started() {
-        events.accept(this, new Event.Started(service != null && spec.shutdown().equals(Shutdown.DEFAULT)));
+        events.accept(this, new Event.Started(WorkKind.of(spec, service).handoverGraceNanos(spec)));
     }
 
     @Override

@@ -144,6 +144,12 @@ public final class NodeRuntime {
         return Daemons.callWith(loader, () -> jobs().open(key, recipe, settings));
     }
 
+    void closeJobs(List<OpenJob> ended) {
+        if (!ended.isEmpty()) {
+            jobs().close(ended);
+        }
+    }
+
     /** A pause of a shared key pauses all its jobs. It comes before a drain, during which these jobs may go on. */
     Optional<Standstill> standstillOf(Key key, Optional<SameMachineGroup> machine, boolean onlyStored) {
         Optional<Standstill> own = standstills.of(key, onlyStored);

@@ -1,11 +1,14 @@
 package dev.highlander.internal.singleton;
 
 import dev.highlander.internal.job.OpenJob;
+import dev.highlander.internal.placement.Failures;
 import dev.highlander.internal.placement.Placement;
 import dev.highlander.internal.request.MoveMessage;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The part of {@link SingletonHints} that depends on {@code same-machine}. This class serves a plain singleton. {@link SharedKeyRunner}
@@ -37,6 +40,11 @@ sealed class Role permits SharedKeyRunner, FollowerRole {
     /** Runs {@code action}, which gives the key up, as soon as the role allows that. */
     void handOver(Runnable action) {
         action.run();
+    }
+
+    /** See {@link OpenJob#leaveWhenIdle}. */
+    void leaveWhenIdle(@Nullable Runnable stepDown) {
+        runner.jobs().stream().findFirst().ifPresent(any -> any.leaveWhenIdle(stepDown));
     }
 
     void cancelHandover(Instant askedBy) {}
@@ -72,6 +80,17 @@ sealed class Role permits SharedKeyRunner, FollowerRole {
 
     boolean isIdle() {
         return runner.jobs().stream().allMatch(OpenJob::isIdle);
+    }
+
+    /** None unless the jobs could move to another node without a loss. */
+    Failures failures() {
+        List<OpenJob> jobs = runner.jobs();
+        if (jobs.isEmpty() || !jobs.stream().allMatch(OpenJob::movesWithoutLoss)) {
+            return Failures.NONE;
+        }
+        return new Failures(
+                jobs.stream().anyMatch(OpenJob::keepsFailingHere),
+                jobs.stream().flatMap(OpenJob::failingNodes).collect(Collectors.toSet()));
     }
 
     boolean isMisplaced() {

@@ -25,7 +25,6 @@ import dev.highlander.internal.singleton.SingletonMachine.Event;
 import dev.highlander.internal.supervisor.TreeScope;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
-import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.spi.PodLabel;
 import dev.highlander.time.Agenda;
@@ -35,7 +34,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -344,16 +342,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
 
     @Override
     public Optional<UnreservedWarning> exposure() {
-        if (!runsJobs()) {
-            return runner.outageGrace
-                    .filter(any -> state().hasChild())
-                    .flatMap(grace -> runner.reservedHold().flatMap(grace::unreservedWarning));
-        }
-        OpenJob job = runner.jobs().get(0); // the jobs of a key share their settings
-        Optional<String> problem =
-                job.storesRecords() ? Optional.empty() : job.status().problem();
-        return runner.reservedHold()
-                .flatMap(hold -> hold.exposure(job.outlast().setting(), job.storesRecords(), problem));
+        return runner.reservedHold().filter(any -> state().hasChild()).flatMap(runner.reserving::exposure);
     }
 
     @Override
@@ -413,23 +402,15 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
 
     @Override
     public Failures failures() {
-        List<OpenJob> jobs = runner.jobs();
         boolean isPlaced = (isMovedByHand && isTargetOfMove)
                 || settings.machine().isPresent()
                 || !settings.placement().isAnywhere();
-        if (jobs.isEmpty() || isPlaced || !jobs.stream().allMatch(OpenJob::movesWithoutLoss)) {
-            return Failures.NONE;
-        }
-        return new Failures(
-                jobs.stream().anyMatch(OpenJob::keepsFailingHere),
-                jobs.stream().flatMap(OpenJob::failingNodes).collect(Collectors.toSet()));
+        return isPlaced ? Failures.NONE : role.failures();
     }
 
     @Override
     public void leaveWhenIdle(long nanos) {
-        runner.jobs().stream()
-                .findFirst()
-                .ifPresent(any -> any.leaveWhenIdle(nanos == 0 ? null : () -> stepDown(nanos)));
+        role.leaveWhenIdle(nanos == 0 ? null : () -> stepDown(nanos));
     }
 
     @Override
@@ -463,8 +444,6 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
      * removal, or after a tenth of the lease if that comes first.
      */
     boolean awaitsRemovalOfLabel(Runnable then) {
-        LabelKeeper keeper = Objects.requireNonNull(label);
-        return keeper.awaitsRemoval(
-                locks.guarantee().lease().orElse(Lease.DEFAULT).margin(), then);
+        return Objects.requireNonNull(label).awaitsRemoval(runner.lease().margin(), then);
     }
 }

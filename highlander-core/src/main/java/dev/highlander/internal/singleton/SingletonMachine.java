@@ -5,13 +5,13 @@ import static dev.highlander.time.Time.plus;
 import dev.highlander.Reason;
 import dev.highlander.State;
 import dev.highlander.internal.supervisor.OutageStop;
-import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.lock.Loss;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.StopReason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -65,9 +65,10 @@ public final class SingletonMachine {
         /** The hold lasts only by a reservation, which no run needs any more. */
         record ReservationUnneeded() implements Event {}
 
-        record Started(boolean isServiceWithoutGrace) implements Event {
+        /** {@code handoverGraceNanos} is empty if a handover has the grace of the policy. */
+        record Started(OptionalLong handoverGraceNanos) implements Event {
             Started() {
-                this(false);
+                this(OptionalLong.empty());
             }
         }
 
@@ -213,7 +214,7 @@ public final class SingletonMachine {
     private boolean claimed;
     private long claimAt = Long.MIN_VALUE; // the first call claims
     private long startedAt;
-    private boolean isServiceWithoutGrace;
+    private OptionalLong handoverGraceNanos = OptionalLong.empty();
 
     // The state of the present hold, while there is one.
     private boolean holding;
@@ -292,7 +293,7 @@ public final class SingletonMachine {
         } else if (event instanceof Event.ReservationUnneeded) {
             outlived(now);
         } else if (event instanceof Event.Started started) {
-            isServiceWithoutGrace = started.isServiceWithoutGrace;
+            handoverGraceNanos = started.handoverGraceNanos;
             started(now);
         } else if (event instanceof Event.Dying dying) {
             fail(StopReason.SHUTDOWN, Reason.FAILED, dying.why, now);
@@ -545,7 +546,7 @@ public final class SingletonMachine {
     }
 
     private void handOver(long now) {
-        long graceNanos = isServiceWithoutGrace ? ServiceChild.HANDOVER_NANOS : policy.graceNanos;
+        long graceNanos = handoverGraceNanos.orElse(policy.graceNanos);
         stop(StopReason.YIELDED, plus(now, graceNanos), Reason.STEPPED_DOWN, null);
     }
 

@@ -82,7 +82,7 @@ public record SingletonOpener(
         Optional<OutageGrace> grace = outageGraceOf(child);
 
         if (grace.isPresent() && scope == null) {
-            SingletonRunner.opensOnCurrentThread(child);
+            ThreadTerms.ownersOf(Thread.currentThread()).forEach(outer -> outer.reserving.checkNested(child));
         }
         // The commands of an agent or in a tree can outlive the process, so its death proves nothing.
         boolean isFreedByRestart = jobs.isPresent()

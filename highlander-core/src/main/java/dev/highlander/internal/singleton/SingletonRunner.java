@@ -15,13 +15,10 @@ import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.internal.reservation.ReservedHold;
 import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.reservation.ReservingClaimant;
-import dev.highlander.internal.reservation.UnreservedReason;
 import dev.highlander.internal.singleton.SingletonMachine.Action;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
 import dev.highlander.internal.singleton.StopRules.CleanUp;
 import dev.highlander.internal.supervisor.OutageStop;
-import dev.highlander.internal.supervisor.ServiceChild;
-import dev.highlander.internal.supervisor.StopFailedException;
 import dev.highlander.internal.supervisor.TreeScope;
 import dev.highlander.internal.thread.WrongThread;
 import dev.highlander.lock.Claim;
@@ -33,7 +30,6 @@ import dev.highlander.lock.Loss;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildInfo;
 import dev.highlander.supervisor.ChildSpec;
-import dev.highlander.supervisor.ChildType;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.StopReason;
 import dev.highlander.time.Agenda;
@@ -43,9 +39,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -57,23 +51,18 @@ import org.jspecify.annotations.Nullable;
  * <p>The machine and its actions run on the decisions thread of {@link NodeRuntime}, and must not block. Code that
  * might block, such as a child, runs on other threads.
  *
- * <p>Requests, placement, location and the pod label are in {@link SingletonHints}, because safety does not depend on them.
+ * <p>{@link Reserving} knows what the key is reserved for, and {@link StuckChild} halts the JVM. Requests, placement, location and the pod
+ * label are in {@link SingletonHints}, because safety does not depend on them.
  *
  * <p>The supervisor of a wrapped child sees this runner as a {@link Child}.
  */
 public final class SingletonRunner implements Child {
-    /**
-     * The runners that have a child, for {@link #termOf}. Runners on a test's clock are left out, because that clock
-     * runs their threads.
-     */
-    private static final Set<SingletonRunner> WITH_CHILD = ConcurrentHashMap.newKeySet();
-
     private final Key key;
     private final ChildSpec spec;
     private final Locks locks;
     private final NodeRuntime runtime;
     private final SingletonMachine machine;
-    private final JvmHalt halt;
+    private final StuckChild stuckChild;
     private final SingletonReporter reporter;
     private final SingletonHints hints;
     private final Agenda decisions;
@@ -82,7 +71,7 @@ public final class SingletonRunner implements Child {
     private final HiddenShelf hiddenShelf;
     private final @Nullable ReclaimRunner reclaim;
     private final Optional<SameMachineGroup> group;
-    private final Function<ChildSpec, Optional<OutageGrace>> outageGraces;
+    final Reserving reserving;
     final TreeWatch tree = new TreeWatch(this);
     final NestedStops.CloseCalls nesting = new NestedStops.CloseCalls();
     private final CompletableFuture<Exit> closed = new CompletableFuture<>();
@@ -93,9 +82,7 @@ public final class SingletonRunner implements Child {
     private LeaseDisturbances disturbances = new LeaseDisturbances();
     private Agenda.@Nullable Timer timer;
     private long wakeAt = Long.MAX_VALUE;
-    private long killCommandsAt = Long.MAX_VALUE;
     private final Runnable wake; // made beforehand, since there may be no memory for it later
-    private long stopBeganAt;
     private boolean closing;
     private boolean shutsDown;
     private boolean hasOutrunItsGrace;
@@ -105,9 +92,6 @@ public final class SingletonRunner implements Child {
     private volatile boolean isListed = true;
     private volatile long asideUntil = Long.MIN_VALUE;
     private volatile @Nullable ChildUnderTerm child;
-
-    /** The child's own, or else the longest in its tree during the latest term. */
-    volatile Optional<OutageGrace> outageGrace;
 
     /** The place of a wrapped singleton under its supervisor. */
     volatile @Nullable TreeScope outerScope;
@@ -128,13 +112,12 @@ public final class SingletonRunner implements Child {
         this.locks = locks;
         this.runtime = runtime;
         this.machine = new SingletonMachine(policy);
-        this.halt = halt;
+        this.stuckChild = new StuckChild(this, machine, halt);
         this.decisions = threads.decisions();
         this.executor = threads.executor();
         this.reservations = threads.reservations();
         this.hiddenShelf = threads.hiddenShelf();
-        this.outageGraces = outageGraces;
-        this.outageGrace = outageGraces.apply(spec);
+        this.reserving = Reserving.of(this, outageGraces);
         this.group = settings.machine();
         this.wake = () -> handle(new Event.Wake());
         this.reporter = new SingletonReporter(key, spec, locks, runtime, threads);
@@ -191,7 +174,7 @@ public final class SingletonRunner implements Child {
 
     /** Ends a close without any wait for the lock service, because a singleton that has lost its key may be waiting for it. */
     void hurry() {
-        if (StopRules.hurriesChild(shutsDown, !jobs().isEmpty() || outageGrace.isPresent())) {
+        if (StopRules.hurriesChild(shutsDown, reserving.reservesKey())) {
             endTerm(); // this aborts the child's connections, as after a loss
             handle(new Event.Hurry());
         }
@@ -214,6 +197,14 @@ public final class SingletonRunner implements Child {
 
     Locks locks() {
         return locks;
+    }
+
+    Lease lease() {
+        return locks.guarantee().lease().orElse(Lease.DEFAULT);
+    }
+
+    LeaseDisturbances disturbances() {
+        return disturbances;
     }
 
     ChildSpec spec() {
@@ -243,16 +234,10 @@ public final class SingletonRunner implements Child {
         return currentClaim.hold instanceof ReservedHold hold ? Optional.of(hold) : Optional.empty();
     }
 
-    /** For how long this singleton reserves its key by its settings. A tree may know that only once its children start. */
-    private Optional<Duration> reservationLength() {
-        if (reservedHold().isEmpty()) {
-            return Optional.of(Duration.ZERO);
-        }
-        if (outageGrace.isPresent() || spec.type() == ChildType.SUPERVISOR) {
-            return outageGrace.map(OutageGrace::reservationLength);
-        }
-        return Optional.of(
-                jobs().isEmpty() ? Duration.ZERO : jobs().get(0).outlast().length());
+    /** Null unless there is a child whose key is not lost. */
+    @Nullable
+    Hold holdOfChild() {
+        return child == null || machine.isLost() ? null : currentClaim.hold;
     }
 
     Optional<Duration> standingAside() {
@@ -282,11 +267,6 @@ public final class SingletonRunner implements Child {
         return stuckAtClose;
     }
 
-    /** Whether a reservation of this key is for a stop, and not for a run. */
-    boolean reservesForStop() {
-        return outageGrace.isPresent() || spec.type() == ChildType.SUPERVISOR;
-    }
-
     boolean isClosing() {
         assert decisions.isCurrent() : WrongThread.record();
         return closing;
@@ -294,6 +274,11 @@ public final class SingletonRunner implements Child {
 
     boolean hasChild() {
         return child != null;
+    }
+
+    @Nullable
+    ChildUnderTerm child() {
+        return child;
     }
 
     Optional<HeldTerm> term() {
@@ -308,57 +293,6 @@ public final class SingletonRunner implements Child {
         return present != null && state == State.RUNNING && present.term().isHeld()
                 ? present.startedService()
                 : Optional.empty();
-    }
-
-    /** Warns if the current thread nests {@code inner} in a singleton that has less time to stop. */
-    static void opensOnCurrentThread(ChildSpec inner) {
-        WITH_CHILD.stream()
-                .filter(outer -> outer.jobs().isEmpty() && outer.childOwns(Thread.currentThread()))
-                .forEach(outer -> outer.reporter.checkOutageGrace(
-                        inner, outer.outageGrace.map(OutageGrace::length).orElse(Duration.ZERO)));
-    }
-
-    /** Rule G5: reserves the key for a child that is starting in this singleton's tree. */
-    void inheritOutageGrace(ChildSpec inner) {
-        TreeScope outer = outerScope;
-        if (outer != null) {
-            outer.requestOutageGrace(inner);
-        }
-        outageGraces
-                .apply(inner)
-                .ifPresent(wanted -> decisions.execute(() -> {
-                    Hold hold = currentClaim.hold;
-                    if (hold == null || child == null || machine.isLost()) {
-                        return;
-                    }
-                    if (outageGrace.isPresent()) {
-                        outageGrace.get().raiseTo(wanted, hold);
-                    } else {
-                        outageGrace = Optional.of(wanted);
-                        wanted.reserve(hold);
-                    }
-                }));
-    }
-
-    /** The stop of a component has no term, like its own threads. Otherwise it would get no connection after a loss, and would fail. */
-    public static Optional<Term> termOf(Thread thread) {
-        if (thread == Thread.currentThread() && ServiceChild.isInStopOfComponent()) {
-            return Optional.empty();
-        }
-        for (SingletonRunner each : WITH_CHILD) {
-            // Ask the jobs first, because a run can begin before the start of their child has returned.
-            for (OpenJob job : each.jobs()) {
-                Optional<Term> ofRun = job.termOf(thread);
-                if (ofRun.isPresent()) {
-                    return ofRun;
-                }
-            }
-            ChildUnderTerm present = each.child;
-            if (present != null && present.owns(thread)) {
-                return Optional.of(present.term());
-            }
-        }
-        return Optional.empty();
     }
 
     @Override
@@ -442,24 +376,7 @@ public final class SingletonRunner implements Child {
         if (before != null) {
             before.cancel();
         }
-        if (halt.hasCommands()) {
-            watchCommands();
-        }
-    }
-
-    private void watchCommands() {
-        long at = machine.killCommandsAt(locks.time().nanos());
-        ChildUnderTerm killed = child;
-        if (at == Long.MAX_VALUE || at == killCommandsAt || killed == null) {
-            return;
-        }
-        killCommandsAt = at;
-        decisions.at(at, () -> {
-            if (!killed.hasEnded() && machine.killCommandsAt(locks.time().nanos()) == at) {
-                halt.killCommands();
-                reporter.killingCommands();
-            }
-        });
+        stuckChild.watchCommands();
     }
 
     private void decide(Event event) {
@@ -496,7 +413,7 @@ public final class SingletonRunner implements Child {
     private void beginRelease(Action release) {
         endTerm(); // code that still has the term must not trust it
         List<CleanUp> steps = StopRules.stepsBeforeRelease(
-                closing && NestedStops.isAwaited(this), hints.hasLabel(), hasOutrunItsGrace && !jobs().isEmpty());
+                closing && NestedStops.isAwaited(this), hints.hasLabel(), hasOutrunItsGrace);
         hasOutrunItsGrace = false;
         pendingRelease = new PendingRelease(this, release, steps);
         pendingRelease.run();
@@ -512,18 +429,9 @@ public final class SingletonRunner implements Child {
     boolean awaits(CleanUp step, Runnable then) {
         return switch (step) {
             case REMOVE_LABEL -> hints.awaitsRemovalOfLabel(then);
-            case STORE_OUTCOMES -> awaitsOutcomes(then);
+            case STORE_OUTCOMES -> reserving.awaitsOutcomes(then);
             case FREE_RESERVATION -> currentClaim.hold instanceof ReservedHold hold && hold.awaitsFreeing(then);
         };
-    }
-
-    private boolean awaitsOutcomes(Runnable then) {
-        CompletableFuture<Void> over = new CompletableFuture<>();
-        var unused = over.thenRun(then);
-        long timeout = locks.guarantee().lease().orElse(Lease.DEFAULT).margin();
-        decisions.at(Time.plus(locks.time().nanos(), timeout), () -> over.complete(null));
-        jobs().get(0).afterWrites(() -> decisions.execute(() -> over.complete(null)));
-        return true;
     }
 
     void tryToPerform(Action action) {
@@ -535,7 +443,7 @@ public final class SingletonRunner implements Child {
         }
     }
 
-    private long deadBy() {
+    long deadBy() {
         Hold hold = currentClaim.hold;
         return hold == null ? Long.MAX_VALUE : hold.deadBy();
     }
@@ -562,9 +470,9 @@ public final class SingletonRunner implements Child {
         } else if (action instanceof Action.CutOffChild cut) {
             term().ifPresent(term -> term.cutOff.begin(cut.haltAt()));
         } else if (action instanceof Action.Stuck stuck) {
-            stuck(stuck.lost(), stuck.halting());
+            stuckChild.report(stuck.lost(), stuck.halting());
         } else if (action instanceof Action.Halt halting) {
-            halt(halting.reprieve());
+            stuckChild.halt(halting.reprieve());
         } else if (action instanceof Action.Release release) {
             currentClaim.release(ending(release.why()));
         } else if (action instanceof Action.Changed changed) {
@@ -634,16 +542,11 @@ public final class SingletonRunner implements Child {
             return;
         }
         child = next;
-        if (locks.time() == Time.system()) {
-            WITH_CHILD.add(this);
-        }
+        ThreadTerms.add(this);
         executor.execute(next::begin);
         reporter.checkOutageGrace(spec, null);
-        if (isNewTerm && spec.outageGrace().isEmpty()) {
-            outageGrace = Optional.empty(); // a tree that is built from its term may have other children now
-        }
-        if (isNewTerm && outageGrace.isPresent()) {
-            outageGrace.get().reserve(Objects.requireNonNull(currentClaim.hold));
+        if (isNewTerm) {
+            reserving.termBegins(Objects.requireNonNull(currentClaim.hold));
         }
     }
 
@@ -678,86 +581,9 @@ public final class SingletonRunner implements Child {
         }
     }
 
-    private void halt(@Nullable HaltReprieve reprieve) {
-        ChildUnderTerm killed = child;
-        if (outageGrace.isEmpty()
-                && stopFailure().filter(StopFailedException::isExit).isPresent()) {
-            Lease lease = locks.guarantee().lease().orElse(Lease.DEFAULT);
-            decisions.at(StopRules.haltDuringExitAt(deadBy(), locks.time().nanos(), lease), halt::now);
-        } else if (reprieve != null && killed != null) {
-            haltLater(killed, reprieve);
-        } else if (killed == null || !killed.hasEnded()) {
-            halt.now();
-        }
-    }
-
-    private void haltLater(ChildUnderTerm killed, HaltReprieve reprieve) {
-        decisions.at(Time.plus(locks.time().nanos(), HaltReprieve.SLICE_NANOS), () -> {
-            if (killed.hasEnded()) {
-                return;
-            }
-            HaltReprieve.Verdict verdict = reprieve.decide(locks.time().nanos(), killed.killedAt());
-            if (verdict == HaltReprieve.Verdict.HALT) {
-                halt.now();
-                return;
-            }
-            haltLater(killed, reprieve); // first, because the warning may fail
-            if (verdict == HaltReprieve.Verdict.WARN) {
-                stuck(true, true);
-            }
-        });
-    }
-
-    private void stuck(boolean lost, boolean halting) {
-        String breakpoint = Debugger.OF_THIS_JVM.advice(lost);
-        Optional<String> failure = stopFailure()
-                .or(tree::stopFailure)
-                .map(Throwable::getMessage)
-                .or(() -> Optional.ofNullable(child).flatMap(ChildUnderTerm::lackOfCarrier))
-                .map(" "::concat);
-        boolean wasFrozen = lost && failure.isEmpty() && hasFreezeCutOutageGrace();
-        String advice = wasFrozen ? LogLines.FROZEN : advice();
-        String cause =
-                lost && failure.isEmpty() ? LogLines.disturbed(disturbances) + breakpoint + " " + advice : breakpoint;
-        String consequence = LogLines.fateOfKey(machine.isLost(), lost, halting) + cause;
-        reporter.stuck(wasFrozen ? consequence : LogLines.stuck(spec.id(), whyStuck(), consequence));
-        if (halting) {
-            ChildUnderTerm present = child;
-            halt.prepare(
-                    key + " lost its key and did not stop in time, and another node may be about to start it."
-                            + failure.orElse(cause),
-                    thread -> present != null && present.owns(thread));
-        }
-    }
-
-    private boolean hasFreezeCutOutageGrace() {
-        long awakeNanos = locks.time().nanos() - stopBeganAt - disturbances.late();
-        return outageGrace.isPresent()
-                && currentClaim.hold instanceof ReservedHold hold
-                && outageGrace.get().hasExpiredEarly(hold, awakeNanos);
-    }
-
-    private Optional<StopFailedException> stopFailure() {
-        ChildUnderTerm present = child;
-        return present == null ? Optional.empty() : present.stopFailure();
-    }
-
     /** See {@link ChildUnderTerm#whyStuck}. */
     Optional<String> whyStuck() {
         return Optional.ofNullable(child).flatMap(ChildUnderTerm::whyStuck);
-    }
-
-    /** Says what would have given the child more time. The jobs of a key share their settings. */
-    private String advice() {
-        if (!(currentClaim.hold instanceof ReservedHold hold)) {
-            return (jobs().isEmpty() ? "An outageGrace has no effect here. " : "")
-                    + UnreservedReason.UNSUPPORTED.advice("");
-        }
-        if (jobs().isEmpty()) {
-            return outageGrace.map(grace -> grace.adviceWhenStuck(hold)).orElse(UnreservedReason.NO_JOB.advice(""));
-        }
-        OpenJob job = jobs().get(0);
-        return hold.advice(job.outlast().setting(), job.storesRecords());
     }
 
     private void changed(Action.Changed changed) {
@@ -766,11 +592,11 @@ public final class SingletonRunner implements Child {
         if (!changed.to().hasChild()) {
             endTerm();
             child = null;
-            WITH_CHILD.remove(this);
+            ThreadTerms.remove(this);
         }
         if (changed.to() == State.STOPPING) {
             nesting.childStops();
-            stopBeganAt = locks.time().nanos();
+            stuckChild.stopBegins();
         } else if (changed.to() == State.CLOSED) {
             unlist();
             if (reclaim != null) {
@@ -788,16 +614,14 @@ public final class SingletonRunner implements Child {
         }
         hints.afterChange(changed);
         reporter.changed(
-                changed, token, changed.to() == State.SETTLING ? settling() : standingAside(), reservationLength());
+                changed, token, changed.to() == State.SETTLING ? settling() : standingAside(), reserving.length());
     }
 
     /** Takes this singleton and its jobs off all lists. Call this before the state changes, because {@code close()} may return at once. */
     private void unlist() {
         isListed = false;
         OpenSingletons.forget(new OpenSingleton(this));
-        if (!jobs().isEmpty()) {
-            runtime.jobs().close(jobs());
-        }
+        runtime.closeJobs(jobs());
     }
 
     boolean isListed() {
@@ -869,10 +693,7 @@ public final class SingletonRunner implements Child {
         @Override
         public void lost(Hold lostHold, Loss why) {
             loss = why;
-            Optional<OutageGrace> grace = outageGrace;
-            postIfCurrent(
-                    lostHold,
-                    new Event.Lost(why, grace.isPresent() ? grace.get().graceNanosUnder(lostHold) : 0));
+            postIfCurrent(lostHold, new Event.Lost(why, reserving.outageGraceNanosUnder(lostHold)));
         }
 
         @Override
@@ -897,7 +718,7 @@ public final class SingletonRunner implements Child {
 
         @Override
         public void statusChanged(ReservedHold about) {
-            reporter.reservation(about.status(), about.timeLeft(), reservesForStop());
+            reporter.reservation(about.status(), about.timeLeft(), reserving.isForStop());
             hints.reservationChanged();
             if (state == State.SETTLING) {
                 hints.locationChanged();

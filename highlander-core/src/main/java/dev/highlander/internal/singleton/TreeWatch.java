@@ -55,7 +55,7 @@ final class TreeWatch implements TreeListener {
     public void needsOutageGrace(ChildSpec child, @Nullable Duration limit) {
         runner.reporter().checkOutageGrace(child, limit);
         if (limit == null) {
-            runner.inheritOutageGrace(child);
+            runner.reserving.inherit(child);
         }
     }
 

@@ -158,7 +158,7 @@ public final class WorkCondition {
                         report.node(),
                         new ReservationStatus(report.kind(), report.detail()),
                         runner.reservedHold().map(ReservedHold::timeLeft).orElse(Duration.ZERO),
-                        runner.reservesForStop()))
+                        runner.reserving.isForStop()))
                 .map(LogLines.Line::text);
     }
 

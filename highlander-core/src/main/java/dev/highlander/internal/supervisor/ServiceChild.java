@@ -19,9 +19,6 @@ import org.jspecify.annotations.Nullable;
  * @param <S> the object that the start returned
  */
 public final class ServiceChild<S> implements Child, WorkProbe {
-    /** The grace of a service that declares none, if it hands its key over. Its grace at a shutdown is shorter, because Docker waits only 10 s. */
-    public static final long HANDOVER_NANOS = 25_000_000_000L;
-
     /** The child whose stop the current thread runs. */
     private static final ThreadLocal<@Nullable ServiceChild<?>> STOPS = new ThreadLocal<>();
 

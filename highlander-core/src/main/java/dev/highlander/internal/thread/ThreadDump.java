@@ -19,9 +19,9 @@ public final class ThreadDump {
 
     private ThreadDump() {}
 
-    /** Makes dumps show {@code thread} even if it is virtual, until {@link #forget}. */
-    public static void include(Thread thread) {
-        INCLUDED.add(thread);
+    /** Makes dumps show {@code thread} even if it is virtual, until {@link #forget}. Returns false if they show it already. */
+    public static boolean include(Thread thread) {
+        return INCLUDED.add(thread);
     }
 
     public static void forget(Thread thread) {

@@ -22,6 +22,7 @@ import java.util.Deque;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
@@ -249,7 +250,8 @@ class SingletonMachineWalkTest {
                     if (child == Phase.STARTING) {
                         child = Phase.RUNNING;
                         heardAt = now;
-                        step(new Event.Started(random.nextBoolean()));
+                        step(new Event.Started(
+                                random.nextBoolean() ? OptionalLong.of(25 * SECOND) : OptionalLong.empty()));
                     }
                 }
                 case 13, 14 -> confirm();

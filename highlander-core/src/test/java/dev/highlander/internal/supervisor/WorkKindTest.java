@@ -21,7 +21,7 @@ class WorkKindTest {
 
         assertThat(row(page, "Time to finish")).isEqualTo(cells(kind -> Duration.ofNanos(kind.grace.nanos())));
         assertThat(row(page, "Grace in a step-down")).isEqualTo(cells(kind -> kind.handoverGrace));
-        assertThat(row(page, "Time to stop after a lost key"))
+        assertThat(row(page, "after a lost key"))
                 .isEqualTo(cells(kind -> kind.outageGrace.plusNanos(Lease.DEFAULT.stopBudget())));
     }
 
@@ -36,7 +36,7 @@ class WorkKindTest {
 
     private static List<String> row(List<String> page, String title) {
         String line = page.stream()
-                .filter(each -> each.startsWith("| " + title))
+                .filter(each -> each.startsWith("|") && each.contains(title))
                 .findFirst()
                 .orElseThrow();
         return Stream.of(line.split("\\|")).skip(2).map(String::strip).toList();

@@ -1,0 +1,77 @@
+package dev.highlander.internal.singleton;
+
+import dev.highlander.Term;
+import dev.highlander.internal.job.OpenJob;
+import dev.highlander.internal.supervisor.ServiceChild;
+import dev.highlander.internal.thread.ThreadDump;
+import dev.highlander.lock.Subscription;
+import dev.highlander.time.Time;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Knows which term a thread works under: that of its child, or one that is lent to it. */
+public final class ThreadTerms {
+    private static final Set<SingletonRunner> WITH_CHILD = ConcurrentHashMap.newKeySet();
+    private static final Map<Thread, Term> LENT = new ConcurrentHashMap<>();
+
+    private ThreadTerms() {}
+
+    /** Leaves out a runner on a test's clock, because that clock runs its threads. */
+    static void add(SingletonRunner withChild) {
+        if (withChild.locks().time() == Time.system()) {
+            WITH_CHILD.add(withChild);
+        }
+    }
+
+    static void remove(SingletonRunner runner) {
+        WITH_CHILD.remove(runner);
+    }
+
+    static Stream<SingletonRunner> ownersOf(Thread thread) {
+        return WITH_CHILD.stream().filter(runner -> runner.childOwns(thread));
+    }
+
+    /** The stop of a component has no term, like its own threads. Otherwise it would get no connection after a loss, and would fail. */
+    public static Optional<Term> current() {
+        Thread thread = Thread.currentThread();
+        Term lent = lentTo(thread);
+        if (lent != null || ServiceChild.isInStopOfComponent()) {
+            return Optional.ofNullable(lent);
+        }
+        for (SingletonRunner each : WITH_CHILD) {
+            // Ask the jobs first, because a run can begin before the start of their child has returned.
+            for (OpenJob job : each.jobs()) {
+                Optional<Term> ofRun = job.termOf(thread);
+                if (ofRun.isPresent()) {
+                    return ofRun;
+                }
+            }
+            ChildUnderTerm present = each.child();
+            if (present != null && present.owns(thread)) {
+                return Optional.of(present.term());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Makes the current thread part of the child of {@code term}, until the same thread closes the result. Loans may be nested. */
+    static Subscription lend(Term term) {
+        Thread thread = Thread.currentThread();
+        Term before = LENT.put(thread, term);
+        boolean isNewInDumps = ThreadDump.include(thread);
+        return () -> {
+            LENT.compute(thread, (same, lent) -> before);
+            if (isNewInDumps) {
+                ThreadDump.forget(thread);
+            }
+        };
+    }
+
+    static @Nullable Term lentTo(Thread thread) {
+        return LENT.get(thread);
+    }
+}
