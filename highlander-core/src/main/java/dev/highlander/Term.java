@@ -1,5 +1,6 @@
 package dev.highlander;
 
+import dev.highlander.internal.singleton.ParallelItems;
 import dev.highlander.internal.singleton.ThreadTerms;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Subscription;
@@ -7,8 +8,10 @@ import dev.highlander.supervisor.StopReason;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -31,15 +34,15 @@ import java.util.function.Consumer;
  * {@linkplain Highlander#whenStuck halts the JVM}.</b> That time is 30 % of the <em>lease</em>, for which a holder may go on without an
  * answer from the lock service.
  *
- * <p>All methods may be called from any thread, and none does I/O. A child that is
+ * <p>All methods may be called from any thread, and only {@link #forEach} blocks. A child that is
  * {@linkplain Highlander#restartInPlace restarted in place} gets a new {@code Term} object with the same token. The earlier object counts
  * as ended, in case the earlier child has left code running.
  */
 public interface Term {
     /**
      * Returns the term of the child that the current thread belongs to. A task has its own thread, a service has the
-     * threads that start and stop it, and a tree has those of all its children. Empty on any other thread, even one
-     * that a child has started itself.
+     * threads that start and stop it, and a tree has those of all its children. The items of {@link #forEach} have the
+     * term too. Empty on any other thread, even one that a child has started itself.
      */
     static Optional<Term> current() {
         return ThreadTerms.current();
@@ -108,6 +111,38 @@ public interface Term {
      *     least 3 s ago
      */
     void ensureHeld(Duration atLeast);
+
+    /**
+     * Runs {@code task} for each item on {@code executor}, at most {@code maxParallel} at a time, and waits for all of them. Use it instead
+     * of giving tasks to an executor yourself, because those would go on beside the next holder.
+     *
+     * <pre>{@code
+     * term.forEach(orders, executor, 8, this::send);
+     * }</pre>
+     *
+     * <p><b>The call returns or throws only when none of its items is running or can still begin.</b> After a failure, an interrupt or the
+     * end of the term, no further item begins. Each interrupt of the calling thread is passed on to the running items, while a failure lets
+     * them finish. The next holder may repeat an interrupted item, and <b>an item that ignores its interrupt after a lost key
+     * {@linkplain Highlander#whenStuck halts the JVM}.</b> In an item, {@link #current()} returns this term.
+     *
+     * <p>Only the calling thread reads {@code items}, at most {@code maxParallel} ahead. The call occupies up to {@code maxParallel} threads
+     * of the executor for as long as it has items, and makes do with fewer if the executor is full. If an item calls this method with the
+     * same executor, the inner items run on its own thread, so that the calls can't deadlock.
+     *
+     * @throws E the first failure of an item, with later ones suppressed. If an interrupt has followed it, the thread stays interrupted
+     * @throws InterruptedException if the calling thread is interrupted, or the child is {@linkplain #isKilled killed}
+     * @throws NotHeldException if the term has ended before all items have begun
+     * @throws java.util.concurrent.RejectedExecutionException if the executor runs no item and keeps refusing tasks for a second or more
+     * @throws IllegalArgumentException if {@code maxParallel} is less than 1
+     */
+    default <T, E extends Exception> void forEach(
+            Iterable<? extends T> items, Executor executor, int maxParallel, ItemTask<? super T, E> task)
+            throws E, InterruptedException {
+        Objects.requireNonNull(items, "items");
+        Objects.requireNonNull(executor, "executor");
+        Objects.requireNonNull(task, "task");
+        new ParallelItems(this, executor, maxParallel).run(items.iterator(), task);
+    }
 
     /**
      * Reports that the child is still making progress, so that {@link dev.highlander.supervisor.ChildSpec#expectProgress} does not stop it

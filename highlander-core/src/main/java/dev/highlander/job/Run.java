@@ -23,7 +23,8 @@ public interface Run {
 
     /**
      * Makes {@link Term#current()} work on the calling thread, until the subscription is closed or the run ends. Use this if the task
-     * hands its work to another thread. The task must still wait for that thread, and pass interrupts on to it.
+     * hands its work to another thread. The task must still wait for that thread, and pass interrupts on to it. {@link Term#forEach} does
+     * all of that for a list of items.
      */
     Subscription adoptThread();
 }

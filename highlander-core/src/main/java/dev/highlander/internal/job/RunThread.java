@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
@@ -157,7 +158,13 @@ final class RunThread implements Run, CommandRun {
 
     private synchronized void interrupt() {
         if (!returned && thread != null) {
-            thread.interrupt();
+            try {
+                Stream.concat(Stream.of(thread), adopted.stream())
+                        .forEach(each -> AwaitedWorkers.checkRun(
+                                job.key(), each, job.storage().agenda()::execute));
+            } finally {
+                thread.interrupt();
+            }
         }
     }
 

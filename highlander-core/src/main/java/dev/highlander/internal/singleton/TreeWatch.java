@@ -3,6 +3,7 @@ package dev.highlander.internal.singleton;
 import static dev.highlander.internal.singleton.SingletonReporter.MAX_START;
 import static dev.highlander.internal.singleton.SingletonReporter.RECENT;
 
+import dev.highlander.internal.job.AwaitedWorkers;
 import dev.highlander.internal.request.Trouble;
 import dev.highlander.internal.request.Trouble.Kind;
 import dev.highlander.internal.supervisor.StopFailedException;
@@ -63,6 +64,11 @@ final class TreeWatch implements TreeListener {
     public void follow(WorkProbe part, CompletionStage<?> ended) {
         probes.add(part);
         var unused = ended.thenRun(() -> probes.remove(part));
+    }
+
+    @Override
+    public void interrupting(Thread thread) {
+        AwaitedWorkers.checkLoop(runner.key(), thread, runner.reporter()::execute);
     }
 
     /** See {@link WorkProbe#workedAt}. */

@@ -8,10 +8,12 @@ import dev.highlander.supervisor.Task;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadFactory;
+import org.jspecify.annotations.Nullable;
 
 /** Runs a task on a thread of its own, and interrupts that thread to stop it. */
 final class TaskChild implements Child {
     private final CompletableFuture<Exit> ended = new CompletableFuture<>();
+    private final @Nullable TreeScope scope = TreeScope.current();
     private final Thread thread;
     private volatile boolean asked;
 
@@ -59,7 +61,13 @@ final class TaskChild implements Child {
     @Override
     public void kill(StopReason why) {
         asked = true;
-        thread.interrupt();
+        try {
+            if (scope != null) {
+                scope.listener().interrupting(thread);
+            }
+        } finally {
+            thread.interrupt();
+        }
         JvmExit.ifCalledBy(thread, () -> ended.completeAsync(Exit::stopped));
     }
 

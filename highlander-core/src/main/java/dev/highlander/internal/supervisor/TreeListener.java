@@ -18,6 +18,9 @@ public interface TreeListener {
     /** Counts {@code part} as part of the singleton's work until it has {@code ended}. It may be the singleton's own child. */
     default void follow(WorkProbe part, CompletionStage<?> ended) {}
 
+    /** {@code thread} runs a task, and is about to be interrupted. */
+    default void interrupting(Thread thread) {}
+
     default void starting(String path) {}
 
     default void started(String path) {}

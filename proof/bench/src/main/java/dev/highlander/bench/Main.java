@@ -19,6 +19,7 @@ public final class Main {
                    highlander bench costs [WORD...]
                    highlander bench first [N [WORD...]]
                    highlander bench keys [N...]
+                   highlander bench items [N]
                    highlander bench decisions [options of JMH]
 
             Without a word it causes the same faults for several ways to run one job on three nodes. On Postgres:
@@ -52,6 +53,9 @@ public final class Main {
             keys: what 1, 10, 100, 1000 and 10000 keys (or those numbers of them) cost three nodes, and how long it takes
             until all of them run elsewhere. Some eight minutes. More than 20000 need Java 21.
 
+            items: the throughput of Term.forEach and of invokeAll, with items of 1 ms on eight threads. N rounds, 10 unless
+            given, which takes two minutes.
+
             decisions: what the pure decisions cost, measured by JMH. Some five minutes.
             """;
 
@@ -81,6 +85,8 @@ public final class Main {
             LongRun.run();
         } else if (what.equals("costs") && !Costs.named(List.of(rest)).isEmpty()) {
             Costs.run(Costs.named(List.of(rest)));
+        } else if (what.equals("items") && (rest.length == 0 || rest[0].matches("[1-9]\\d{0,3}"))) {
+            Items.run(times(rest, 10));
         } else if (what.equals("decisions")) {
             org.openjdk.jmh.Main.main(rest);
         } else if (args.length == 0
