@@ -100,6 +100,11 @@
     </dependency>
     <dependency>
       <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-jdbc</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.integration</groupId>
       <artifactId>spring-integration-mail</artifactId>
       <scope>test</scope>
     </dependency>

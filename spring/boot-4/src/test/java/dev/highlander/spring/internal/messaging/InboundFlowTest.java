@@ -44,6 +44,7 @@ import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
 import org.springframework.integration.annotation.InboundChannelAdapter;
 import org.springframework.integration.annotation.Poller;
+import org.springframework.integration.annotation.ServiceActivator;
 import org.springframework.integration.channel.QueueChannel;
 import org.springframework.integration.config.EnableIntegration;
 import org.springframework.integration.core.MessageSource;
@@ -233,6 +234,28 @@ class InboundFlowTest {
         Refusals.assertRefused(application(WithoutSource.class), "does not begin with", "Move");
         Refusals.assertRefused(application(WithExecutor.class), "ExecutorChannel", "autoStartup(false)");
         Refusals.assertRefused(application(Reactive.class), "ReactiveStreamsConsumer", "autoStartup(false)");
+    }
+
+    @Test
+    void the_refusal_of_a_method_of_a_flow_leads_to_the_bean_of_its_source() {
+        Refusals.assertRefused(application(PollingMethod.class), "@InboundChannelAdapter", "MessageSource");
+        Refusals.assertRefused(application(HandlingMethod.class), "@ServiceActivator", "MessageSource");
+    }
+
+    @EnableIntegration
+    static class PollingMethod {
+        @ClusterSingleton("orders")
+        @InboundChannelAdapter(channel = "nullChannel", poller = @Poller(fixedDelay = "10"))
+        public String next() {
+            return "order";
+        }
+    }
+
+    @EnableIntegration
+    static class HandlingMethod {
+        @ClusterSingleton("orders")
+        @ServiceActivator(inputChannel = "fetched")
+        public void handle(String order) {}
     }
 
     @Test
