@@ -200,6 +200,7 @@
             <testExclude>**/components/*Test.java</testExclude>
             <testExclude>**/guide/Components.java</testExclude>
             <testExclude>**/guide/FluxLoop.java</testExclude>
+            <testExclude>**/guide/QuartzBeans.java</testExclude>
             <testExclude>**/PollerComparisonTest.java</testExclude>
           </testExcludes>
         </configuration>

@@ -370,7 +370,27 @@ class FetchingSourcesTest {
         assertThat(handled).containsExactlyInAnyOrderElementsOf(ITEMS);
     }
 
+    @Test
+    void so_it_does_after_a_lost_key_because_the_store_may_be_down() {
+        CountDownLatch mayDownload = new CountDownLatch(1);
+        Instance instance = inFourthDownload(
+                polled(downloads().filter(new SftpPersistentAcceptOnceFileListFilter(store, ""))), mayDownload);
+        instance.loseKey();
+
+        mayDownload.countDown();
+        instance.finishStop();
+
+        assertThat(store.removals).hasValue(0);
+        instance.assertHandlesTheRest();
+    }
+
     private Instance stoppedInFourthDownload(IntegrationFlowBuilder source, CountDownLatch mayDownload) {
+        Instance instance = inFourthDownload(source, mayDownload);
+        instance.stepDown();
+        return instance;
+    }
+
+    private Instance inFourthDownload(IntegrationFlowBuilder source, CountDownLatch mayDownload) {
         AtomicInteger begun = new AtomicInteger();
         sftp.beforeRead = () -> {
             if (begun.incrementAndGet() == 4) {
@@ -379,7 +399,6 @@ class FetchingSourcesTest {
         };
         Instance instance = new Instance(Annotated.class, source).holding();
         soon().until(() -> begun.get() == 4 && instance.singleton().isRunning());
-        instance.stepDown();
         return instance;
     }
 

@@ -3,6 +3,7 @@ package dev.highlander.spring.internal.messaging;
 import dev.highlander.spring.internal.PrivateFields;
 import java.io.InterruptedIOException;
 import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -19,8 +20,13 @@ final class DownloadStop {
     private final HandlerGate pollGate;
     private final HandlerGate ownPolls = new HandlerGate();
 
-    DownloadStop(PollerSettings poller, Object synchronizer, HandlerGate pollGate) {
+    /** After a lost key, the filter's store may be down. The remaining files would then be neither downloaded nor offered again. */
+    private final BooleanSupplier mayEnd;
+
+    DownloadStop(PollerSettings poller, Object synchronizer, HandlerGate pollGate, BooleanSupplier holdsKey) {
         this.pollGate = pollGate;
+        boolean usesStore = FileFilters.of(synchronizer).remembersInStore();
+        this.mayEnd = () -> !usesStore || holdsKey.getAsBoolean();
         // The local name is the only thing for which every version calls the application before each file.
         ProxyFactory localName = new ProxyFactory(PrivateFields.get(synchronizer, "localFilenameGeneratorExpression")
                 .orElseGet(() -> new FunctionExpression<>(name -> name)));
@@ -31,7 +37,7 @@ final class DownloadStop {
     }
 
     private @Nullable Object beginFile(MethodInvocation naming) throws Throwable {
-        if (pollGate.isClosed() && ownPolls.threads().contains(Thread.currentThread())) {
+        if (pollGate.isClosed() && mayEnd.getAsBoolean() && ownPolls.threads().contains(Thread.currentThread())) {
             throw new CancellationException("The flow stops, and leaves the remaining files on the server.");
         }
         return naming.proceed();
@@ -55,6 +61,8 @@ final class DownloadStop {
 
     /** Ends the transfer of the current file, which stays on the server. */
     void interruptTransfer() {
-        ownPolls.threads().stream().filter(Stacks::waitsForDownload).forEach(Thread::interrupt);
+        if (mayEnd.getAsBoolean()) {
+            ownPolls.threads().stream().filter(Stacks::waitsForDownload).forEach(Thread::interrupt);
+        }
     }
 }

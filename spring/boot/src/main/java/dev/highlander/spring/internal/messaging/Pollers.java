@@ -106,7 +106,8 @@ final class Pollers {
             onePollAtATime.put(adapter, new ReentrantLock());
         }
         if (source instanceof FetchingSource.Downloads fetch && fetch.canEndEarly()) {
-            downloads.add(new DownloadStop(new PollerSettings(adapter), fetch.synchronizer(), pollGate));
+            downloads.add(
+                    new DownloadStop(new PollerSettings(adapter), fetch.synchronizer(), pollGate, this::holdsKey));
         }
     }
 
