@@ -15,56 +15,93 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** What a singleton reserves its key for: jobs do so for their runs, and other children for their stop. */
-abstract sealed class Reserving {
+/** What a singleton reserves its key for. This class reserves it for the child's stop, and {@link ForRuns} for the runs of jobs. */
+sealed class Reserving {
     final SingletonRunner runner;
+    private final Function<ChildSpec, Optional<OutageGrace>> outageGraces;
 
-    private Reserving(SingletonRunner runner) {
+    /** The child's own, or else the longest in its tree during the latest term. */
+    volatile Optional<OutageGrace> outageGrace;
+
+    private Reserving(SingletonRunner runner, Function<ChildSpec, Optional<OutageGrace>> outageGraces) {
         this.runner = runner;
+        this.outageGraces = outageGraces;
+        this.outageGrace = outageGraces.apply(runner.spec());
     }
 
     static Reserving of(SingletonRunner runner, Function<ChildSpec, Optional<OutageGrace>> outageGraces) {
-        return runner.jobs().isEmpty() ? new ForStop(runner, outageGraces) : new ForRuns(runner);
+        return runner.jobs().isEmpty() ? new Reserving(runner, outageGraces) : new ForRuns(runner);
     }
 
     /** For how long the key is reserved by the settings. A tree may know that only once its children start. */
-    final Optional<Duration> length() {
-        return runner.reservedHold().isEmpty() ? Optional.of(Duration.ZERO) : lengthIfSupported();
+    Optional<Duration> length() {
+        return runner.reservedHold().isPresent() && isForStop()
+                ? outageGrace.map(OutageGrace::reservationLength)
+                : Optional.of(Duration.ZERO);
     }
-
-    abstract Optional<Duration> lengthIfSupported();
 
     /** Whether the child has more than the usual time after a lost key. */
-    abstract boolean reservesKey();
-
-    /** Says what would have given a stuck child more time. */
-    abstract String advice();
-
-    /** Says why an outage would stop the child although it should not. Ask this only while there is a child. */
-    abstract Optional<UnreservedWarning> exposure(ReservedHold hold);
-
-    boolean isForStop() {
-        return false;
+    boolean reservesKey() {
+        return outageGrace.isPresent();
     }
 
-    Optional<OutageGrace> outageGrace() {
-        return Optional.empty();
+    boolean isForStop() {
+        return outageGrace.isPresent() || runner.spec().type() == ChildType.SUPERVISOR;
     }
 
     /** Zero unless {@code hold} has reserved its key for the child's stop. */
-    final long outageGraceNanosUnder(Hold hold) {
-        Optional<OutageGrace> grace = outageGrace();
+    long outageGraceNanosUnder(Hold hold) {
+        Optional<OutageGrace> grace = outageGrace;
         return grace.isPresent() ? grace.get().graceNanosUnder(hold) : 0;
     }
 
+    /** Says what would have given a stuck child more time. */
+    String advice() {
+        return runner.reservedHold()
+                .map(hold -> outageGrace
+                        .map(grace -> grace.adviceWhenStuck(hold))
+                        .orElse(UnreservedReason.NO_JOB.advice("")))
+                .orElse("An outageGrace has no effect here. " + UnreservedReason.UNSUPPORTED.advice(""));
+    }
+
+    /** Says why an outage would stop the child although it should not. Ask this only while there is a child. */
+    Optional<UnreservedWarning> exposure(ReservedHold hold) {
+        return outageGrace.flatMap(grace -> grace.unreservedWarning(hold));
+    }
+
     /** The first child of a term is starting. */
-    void termBegins(Hold hold) {}
+    void termBegins(Hold hold) {
+        if (runner.spec().outageGrace().isEmpty()) {
+            outageGrace = Optional.empty(); // a tree that is built from its term may have other children now
+        } else if (outageGrace.isPresent()) {
+            outageGrace.get().reserve(hold);
+        }
+    }
 
     /** Rule G5: reserves the key for a child that is starting in this singleton's tree. */
-    void inherit(ChildSpec inner) {}
+    void inherit(ChildSpec inner) {
+        TreeScope outer = runner.outerScope;
+        if (outer != null) {
+            outer.requestOutageGrace(inner);
+        }
+        outageGraces
+                .apply(inner)
+                .ifPresent(wanted -> runner.decisions().execute(() -> {
+                    Hold hold = runner.holdOfChild();
+                    if (hold != null && outageGrace.isPresent()) {
+                        outageGrace.get().raiseTo(wanted, hold);
+                    } else if (hold != null) {
+                        outageGrace = Optional.of(wanted);
+                        wanted.reserve(hold);
+                    }
+                }));
+    }
 
     /** Warns if the child opens {@code inner} as a singleton that needs more time to stop than the child has. */
-    void checkNested(ChildSpec inner) {}
+    void checkNested(ChildSpec inner) {
+        Duration limit = outageGrace.map(OutageGrace::length).orElse(Duration.ZERO);
+        runner.reporter().checkOutageGrace(inner, limit);
+    }
 
     /** Runs {@code then} once the outcomes of killed runs are stored. Returns false instead if there is nothing to wait for. */
     boolean awaitsOutcomes(Runnable then) {
@@ -76,13 +113,13 @@ abstract sealed class Reserving {
         private final OpenJob job;
 
         ForRuns(SingletonRunner runner) {
-            super(runner);
+            super(runner, any -> Optional.empty());
             job = runner.jobs().get(0);
         }
 
         @Override
-        Optional<Duration> lengthIfSupported() {
-            return Optional.of(job.outlast().length());
+        Optional<Duration> length() {
+            return Optional.of(runner.reservedHold().isPresent() ? job.outlast().length() : Duration.ZERO);
         }
 
         @Override
@@ -105,6 +142,9 @@ abstract sealed class Reserving {
         }
 
         @Override
+        void checkNested(ChildSpec inner) {}
+
+        @Override
         boolean awaitsOutcomes(Runnable then) {
             CompletableFuture<Void> over = new CompletableFuture<>();
             var unused = over.thenRun(then);
@@ -112,88 +152,6 @@ abstract sealed class Reserving {
             runner.decisions().at(end, () -> over.complete(null));
             job.afterWrites(() -> runner.decisions().execute(() -> over.complete(null)));
             return true;
-        }
-    }
-
-    private static final class ForStop extends Reserving {
-        private final Function<ChildSpec, Optional<OutageGrace>> outageGraces;
-
-        /** The child's own, or else the longest in its tree during the latest term. */
-        private volatile Optional<OutageGrace> outageGrace;
-
-        ForStop(SingletonRunner runner, Function<ChildSpec, Optional<OutageGrace>> outageGraces) {
-            super(runner);
-            this.outageGraces = outageGraces;
-            this.outageGrace = outageGraces.apply(runner.spec());
-        }
-
-        @Override
-        Optional<Duration> lengthIfSupported() {
-            return isForStop() ? outageGrace.map(OutageGrace::reservationLength) : Optional.of(Duration.ZERO);
-        }
-
-        @Override
-        boolean reservesKey() {
-            return outageGrace.isPresent();
-        }
-
-        @Override
-        String advice() {
-            return runner.reservedHold()
-                    .map(hold -> outageGrace
-                            .map(grace -> grace.adviceWhenStuck(hold))
-                            .orElse(UnreservedReason.NO_JOB.advice("")))
-                    .orElse("An outageGrace has no effect here. " + UnreservedReason.UNSUPPORTED.advice(""));
-        }
-
-        @Override
-        Optional<UnreservedWarning> exposure(ReservedHold hold) {
-            return outageGrace.flatMap(grace -> grace.unreservedWarning(hold));
-        }
-
-        @Override
-        boolean isForStop() {
-            return outageGrace.isPresent() || runner.spec().type() == ChildType.SUPERVISOR;
-        }
-
-        @Override
-        Optional<OutageGrace> outageGrace() {
-            return outageGrace;
-        }
-
-        @Override
-        void termBegins(Hold hold) {
-            if (runner.spec().outageGrace().isEmpty()) {
-                outageGrace = Optional.empty(); // a tree that is built from its term may have other children now
-            } else if (outageGrace.isPresent()) {
-                outageGrace.get().reserve(hold);
-            }
-        }
-
-        @Override
-        void inherit(ChildSpec inner) {
-            TreeScope outer = runner.outerScope;
-            if (outer != null) {
-                outer.requestOutageGrace(inner);
-            }
-            outageGraces.apply(inner).ifPresent(wanted -> runner.decisions().execute(() -> raiseTo(wanted)));
-        }
-
-        private void raiseTo(OutageGrace wanted) {
-            Hold hold = runner.holdOfChild();
-            if (hold != null && outageGrace.isPresent()) {
-                outageGrace.get().raiseTo(wanted, hold);
-            } else if (hold != null) {
-                outageGrace = Optional.of(wanted);
-                wanted.reserve(hold);
-            }
-        }
-
-        @Override
-        void checkNested(ChildSpec inner) {
-            runner.reporter()
-                    .checkOutageGrace(
-                            inner, outageGrace.map(OutageGrace::length).orElse(Duration.ZERO));
         }
     }
 }

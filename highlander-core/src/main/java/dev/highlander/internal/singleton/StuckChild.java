@@ -45,7 +45,7 @@ final class StuckChild {
 
     void halt(@Nullable HaltReprieve reprieve) {
         ChildUnderTerm killed = runner.child();
-        if (runner.reserving.outageGrace().isEmpty()
+        if (runner.reserving.outageGrace.isEmpty()
                 && stopFailure().filter(StopFailedException::isExit).isPresent()) {
             runner.decisions().at(StopRules.haltDuringExitAt(runner.deadBy(), time.nanos(), runner.lease()), halt::now);
         } else if (reprieve != null && killed != null) {
@@ -98,7 +98,7 @@ final class StuckChild {
 
     private boolean hasFreezeCutOutageGrace() {
         long awakeNanos = time.nanos() - stopBeganAt - runner.disturbances().late();
-        Optional<OutageGrace> grace = runner.reserving.outageGrace();
+        Optional<OutageGrace> grace = runner.reserving.outageGrace;
         Optional<ReservedHold> hold = runner.reservedHold();
         return grace.isPresent() && hold.isPresent() && grace.get().hasExpiredEarly(hold.get(), awakeNanos);
     }
