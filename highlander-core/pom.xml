@@ -84,9 +84,9 @@
                 <param>dev.highlander.internal.singleton.ProgressWatch</param>
                 <param>dev.highlander.internal.singleton.ProgressWatch$*</param>
                 <param>dev.highlander.internal.singleton.HaltReprieve</param>
-                <param>dev.highlander.internal.singleton.WindDown</param>
-                <param>dev.highlander.internal.singleton.WindDown$*</param>
-                <param>dev.highlander.internal.singleton.LastHolder</param>
+                <param>dev.highlander.internal.request.WindDown</param>
+                <param>dev.highlander.internal.request.WindDown$*</param>
+                <param>dev.highlander.internal.request.LastHolder</param>
                 <param>dev.highlander.internal.request.StandstillRecords</param>
                 <param>dev.highlander.internal.shared.Gossip</param>
                 <param>dev.highlander.internal.shared.Stamp</param>
@@ -109,8 +109,8 @@
                 <param>dev.highlander.internal.singleton.RestartPolicyTest</param>
                 <param>dev.highlander.internal.singleton.ProgressWatchTest</param>
                 <param>dev.highlander.internal.singleton.HaltReprieveTest</param>
-                <param>dev.highlander.internal.singleton.WindDownTest</param>
-                <param>dev.highlander.internal.singleton.LastHolderTest</param>
+                <param>dev.highlander.internal.request.WindDownTest</param>
+                <param>dev.highlander.internal.request.LastHolderTest</param>
                 <param>dev.highlander.internal.request.StandstillSimulationTest</param>
                 <param>dev.highlander.internal.shared.GossipTest</param>
                 <param>dev.highlander.internal.shared.StoredRequestsTest</param>

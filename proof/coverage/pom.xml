@@ -123,10 +123,10 @@
                 <include>dev/highlander/internal/shared/Stamp.class</include>
                 <include>dev/highlander/internal/singleton/HaltReprieve.class</include>
                 <include>dev/highlander/internal/singleton/HeldTerm.class</include>
-                <include>dev/highlander/internal/singleton/LastHolder.class</include>
+                <include>dev/highlander/internal/request/LastHolder.class</include>
                 <include>dev/highlander/internal/singleton/ProgressWatch.class</include>
                 <include>dev/highlander/internal/singleton/RestartPolicy.class</include>
-                <include>dev/highlander/internal/singleton/WindDown.class</include>
+                <include>dev/highlander/internal/request/WindDown.class</include>
                 <include>dev/highlander/lock/Key*.class</include>
                 <include>dev/highlander/lock/Lease.class</include>
                 <include>dev/highlander/lock/Names.class</include>

@@ -1,6 +1,6 @@
 package dev.highlander;
 
-import dev.highlander.internal.singleton.ParallelItems;
+import dev.highlander.internal.job.ParallelItems;
 import dev.highlander.internal.singleton.ThreadTerms;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Subscription;
@@ -141,7 +141,7 @@ public interface Term {
         Objects.requireNonNull(items, "items");
         Objects.requireNonNull(executor, "executor");
         Objects.requireNonNull(task, "task");
-        new ParallelItems(this, executor, maxParallel).run(items.iterator(), task);
+        new ParallelItems(this, executor, maxParallel, ThreadTerms::lend).run(items.iterator(), task);
     }
 
     /**

@@ -4,6 +4,7 @@ import dev.highlander.NotHeldException;
 import dev.highlander.Reason;
 import dev.highlander.Transition;
 import dev.highlander.internal.request.Sentences;
+import dev.highlander.internal.request.WindDown;
 import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.lock.Holder;

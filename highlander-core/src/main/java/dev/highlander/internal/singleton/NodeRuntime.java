@@ -15,6 +15,7 @@ import dev.highlander.internal.request.StandstillRunner;
 import dev.highlander.internal.reservation.HiddenShelf;
 import dev.highlander.internal.reservation.NodeReservations;
 import dev.highlander.internal.shared.ReservationShelf;
+import dev.highlander.internal.supervisor.ChildExecutor;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;

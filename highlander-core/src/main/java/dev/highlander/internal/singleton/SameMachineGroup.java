@@ -5,6 +5,7 @@ import dev.highlander.Term;
 import dev.highlander.TermStart;
 import dev.highlander.internal.job.OpenJob;
 import dev.highlander.internal.placement.Placement;
+import dev.highlander.internal.request.WindDown;
 import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.lock.Key;
 import dev.highlander.supervisor.Child;

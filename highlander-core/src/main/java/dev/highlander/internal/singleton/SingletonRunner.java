@@ -18,6 +18,7 @@ import dev.highlander.internal.reservation.ReservingClaimant;
 import dev.highlander.internal.singleton.SingletonMachine.Action;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
 import dev.highlander.internal.singleton.StopRules.CleanUp;
+import dev.highlander.internal.supervisor.ChildExecutor;
 import dev.highlander.internal.supervisor.OutageStop;
 import dev.highlander.internal.supervisor.TreeScope;
 import dev.highlander.internal.thread.WrongThread;

@@ -59,7 +59,7 @@ public final class ThreadTerms {
     }
 
     /** Makes the current thread part of the child of {@code term}, until the same thread closes the result. Loans may be nested. */
-    static Subscription lend(Term term) {
+    public static Subscription lend(Term term) {
         Thread thread = Thread.currentThread();
         Term before = LENT.put(thread, term);
         boolean isNewInDumps = ThreadDump.include(thread);

@@ -1,4 +1,4 @@
-package dev.highlander.internal.singleton;
+package dev.highlander.internal.request;
 
 import java.time.Instant;
 import java.util.HashMap;
@@ -6,25 +6,25 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides when a {@link SameMachineGroup} gives up its shared key after a request. There are no threads, no I/O and no clock.
+ * Decides when a {@code SameMachineGroup} gives up its shared key after a request. There are no threads, no I/O and no clock.
  *
  * <ol>
  *   <li>It waits for the runs that were open at the request. The other jobs go on, unless the request is a pause.
  *   <li>It begins no more runs, and waits until all jobs have released their keys.
- *   <li>Only then does the request reach the {@link SingletonMachine} of the shared key.
+ *   <li>Only then does the request reach the {@code SingletonMachine} of the shared key.
  * </ol>
  *
  * <p>So a request that ends earlier has begun no stop of that key. A loss or a shutdown does not pass through this class.
  */
-final class WindDown {
-    enum Request {
+public final class WindDown {
+    public enum Request {
         NONE,
         /** A drain, a move or a step-down. */
         LEAVE,
         PAUSE
     }
 
-    enum Phase {
+    public enum Phase {
         STAYS,
         AWAITS_RUNS,
         STOPS_JOBS,
@@ -32,7 +32,7 @@ final class WindDown {
     }
 
     /** An open run. It {@code isFollowed} if the job's next run would begin as soon as this one ends. */
-    record Run(Instant began, boolean isFollowed) {}
+    public record Run(Instant began, boolean isFollowed) {}
 
     /**
      * The result of a step.
@@ -40,15 +40,15 @@ final class WindDown {
      * @param awaited the jobs whose runs hold up the next phase, sorted
      * @param stopsAwaited whether these jobs must begin no further run
      */
-    record Plan(Phase phase, List<String> awaited, boolean stopsAwaited) {
-        static final Plan STAY = new Plan(Phase.STAYS, List.of(), false);
+    public record Plan(Phase phase, List<String> awaited, boolean stopsAwaited) {
+        public static final Plan STAY = new Plan(Phase.STAYS, List.of(), false);
         static final Plan LEAVE = new Plan(Phase.LEAVES, List.of(), false);
 
-        boolean admits(String job) {
+        public boolean admits(String job) {
             return phase == Phase.STAYS || (phase == Phase.AWAITS_RUNS && !(stopsAwaited && awaited.contains(job)));
         }
 
-        boolean waits() {
+        public boolean waits() {
             return phase == Phase.AWAITS_RUNS || phase == Phase.STOPS_JOBS;
         }
     }
@@ -61,7 +61,7 @@ final class WindDown {
      * @param open the open run of each job that has one
      * @param areReleased whether all jobs have released their keys
      */
-    Plan step(Request request, boolean isHere, Map<String, Run> open, boolean areReleased) {
+    public Plan step(Request request, boolean isHere, Map<String, Run> open, boolean areReleased) {
         if (!waits) {
             openAtRequest.clear();
             open.forEach((job, run) -> openAtRequest.put(job, run.began));

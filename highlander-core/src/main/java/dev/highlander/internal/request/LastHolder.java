@@ -1,4 +1,4 @@
-package dev.highlander.internal.singleton;
+package dev.highlander.internal.request;
 
 import static dev.highlander.time.Time.plus;
 
@@ -8,7 +8,7 @@ import dev.highlander.lock.Key;
 import java.util.Optional;
 
 /**
- * Decides whether the shared key of a {@link SameMachineGroup} returns to the node that has lost it, because the jobs' files are
+ * Decides whether the shared key of a {@code SameMachineGroup} returns to the node that has lost it, because the jobs' files are
  * there. There are no threads, no I/O and no clock. Call {@link #step} after each event, and often while this node
  * {@link #wantsBack}.
  *
@@ -20,10 +20,10 @@ import java.util.Optional;
  *
  * <p>Giving way is a deferral, so a wrong message can delay a start, but never bring one forward.
  */
-final class LastHolder {
+public final class LastHolder {
     static final long REPEAT_NANOS = 2_000_000_000L;
     /** How long a message counts, and how long a node then leaves the key to its sender. */
-    static final long TURN_NANOS = 5_000_000_000L;
+    public static final long TURN_NANOS = 5_000_000_000L;
     /** A holder of 0.4.0 never answers. This is longer than a successor's wait for a default reservation. */
     static final int MAX_REPEATS = 300;
 
@@ -42,26 +42,26 @@ final class LastHolder {
     private long askedUntil = Long.MIN_VALUE;
     private long patientUntil = Long.MAX_VALUE;
 
-    LastHolder(Key key, long settleNanos) {
+    public LastHolder(Key key, long settleNanos) {
         this.key = key;
         this.settleNanos = settleNanos;
     }
 
     /** The jobs run here. After an outage, a reserved run may go on without its lock. */
-    void runs(long term, boolean hasLock) {
+    public void runs(long term, boolean hasLock) {
         token = term;
         repeats = 0;
         become(hasLock ? Share.HAS : Share.WAITS);
     }
 
     /** The jobs do not run here. Unless this node {@link #leaves}, it has lost the key. */
-    void standsBy() {
+    public void standsBy() {
         if (share == Share.HAS) {
             become(Share.WAITS);
         }
     }
 
-    void leaves() {
+    public void leaves() {
         become(Share.LEAVES);
     }
 
@@ -72,11 +72,11 @@ final class LastHolder {
         }
     }
 
-    boolean wantsBack() {
+    public boolean wantsBack() {
         return share == Share.WAITS;
     }
 
-    void hear(Had other, long now) {
+    public void hear(Had other, long now) {
         if (other.token() == token) {
             return; // this node's own message
         }
@@ -97,7 +97,7 @@ final class LastHolder {
      * Call this when the jobs could start here. The last holder may still have a first wait of its own. If it has not taken the
      * key a settle later, it probably can't, and this node starts.
      */
-    boolean givesWay(long now) {
+    public boolean givesWay(long now) {
         if (now >= askedUntil) {
             return false;
         }
@@ -106,7 +106,7 @@ final class LastHolder {
     }
 
     /** Returns the message that is due. */
-    Optional<Had> step(boolean isConnected, long now) {
+    public Optional<Had> step(boolean isConnected, long now) {
         if (!isConnected) {
             repeatAt = Long.MIN_VALUE;
             return Optional.empty();

@@ -1,8 +1,9 @@
-package dev.highlander.internal.singleton;
+package dev.highlander.internal.job;
 
 import dev.highlander.ItemTask;
 import dev.highlander.Term;
 import dev.highlander.internal.log.LastingLog;
+import dev.highlander.lock.Subscription;
 import dev.highlander.supervisor.Task;
 import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;
@@ -15,6 +16,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +46,7 @@ public final class ParallelItems {
     private final Term term;
     private final Executor executor;
     private final int maxParallel;
+    private final Function<Term, Subscription> lend;
 
     @GuardedBy("this")
     private final Queue<Task> waiting = new ArrayDeque<>();
@@ -73,7 +76,8 @@ public final class ParallelItems {
     private long offerAt = time.nanos();
     private @Nullable RuntimeException refusal;
 
-    public ParallelItems(Term term, Executor executor, int maxParallel) {
+    /** {@code lend} gives a term to the current thread, until its result is closed. */
+    public ParallelItems(Term term, Executor executor, int maxParallel, Function<Term, Subscription> lend) {
         if (maxParallel < 1) {
             throw new IllegalArgumentException(
                     "A maxParallel of " + maxParallel + " would let no item run. Use 1 or more.");
@@ -81,6 +85,7 @@ public final class ParallelItems {
         this.term = term;
         this.executor = executor;
         this.maxParallel = maxParallel;
+        this.lend = lend;
     }
 
     public <T, E extends Exception> void run(Iterator<? extends T> items, ItemTask<? super T, E> task)
@@ -190,7 +195,7 @@ public final class ParallelItems {
             return;
         }
         Executor outer = WORKS_FOR.get();
-        try (var loan = ThreadTerms.lend(term)) {
+        try (var loan = lend.apply(term)) {
             WORKS_FOR.set(executor);
             for (Task item = first; item != null; item = takeOrLeave()) {
                 item.run();

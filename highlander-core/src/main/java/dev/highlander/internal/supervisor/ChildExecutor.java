@@ -1,4 +1,4 @@
-package dev.highlander.internal.singleton;
+package dev.highlander.internal.supervisor;
 
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
@@ -14,7 +14,7 @@ import javax.annotation.concurrent.GuardedBy;
  * <p>The tasks run in order on an existing thread, because a new thread may be scheduled late. If a task blocks that
  * thread, a new thread runs the rest.
  */
-final class ChildExecutor implements Executor {
+public final class ChildExecutor implements Executor {
     /** How long one task may block the other tasks. */
     static final long TIMEOUT_NANOS = 20_000_000;
 
@@ -38,7 +38,7 @@ final class ChildExecutor implements Executor {
     private boolean hasWorked;
 
     /** {@code watch} checks for a blocked task, so it must never block itself. */
-    ChildExecutor(Time time, String name, Agenda watch) {
+    public ChildExecutor(Time time, String name, Agenda watch) {
         this.time = time;
         this.name = name;
         this.watch = watch;
@@ -96,11 +96,11 @@ final class ChildExecutor implements Executor {
         waiting.forEach(task -> next.execute(this::next));
     }
 
-    synchronized boolean isCurrent() {
+    public synchronized boolean isCurrent() {
         return worker.isCurrent();
     }
 
-    synchronized void close() {
+    public synchronized void close() {
         worker.close();
     }
 }

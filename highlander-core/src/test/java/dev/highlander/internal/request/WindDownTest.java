@@ -1,13 +1,13 @@
-package dev.highlander.internal.singleton;
+package dev.highlander.internal.request;
 
-import static dev.highlander.internal.singleton.WindDown.Request.LEAVE;
-import static dev.highlander.internal.singleton.WindDown.Request.NONE;
-import static dev.highlander.internal.singleton.WindDown.Request.PAUSE;
+import static dev.highlander.internal.request.WindDown.Request.LEAVE;
+import static dev.highlander.internal.request.WindDown.Request.NONE;
+import static dev.highlander.internal.request.WindDown.Request.PAUSE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.internal.singleton.WindDown.Plan;
-import dev.highlander.internal.singleton.WindDown.Request;
-import dev.highlander.internal.singleton.WindDown.Run;
+import dev.highlander.internal.request.WindDown.Plan;
+import dev.highlander.internal.request.WindDown.Request;
+import dev.highlander.internal.request.WindDown.Run;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;

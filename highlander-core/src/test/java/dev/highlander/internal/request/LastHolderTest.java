@@ -1,7 +1,7 @@
-package dev.highlander.internal.singleton;
+package dev.highlander.internal.request;
 
-import static dev.highlander.internal.singleton.LastHolder.REPEAT_NANOS;
-import static dev.highlander.internal.singleton.LastHolder.TURN_NANOS;
+import static dev.highlander.internal.request.LastHolder.REPEAT_NANOS;
+import static dev.highlander.internal.request.LastHolder.TURN_NANOS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.internal.request.MoveMessage.Had;
