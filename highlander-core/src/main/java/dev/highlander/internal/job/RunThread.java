@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
+import java.util.concurrent.Executor;
 import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
@@ -159,9 +159,11 @@ final class RunThread implements Run, CommandRun {
     private synchronized void interrupt() {
         if (!returned && thread != null) {
             try {
-                Stream.concat(Stream.of(thread), adopted.stream())
-                        .forEach(each -> AwaitedWorkers.checkRun(
-                                job.key(), each, job.storage().agenda()::execute));
+                Executor logging = job.storage().agenda()::execute;
+                AwaitedWorkers.checkRun(job.key(), thread, logging);
+                for (Thread each : adopted) {
+                    AwaitedWorkers.checkRun(job.key(), each, logging);
+                }
             } finally {
                 thread.interrupt();
             }
