@@ -27,9 +27,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ParallelItems {
     private static final int MAX_READ_AHEAD = 256;
+    private static final int MAX_REFUSALS = 50;
     private static final long POLL_NANOS = 20_000_000L;
     private static final long FIRST_STALL_NANOS = 1_000_000_000L;
     private static final long WARNING_STALL_NANOS = 32 * FIRST_STALL_NANOS;
+
+    private static final String REFUSED =
+            "The executor of Term.forEach takes no item, because it is full or shut down. Give it more threads or a longer queue, and shut it down only after the singleton.";
 
     /** The executor for which the current thread is a worker. */
     private static final ThreadLocal<@Nullable Executor> WORKS_FOR = new ThreadLocal<>();
@@ -72,9 +76,12 @@ public final class ParallelItems {
     @GuardedBy("this")
     private long maxStallNanos = FIRST_STALL_NANOS;
 
-    // Only the caller uses these.
+    /** The refusals since the last worker. They are counted and not timed, so that a pause of the process causes no failure. */
+    @GuardedBy("this")
+    private int refusals;
+
+    @GuardedBy("this")
     private long offerAt = time.nanos();
-    private @Nullable RuntimeException refusal;
 
     /** {@code lend} gives a term to the current thread, until its result is closed. */
     public ParallelItems(Term term, Executor executor, int maxParallel, Function<Term, Subscription> lend) {
@@ -143,11 +150,8 @@ public final class ParallelItems {
     @GuardedBy("this")
     private void stalled(long now) {
         // Other kinds of executor are not asked, because those of Jakarta EE throw.
-        if ((offered == 0 && refusal != null) || (executor instanceof ThreadPoolExecutor pool && pool.isShutdown())) {
-            throw new RejectedExecutionException(
-                    "The executor of Term.forEach takes no item, because it is full or shut down. Give it more threads or a"
-                            + " longer queue, and shut it down only after the singleton.",
-                    refusal);
+        if (executor instanceof ThreadPoolExecutor pool && pool.isShutdown()) {
+            throw new RejectedExecutionException(REFUSED);
         }
         if (maxStallNanos == WARNING_STALL_NANOS) {
             LastingLog.named("dev.highlander")
@@ -168,16 +172,19 @@ public final class ParallelItems {
     }
 
     private void offer(Executor target) {
-        refusal = null;
         try {
             target.execute(this::work);
         } catch (RuntimeException e) {
             restoreInterrupt(e);
-            refusal = e;
-            offerAt = time.nanos() + POLL_NANOS;
-            synchronized (this) {
-                offered = Math.max(0, offered - 1);
-            }
+            refused(e);
+        }
+    }
+
+    private synchronized void refused(RuntimeException cause) {
+        offered = Math.max(0, offered - 1);
+        offerAt = time.nanos() + POLL_NANOS;
+        if (offered == 0 && workers.isEmpty() && ++refusals > MAX_REFUSALS) {
+            throw new RejectedExecutionException(REFUSED, cause);
         }
     }
 
@@ -232,6 +239,7 @@ public final class ParallelItems {
             workers.remove(thread);
             stalledSince = time.nanos();
             maxStallNanos = FIRST_STALL_NANOS;
+            refusals = 0;
             if (isInterrupted) {
                 Thread.interrupted();
             }

@@ -26,6 +26,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -111,7 +112,10 @@ final class ParallelItemsTest {
                 assertThat(holder.exitValue()).isEqualTo(stop == Stop.TERM ? 143 : 0);
                 List<String> lines = Files.readAllLines(log);
                 assertThat(lines).isEqualTo(atTakeover.get()).endsWith("returned");
-                assertThat(lines).filteredOn("begins"::equals).hasSizeLessThan(2000);
+                assertThat(lines)
+                        .filteredOn("begins"::equals)
+                        .hasSizeLessThan(2000)
+                        .hasSize(Collections.frequency(lines, "ends"));
                 assertThat(openItems(pool)).isEmpty();
             } finally {
                 holder.destroyForcibly();
