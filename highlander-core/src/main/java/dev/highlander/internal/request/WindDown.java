@@ -57,6 +57,8 @@ public final class WindDown {
     private boolean waits;
 
     /**
+     * Decides the next step.
+     *
      * @param isHere whether the shared key's child runs, and no stop of it has begun
      * @param open the open run of each job that has one
      * @param areReleased whether all jobs have released their keys
