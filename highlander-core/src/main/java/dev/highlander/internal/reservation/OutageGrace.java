@@ -127,7 +127,7 @@ public final class OutageGrace {
                         + (reservationLength.compareTo(grace) < 0
                                 ? ", as limited by outlast. Raise both"
                                 : ". Raise it")
-                        + " above the longest call of the work, and give each call a timeout, such as JDBC's socketTimeout or Kafka's default.api.timeout.ms."
+                        + " above the longest call of the work, and give each call a timeout, as \"What still halts the JVM\" in docs/guarantees.md shows."
                 : "Its outageGrace had no effect. " + hold.advice(outlast, whyNoRecords.isEmpty());
     }
 

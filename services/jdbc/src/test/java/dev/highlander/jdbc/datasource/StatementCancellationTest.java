@@ -16,6 +16,7 @@ import dev.highlander.supervisor.Shutdown;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.testkit.FakeLocks.FakeHold;
 import dev.highlander.time.Time;
+import java.io.StringWriter;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.postgresql.PGConnection;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** An abort only closes the socket. Unless the statement is cancelled too, Postgres goes on with it beside the next term. */
@@ -104,6 +106,35 @@ class StatementCancellationTest {
         assertCancelled();
     }
 
+    @Test
+    void a_loop_that_waits_in_copy_ends_with_its_grace() {
+        FakeHold hold = start(term -> {
+            try (Connection connection = database(new PGSimpleDataSource()).getConnection()) {
+                ((PGConnection) connection).getCopyAPI().copyOut("copy (" + sleep + ") to stdout", new StringWriter());
+            }
+        });
+
+        singleton.stepDown(Duration.ofMinutes(5));
+
+        await().atMost(TIMEOUT).until(hold::isReleased);
+    }
+
+    @Test
+    void so_does_a_loop_that_waits_for_notifications() {
+        FakeHold hold = start(term -> {
+            try (Connection connection = database(new PGSimpleDataSource()).getConnection()) {
+                PGConnection driver = connection.unwrap(PGConnection.class);
+                Connection other = server.connect("postgres");
+                new Thread(() -> sleepIn(other)).start(); // shows the test that the loop has got here
+                driver.getNotifications(0);
+            }
+        });
+
+        singleton.stepDown(Duration.ofMinutes(5));
+
+        await().atMost(TIMEOUT).until(hold::isReleased);
+    }
+
     private DataSource database(PGSimpleDataSource source) {
         source.setUrl(server.url());
         return TermDataSource.of(source);
@@ -142,7 +173,9 @@ class StatementCancellationTest {
         try (Connection admin = server.connect("postgres");
                 Statement statement = admin.createStatement();
                 ResultSet rows = statement.executeQuery("select count(" + what
-                        + ") from pg_stat_activity where state = 'active' and query = '" + sleep + "'")) {
+                        + ") from pg_stat_activity where state = 'active' and query in ('" + sleep + "', 'copy ("
+                        + sleep
+                        + ") to stdout')")) {
             assertThat(rows.next()).isTrue();
             return rows.getInt(1);
         }

@@ -22,6 +22,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
+import org.springframework.integration.config.EnableIntegration;
+import org.springframework.integration.dsl.IntegrationFlow;
+import org.springframework.integration.dsl.Pollers;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 /** The starter warns of a data source on which a singleton can wait for longer than it has to stop in. */
@@ -132,6 +136,36 @@ class PoolWaitCheckTest {
                     .withBean("books", DataSource.class, () -> unused)
                     .run(context -> assertThat(context).hasNotFailed());
             assertThat(log.all()).isEmpty();
+        }
+    }
+
+    @Test
+    void the_driver_of_mariadb_needs_a_socket_timeout_if_there_is_a_poller() {
+        String url = "jdbc:mariadb://localhost:1/books";
+        HikariDataSource withProperty = quick(url);
+        withProperty.addDataSourceProperty("socketTimeout", 20000);
+
+        assertThat(warningsWithPoller(quick(url))).singleElement().asString().contains("[books]", "socketTimeout");
+        assertThat(warningsWithPoller(quick(url + "?socketTimeout=0"))).hasSize(1);
+        assertThat(warningsWithPoller(quick(url + "?socketTimeout=20000"))).isEmpty();
+        assertThat(warningsWithPoller(withProperty)).isEmpty();
+        assertThat(warningsWithPoller(quick("jdbc:mysql://localhost:1/books"))).isEmpty();
+        assertThat(warnings(quick(url))).isEmpty();
+    }
+
+    private static List<String> warningsWithPoller(DataSource source) {
+        return warnings(application(source).withUserConfiguration(Polling.class)).stream()
+                .filter(line -> line.contains("MariaDB"))
+                .toList();
+    }
+
+    @EnableIntegration
+    static class Polling {
+        @Bean
+        @ClusterSingleton("inbox")
+        IntegrationFlow inbox() {
+            return IntegrationFlow.fromSupplier(() -> null, adapter -> adapter.poller(Pollers.fixedDelay(1000)))
+                    .nullChannel();
         }
     }
 

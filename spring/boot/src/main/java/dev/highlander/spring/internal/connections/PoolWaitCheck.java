@@ -3,8 +3,10 @@ package dev.highlander.spring.internal.connections;
 import dev.highlander.WhenStuck;
 import dev.highlander.internal.singleton.Debugger;
 import dev.highlander.jdbc.datasource.TermDataSource;
+import dev.highlander.jdbc.internal.connection.PoolSettings;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Lease;
+import dev.highlander.spring.ApplicationDatabase;
 import dev.highlander.spring.internal.locks.DataSourceUrl;
 import dev.highlander.spring.internal.locks.JdbcUrls;
 import dev.highlander.spring.internal.locks.LocksFactory;
@@ -13,6 +15,8 @@ import dev.highlander.time.DurationText;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -36,8 +40,9 @@ public record PoolWaitCheck(Lease lease, boolean halts) {
         return guarantee.lease().map(lease -> new PoolWaitCheck(lease, halts));
     }
 
-    /** Checks the data sources that exist, and creates none. */
-    public void warn(ConfigurableListableBeanFactory beans) {
+    /** Checks the data sources that exist, and creates none. {@code hasHandlers} is true if a singleton is a listener or poller. */
+    public void warn(ConfigurableListableBeanFactory beans, boolean hasHandlers) {
+        List<String> onMariaDb = new ArrayList<>();
         boolean aborts = beans.containsBean(TermConnections.BEAN);
         for (String name : beans.getBeanNamesForType(DataSource.class, false, false)) {
             if (beans.containsSingleton(name)) {
@@ -50,8 +55,34 @@ public record PoolWaitCheck(Lease lease, boolean halts) {
                     if (aborts && !tied) {
                         LOG.log(Level.WARNING, untied(name));
                     }
+                    if (hasHandlers && isMariaDbWithoutTimeout(source)) {
+                        onMariaDb.add(name);
+                    }
                 }
             }
+        }
+        if (!onMariaDb.isEmpty()) {
+            LOG.log(
+                    Level.WARNING,
+                    "The data sources " + onMariaDb
+                            + " use MariaDB's driver without a socketTimeout, so nothing ends the query"
+                            + " of a listener or poller if the server falls silent. " + consequence()
+                            + " Give handlers a pool with socketTimeout=20000, which limits each statement to 20 s, or use MySQL's driver.");
+        }
+    }
+
+    private static boolean isMariaDbWithoutTimeout(DataSource source) {
+        String url = DataSourceUrl.of(source).map(ApplicationDatabase::url).orElse("");
+        if (!JdbcUrls.kind(url).equals("mariadb") && !url.contains("permitMysqlScheme")) {
+            return false;
+        }
+        try {
+            Object timeout = PoolSettings.of(source)
+                    .map(settings -> settings.logIn().properties().get("socketTimeout"))
+                    .orElse(0);
+            return !(url + "&socketTimeout=" + timeout).matches("(?is).*[?&]socketTimeout=0*[1-9].*");
+        } catch (IllegalArgumentException e) {
+            return false; // the pool hides its settings
         }
     }
 

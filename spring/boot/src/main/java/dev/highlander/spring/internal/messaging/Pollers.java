@@ -4,6 +4,7 @@ import dev.highlander.Term;
 import dev.highlander.internal.singleton.FailureWatch;
 import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.internal.supervisor.StopDeadline;
+import dev.highlander.lock.Subscription;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,6 +46,7 @@ final class Pollers {
     private final String owner;
 
     private final HandlerGate pollGate = new HandlerGate();
+    private final PollCutOff cutOff;
     private final List<AbstractPollingEndpoint> endpoints = new ArrayList<>();
     private final List<ImapIdle> idleAdapters = new ArrayList<>();
     private final List<Leftovers> leftovers = new ArrayList<>();
@@ -61,7 +63,7 @@ final class Pollers {
     /** Takes effect at the next start of the endpoints. {@code owner} is the name of their bean or role, and {@code flowOf} lists the flow of a source. */
     Pollers(String owner, List<AbstractEndpoint> all, Function<AbstractEndpoint, List<AbstractEndpoint>> flowOf) {
         this.owner = owner;
-
+        this.cutOff = new PollCutOff(owner, pollGate, true);
         for (AbstractEndpoint endpoint : all) {
             adoptSource(
                     endpoint,
@@ -70,6 +72,7 @@ final class Pollers {
             if (endpoint instanceof AbstractPollingEndpoint polling) {
                 endpoints.add(polling);
                 installGate(polling);
+                cutOff.adopt(new PollerSettings(polling), () -> flowOf.apply(endpoint));
             }
         }
         if (endpoints.stream().map(PollerSettings::new).anyMatch(PollerSettings::hasCronTrigger)) {
@@ -155,7 +158,7 @@ final class Pollers {
             return null; // as if the source had no message
         }
         try {
-            return poll.proceed();
+            return cutOff.run(poll);
         } catch (Throwable t) {
             hasFailed = true;
             throw t;
@@ -170,9 +173,11 @@ final class Pollers {
             @Override
             public void execute(Runnable poll) {
                 if (tryEnter(endpoint)) {
+                    Subscription cover = cutOff.cover();
                     try {
                         own.execute(poll);
                     } finally {
+                        cover.close();
                         pollGate.leave();
                     }
                 }
@@ -184,6 +189,7 @@ final class Pollers {
     void resume() {
         term = Term.current();
         failures.forEach(each -> each.begin(term));
+        cutOff.prepare();
         leftovers.forEach(Leftovers::restore);
         pollGate.open();
     }

@@ -92,6 +92,11 @@ public final class Receivers implements BeanFactoryPostProcessor, SmartInitializ
         return () -> containerOf(listener);
     }
 
+    /** Whether a singleton is a listener, a flow or a role with pollers. Known once the singletons have been found. */
+    public boolean hasAny() {
+        return !listeners.isEmpty() || byBeanName.values().stream().anyMatch(Optional::isPresent) || false;
+    }
+
     /** Whether a test has replaced the listener of {@code key} with a mock that got no container. Known once the context starts. */
     public boolean isMocked(Key key) {
         return listeners.stream()

@@ -153,7 +153,8 @@ public final class SingletonsLifecycle
         }
         found.stream().filter(each -> each.scheduled() == null).forEach(this::warnOfLongStop);
         if (!found.isEmpty()) {
-            waits.ifPresent(each -> each.warn(beans));
+            waits.ifPresent(
+                    each -> each.warn(beans, beans.getBean(Receivers.class).hasAny()));
             advice.ifPresent(text -> LOG.log(Level.INFO, text));
         }
         synchronized (this) {

@@ -1,0 +1,252 @@
+package dev.highlander.listeners;
+
+import static dev.highlander.listeners.ListenerContract.BACKLOG;
+import static dev.highlander.listeners.ListenerContract.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.highlander.embedded.MySqlServer;
+import dev.highlander.embedded.MySqlServer.Make;
+import dev.highlander.listeners.ListenerContract.Instance;
+import dev.highlander.spring.ClusterSingleton;
+import dev.highlander.spring.LeaderRoles;
+import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.testkit.FakeLocks;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.condition.JRE;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.annotation.Bean;
+import org.springframework.expression.spel.standard.SpelExpressionParser;
+import org.springframework.integration.dsl.IntegrationFlow;
+import org.springframework.integration.dsl.IntegrationFlowBuilder;
+import org.springframework.integration.dsl.PollerSpec;
+import org.springframework.integration.dsl.Pollers;
+import org.springframework.integration.file.dsl.Files;
+import org.springframework.integration.transaction.DefaultTransactionSynchronizationFactory;
+import org.springframework.integration.transaction.ExpressionEvaluatingTransactionSynchronizationProcessor;
+import org.springframework.integration.transaction.PseudoTransactionManager;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.messaging.Message;
+import org.springframework.messaging.SubscribableChannel;
+
+/** The contract for a silent database, for a poller of files. Its filter remembers each file, as Spring's default does. */
+@Tag("thorough")
+class PollerInSilenceTest {
+    @TempDir
+    Path folder;
+
+    private final List<Message<?>> errors = new CopyOnWriteArrayList<>();
+    private final Instance instance = new Instance();
+    private SilentDatabase database = new SilentDatabase();
+
+    @BeforeEach
+    void fillFolder() throws IOException {
+        for (int i = 0; i < BACKLOG; i++) {
+            java.nio.file.Files.createFile(folder.resolve((i < 10 ? "0" : "") + i));
+        }
+    }
+
+    @AfterEach
+    void close() {
+        database.close();
+        if (instance.context != null) {
+            instance.context.close();
+        }
+    }
+
+    @Test
+    void the_poll_ends_and_no_error_flow_runs() {
+        database.assertIsOutlived(start(TwoSteps.class));
+
+        assertThat(errors).isEmpty();
+    }
+
+    @Test
+    void the_step_that_deletes_the_file_is_skipped_if_a_handler_swallows_the_failure() {
+        start(TwoSteps.class).handler.swallowsFailures = true;
+
+        database.assertIsOutlived(instance);
+    }
+
+    @Test
+    void the_end_of_a_transaction_deletes_no_file_if_a_handler_swallows_the_failure() {
+        start(Transactional.class).handler.swallowsFailures = true;
+
+        database.assertIsOutlived(instance);
+    }
+
+    @Test
+    void the_poll_of_a_role_ends_too() {
+        database.assertIsOutlived(start(Role.class));
+
+        assertThat(errors).isEmpty();
+    }
+
+    @Test
+    void so_does_a_poll_on_the_driver_of_mysql() {
+        assumeTrue(Make.MYSQL.isInstalled(), Make.MYSQL.missing());
+        try (MySqlServer server = MySqlServer.start(Make.MYSQL)) {
+            database.close();
+            database = new SilentDatabase(server, server::url);
+
+            database.assertIsOutlived(start(TwoSteps.class));
+        }
+    }
+
+    @Test
+    @EnabledForJreRange(min = JRE.JAVA_21)
+    void so_does_a_poll_on_a_virtual_thread() {
+        database.assertIsOutlived(start(TwoSteps.class, "spring.threads.virtual.enabled=true"));
+    }
+
+    /** HikariCP checks each of its ten idle connections for 5 s, and ignores interrupts meanwhile. */
+    @Test
+    void a_wait_for_the_pool_that_began_before_the_loss_ends() throws SQLException {
+        HikariDataSource pool = SilentDatabase.poolOf(start(TwoSteps.class));
+        pool.getConnection().close();
+        soon().during(Duration.ofSeconds(1)) // the pool does not check a connection that was just in use
+                .until(() -> pool.getHikariPoolMXBean().getIdleConnections() == 10);
+        instance.handler.holds = 3;
+        instance.handler.waitsIn = () -> {
+            database.wire.silence(true, true);
+            instance.handler.isHolding.countDown();
+            new JdbcTemplate(pool).execute("select 1");
+        };
+        FakeLocks.FakeHold hold = instance.grant();
+        soon().until(() -> pool.getHikariPoolMXBean().getActiveConnections() == 1);
+
+        database.assertIsOutlived(instance, hold);
+    }
+
+    @Test
+    void a_healthy_poll_gets_the_connections_of_the_pool_itself() {
+        HikariDataSource pool = SilentDatabase.poolOf(start(TwoSteps.class));
+        CompletableFuture<String> type = new CompletableFuture<>();
+        instance.handler.holds = 3;
+        instance.handler.waitsIn = () -> {
+            try (Connection connection = pool.getConnection()) {
+                type.complete(connection.getClass().getPackageName());
+            } catch (SQLException e) {
+                type.completeExceptionally(e);
+            }
+        };
+
+        instance.grant();
+
+        assertThat(type).succeedsWithin(Duration.ofMinutes(2)).isEqualTo("com.zaxxer.hikari.pool");
+    }
+
+    @Test
+    void nothing_is_aborted_without_halts() {
+        assertNothingIsAborted("highlander.when-stuck=report");
+    }
+
+    @Test
+    void nothing_is_aborted_if_the_application_has_switched_that_off() {
+        assertNothingIsAborted("highlander.abort-connections=false");
+    }
+
+    private void assertNothingIsAborted(String setting) {
+        start(TwoSteps.class, setting).handler.holds = 3;
+        FakeLocks.FakeHold hold = database.grantUntilSilence(instance);
+
+        SilentDatabase.loseKey(instance, hold);
+
+        ListenerContract.assertKept(hold, Duration.ofSeconds(3));
+        database.wire.heal();
+        soon().until(hold::isReleased);
+        assertThat(folder.resolve("03")).doesNotExist();
+    }
+
+    private Instance start(Class<?> flow, String... properties) {
+        instance.context = new SpringApplicationBuilder(
+                        ListenerContract.Application.class, SilentDatabase.Beans.class, flow)
+                .properties("folder=" + folder, "spring.main.banner-mode=off")
+                .properties(database.properties(properties))
+                .initializers(context -> {
+                    context.getBeanFactory().registerSingleton("locks", instance.locks);
+                    context.getBeanFactory().registerSingleton("handler", instance.handler);
+                })
+                .run();
+        instance.context.getBean("errorChannel", SubscribableChannel.class).subscribe(errors::add);
+        return instance;
+    }
+
+    private static IntegrationFlowBuilder handling(File folder, PollerSpec poller, String role, Handler handler) {
+        return IntegrationFlow.from(Files.inboundAdapter(folder), adapter -> {
+                    adapter.poller(poller.maxMessagesPerPoll(-1));
+                    if (role != null) {
+                        adapter.role(role).autoStartup(false);
+                    }
+                })
+                .handle(File.class, (file, headers) -> {
+                    handler.handle(file.getName());
+                    return file;
+                });
+    }
+
+    /** Each term polls at once, and only once, so that no polls overlap on virtual threads. */
+    private static PollerSpec once() {
+        return Pollers.fixedDelay(Duration.ofHours(1));
+    }
+
+    static class TwoSteps {
+        @Bean
+        @ClusterSingleton("orders")
+        IntegrationFlow orders(@Value("${folder}") File folder, Handler handler) {
+            return handling(folder, once(), null, handler)
+                    .handle(message ->
+                            assertThat(((File) message.getPayload()).delete()).isTrue())
+                    .get();
+        }
+    }
+
+    static class Transactional {
+        @Bean
+        ExpressionEvaluatingTransactionSynchronizationProcessor deletes() {
+            var deletes = new ExpressionEvaluatingTransactionSynchronizationProcessor();
+            deletes.setAfterCommitExpression(new SpelExpressionParser().parseExpression("payload.delete()"));
+            deletes.setAfterRollbackExpression(new SpelExpressionParser().parseExpression("payload.delete()"));
+            return deletes;
+        }
+
+        @Bean
+        @ClusterSingleton("orders")
+        IntegrationFlow orders(
+                @Value("${folder}") File folder,
+                Handler handler,
+                ExpressionEvaluatingTransactionSynchronizationProcessor deletes) {
+            PollerSpec poller = once().transactional(new PseudoTransactionManager())
+                    .transactionSynchronizationFactory(new DefaultTransactionSynchronizationFactory(deletes));
+            return handling(folder, poller, null, handler).nullChannel();
+        }
+    }
+
+    static class Role {
+        @Bean
+        ChildSpec role(LeaderRoles roles) {
+            return roles.role("orders");
+        }
+
+        @Bean
+        IntegrationFlow orders(@Value("${folder}") File folder, Handler handler) {
+            return handling(folder, once(), "orders", handler).nullChannel();
+        }
+    }
+}
