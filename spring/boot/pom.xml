@@ -179,6 +179,11 @@
     </dependency>
     <dependency>
       <groupId>org.springframework</groupId>
+      <artifactId>spring-expression</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
       <artifactId>spring-jms</artifactId>
       <scope>provided</scope>
     </dependency>
@@ -223,6 +228,24 @@
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- LibraryNameTest looks for the names that the starter uses in these. -->
+    <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-file</artifactId>
+      <version>7.1.3</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-mail</artifactId>
+      <version>7.1.3</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.eclipse.angus</groupId>
+      <artifactId>angus-mail</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -255,6 +278,9 @@
         <configuration>
           <ignoredUnusedDeclaredDependencies>
             <dependency>com.fasterxml.jackson.core:jackson-annotations</dependency>
+            <dependency>org.springframework.integration:spring-integration-file</dependency>
+            <dependency>org.springframework.integration:spring-integration-mail</dependency>
+            <dependency>org.eclipse.angus:angus-mail</dependency>
           </ignoredUnusedDeclaredDependencies>
           <ignoredUsedUndeclaredDependencies>
             <!-- Which Spring always has, as one artifact or another. -->

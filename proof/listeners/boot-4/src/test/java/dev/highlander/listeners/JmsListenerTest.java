@@ -139,6 +139,15 @@ class JmsListenerTest extends ListenerContract {
     }
 
     @Test
+    void a_stop_waits_for_an_error_handler() {
+        Instance instance = start(List.of(Orders.class));
+        instance.handler.maxFailures = 1;
+        ((DefaultMessageListenerContainer) container(instance)).setErrorHandler(failure -> instance.handler.hold());
+
+        assertKeptAfterLoss(instance);
+    }
+
+    @Test
     void a_consumer_that_is_left_behind_returns_its_next_message() throws Exception {
         queue = broker.backlog(0);
         Instance first = start(List.of(Orders.class), "spring.jms.listener.receive-timeout=3m");

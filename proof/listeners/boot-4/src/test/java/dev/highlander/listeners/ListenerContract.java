@@ -401,6 +401,15 @@ abstract class ListenerContract {
     }
 
     /** For longer than the 5 s after which a stop could give up. */
+    static void assertKeptAfterLoss(Instance instance) {
+        FakeLocks.FakeHold hold = instance.grant();
+        Handler.pass(instance.handler.isHolding);
+        instance.loseKey();
+        assertKept(hold, Duration.ofSeconds(3));
+        instance.handler.mayGoOn.countDown();
+        soon().until(hold::isReleased);
+    }
+
     static void assertKept(FakeLocks.FakeHold hold) {
         assertKept(hold, Duration.ofSeconds(6));
     }

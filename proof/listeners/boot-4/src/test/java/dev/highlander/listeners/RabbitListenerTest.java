@@ -250,15 +250,6 @@ class RabbitListenerTest extends ListenerContract {
         assertKeptAfterLoss(instance);
     }
 
-    private static void assertKeptAfterLoss(Instance instance) {
-        FakeLocks.FakeHold hold = instance.grant();
-        Handler.pass(instance.handler.isHolding);
-        instance.loseKey();
-        assertKept(hold, Duration.ofSeconds(3));
-        instance.handler.mayGoOn.countDown();
-        soon().until(hold::isReleased);
-    }
-
     @Test
     void a_container_that_loses_its_queue_has_failed() {
         Instance instance = start(List.of(Orders.class));

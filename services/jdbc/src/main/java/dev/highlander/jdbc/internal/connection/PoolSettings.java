@@ -182,7 +182,10 @@ public record PoolSettings(
                 field.setAccessible(true);
                 return field.get(settings);
             } catch (NoSuchFieldException e) {
-                // A superclass may have it.
+                // A superclass may have it, unless this is a version of DBCP that has renamed it.
+                if (each.getName().matches(".*dbcp\\d*\\.BasicDataSource")) {
+                    throw unreadable(settings, "it has no field connectionProperties", e);
+                }
             } catch (ReflectiveOperationException | RuntimeException e) {
                 throw unreadable(settings, "its connectionProperties are hidden", e);
             }

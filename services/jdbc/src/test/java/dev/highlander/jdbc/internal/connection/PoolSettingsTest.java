@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.highlander.embedded.Pool;
 import dev.highlander.jdbc.datasource.TermDataSource;
+import dev.highlander.jdbc.internal.connection.dbcp9.BasicDataSource;
 import java.util.Map;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -73,6 +74,13 @@ final class PoolSettingsTest {
         public String getUrl() {
             return URL;
         }
+    }
+
+    @Test
+    void a_dbcp_whose_properties_cannot_be_found_is_refused_and_not_used_without_them() {
+        PoolSettings settings = PoolSettings.of(new BasicDataSource()).orElseThrow();
+
+        assertThatThrownBy(settings::logIn).hasMessageContaining("connectionProperties");
     }
 
     @Test

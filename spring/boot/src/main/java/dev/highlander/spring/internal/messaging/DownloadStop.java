@@ -1,5 +1,8 @@
 package dev.highlander.spring.internal.messaging;
 
+import static dev.highlander.spring.internal.LibraryName.SYNCHRONIZER_FILTER;
+import static dev.highlander.spring.internal.LibraryName.SYNCHRONIZER_NAMING;
+
 import dev.highlander.spring.internal.PrivateFields;
 import java.io.InterruptedIOException;
 import java.util.concurrent.CancellationException;
@@ -25,14 +28,14 @@ final class DownloadStop {
 
     DownloadStop(PollerSettings poller, Object synchronizer, HandlerGate pollGate, BooleanSupplier holdsKey) {
         this.pollGate = pollGate;
-        boolean usesStore = FileFilters.of(synchronizer).remembersInStore();
+        boolean usesStore = FileFilters.of(synchronizer, SYNCHRONIZER_FILTER).remembersInStore();
         this.mayEnd = () -> !usesStore || holdsKey.getAsBoolean();
         // The local name is the only thing for which every version calls the application before each file.
-        ProxyFactory localName = new ProxyFactory(PrivateFields.get(synchronizer, "localFilenameGeneratorExpression")
+        ProxyFactory localName = new ProxyFactory(PrivateFields.get(synchronizer, SYNCHRONIZER_NAMING)
                 .orElseGet(() -> new FunctionExpression<>(name -> name)));
         localName.addAdvice((MethodInterceptor) this::beginFile);
-        PrivateFields.set(synchronizer, "localFilenameGeneratorExpression", (Expression)
-                localName.getProxy(Expression.class.getClassLoader()));
+        PrivateFields.set(
+                synchronizer, SYNCHRONIZER_NAMING, (Expression) localName.getProxy(Expression.class.getClassLoader()));
         poller.addInnermost(this::poll);
     }
 

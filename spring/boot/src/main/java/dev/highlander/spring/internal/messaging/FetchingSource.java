@@ -1,19 +1,57 @@
 package dev.highlander.spring.internal.messaging;
 
+import static dev.highlander.spring.internal.LibraryName.ADAPTER_SOURCE;
+import static dev.highlander.spring.internal.LibraryName.DOWNLOADS;
+import static dev.highlander.spring.internal.LibraryName.DOWNLOADS_FOLDER;
+import static dev.highlander.spring.internal.LibraryName.DOWNLOADS_SYNCHRONIZER;
+import static dev.highlander.spring.internal.LibraryName.ERROR_EXECUTOR;
+import static dev.highlander.spring.internal.LibraryName.FILTER_TAKES_SINGLE_FILES;
+import static dev.highlander.spring.internal.LibraryName.FOLDER;
+import static dev.highlander.spring.internal.LibraryName.FOLDER_IS_WATCHED;
+import static dev.highlander.spring.internal.LibraryName.FOLDER_ITEM_FILE;
+import static dev.highlander.spring.internal.LibraryName.FOLDER_QUEUE;
+import static dev.highlander.spring.internal.LibraryName.FOLDER_SCAN;
+import static dev.highlander.spring.internal.LibraryName.FOLDER_SCANNER;
+import static dev.highlander.spring.internal.LibraryName.FOLDER_SCANS_EACH_POLL;
+import static dev.highlander.spring.internal.LibraryName.IMAP;
+import static dev.highlander.spring.internal.LibraryName.IMAP_MARKS_AS_READ;
+import static dev.highlander.spring.internal.LibraryName.IMAP_SEARCH;
+import static dev.highlander.spring.internal.LibraryName.MAIL;
+import static dev.highlander.spring.internal.LibraryName.MAILBOX;
+import static dev.highlander.spring.internal.LibraryName.MAILBOX_QUEUE;
+import static dev.highlander.spring.internal.LibraryName.MAILBOX_RECEIVER;
+import static dev.highlander.spring.internal.LibraryName.MAIL_SUBJECT;
+import static dev.highlander.spring.internal.LibraryName.RECEIVER;
+import static dev.highlander.spring.internal.LibraryName.RECEIVER_DELETES;
+import static dev.highlander.spring.internal.LibraryName.RECEIVER_FETCH_SIZE;
+import static dev.highlander.spring.internal.LibraryName.RECEIVER_URL;
+import static dev.highlander.spring.internal.LibraryName.REMOTE_FILE_ENTRY;
+import static dev.highlander.spring.internal.LibraryName.SCANNER_FILTER;
+import static dev.highlander.spring.internal.LibraryName.SIMPLE_STORE;
+import static dev.highlander.spring.internal.LibraryName.SOURCE_ADAPTER;
+import static dev.highlander.spring.internal.LibraryName.STREAMS;
+import static dev.highlander.spring.internal.LibraryName.STREAMS_FILTER;
+import static dev.highlander.spring.internal.LibraryName.STREAMS_QUEUE;
+import static dev.highlander.spring.internal.LibraryName.SYNCHRONIZER_FILTER;
+import static dev.highlander.spring.internal.LibraryName.SYNCHRONIZER_LISTS;
 import static dev.highlander.spring.internal.PrivateFields.call;
 import static dev.highlander.spring.internal.PrivateFields.require;
 import static java.util.Objects.requireNonNull;
 
-import dev.highlander.spring.internal.Beans;
+import dev.highlander.spring.internal.LibraryName;
 import dev.highlander.spring.internal.PrivateFields;
 import java.io.File;
+import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.springframework.integration.endpoint.SourcePollingChannelAdapter;
 import org.springframework.messaging.Message;
 
@@ -25,18 +63,37 @@ interface FetchingSource {
             "an inboundStreamingAdapter whose filter(...) only matches names, and remove each file after handling it.";
 
     static Optional<FetchingSource> of(SourcePollingChannelAdapter adapter) {
-        Object source = require(adapter, "originalSource");
-        Predicate<String> is = name -> Beans.isA(source.getClass(), "org.springframework.integration." + name);
-        if (is.test("mail.inbound.MailReceivingMessageSource") || is.test("mail.MailReceivingMessageSource")) {
-            return Optional.of(new Mailbox(require(source, "mailReceiver"), require(source, "mailQueue")));
-        } else if (is.test("file.inbound.FileReadingMessageSource") || is.test("file.FileReadingMessageSource")) {
+        String effect = "a stop of " + adapter.getComponentName() + " may lose what its source has fetched";
+        if (!LibraryName.resolve(effect, SOURCE_ADAPTER, ERROR_EXECUTOR)) {
+            return Optional.empty();
+        }
+        Object source = require(adapter, ADAPTER_SOURCE);
+        boolean isOfMail = isOfModule(source, "mail");
+        Set<LibraryName> names = isOfMail ? EnumSet.range(MAILBOX, MAIL) : EnumSet.range(FOLDER, SIMPLE_STORE);
+        if (!(isOfMail || isOfModule(source, "file"))
+                || !LibraryName.resolve(effect, names.toArray(LibraryName[]::new))) {
+            return Optional.empty();
+        } else if (MAILBOX.isInstance(source)) {
+            return Optional.of(new Mailbox(require(source, MAILBOX_RECEIVER), require(source, MAILBOX_QUEUE)));
+        } else if (FOLDER.isInstance(source)) {
             return Optional.of(new Folder(source));
-        } else if (is.test("file.remote.synchronizer.AbstractInboundFileSynchronizingMessageSource")) {
-            return Optional.of(new Downloads(require(source, "synchronizer"), require(source, "fileSource")));
-        } else if (is.test("file.remote.AbstractRemoteFileStreamingMessageSource")) {
+        } else if (DOWNLOADS.isInstance(source)) {
+            Object synchronizer = requireNonNull(call(source, DOWNLOADS_SYNCHRONIZER));
+            return Optional.of(new Downloads(synchronizer, require(source, DOWNLOADS_FOLDER)));
+        } else if (STREAMS.isInstance(source)) {
             return Optional.of(new Streams(source));
         }
+        Receiver.LOG.log(
+                Level.WARNING,
+                "Highlander does not know " + source.getClass().getName() + ", so " + effect
+                        + ". Use a source that docs/reference/flows.md names.");
         return Optional.empty();
+    }
+
+    /** Whether the object's class is or extends a class in this module of Spring Integration. */
+    static boolean isOfModule(Object object, String module) {
+        return Stream.<Class<?>>iterate(object.getClass(), Objects::nonNull, Class::getSuperclass)
+                .anyMatch(type -> type.getName().startsWith("org.springframework.integration." + module + "."));
     }
 
     List<Fetch> fetches();
@@ -66,7 +123,7 @@ interface FetchingSource {
         /** Returns the URL without its password. A receiver has none if its session names the server. */
         private String name() {
             Optional<Object> url =
-                    PrivateFields.has(receiver, "url") ? PrivateFields.get(receiver, "url") : Optional.empty();
+                    RECEIVER.isInstance(receiver) ? PrivateFields.get(receiver, RECEIVER_URL) : Optional.empty();
             return url.map(each -> each.toString().replaceFirst("(//[^:@]*):.*@", "$1@"))
                     .orElse("its mailbox");
         }
@@ -74,13 +131,13 @@ interface FetchingSource {
         /** Spring's own search leaves out the mails that it has fetched, even if they are unread. POP3 has no marks. */
         @Override
         public boolean marksOnlyAfterwards() {
-            if (!PrivateFields.has(receiver, "shouldDeleteMessages")
-                    || require(receiver, "shouldDeleteMessages").equals(true)) {
+            if (!RECEIVER.isInstance(receiver)
+                    || require(receiver, RECEIVER_DELETES).equals(true)) {
                 return false;
             }
-            return !PrivateFields.has(receiver, "searchTermStrategy")
-                    || (Boolean.FALSE.equals(call(receiver, "isShouldMarkMessagesAsRead"))
-                            && !require(receiver, "searchTermStrategy")
+            return !IMAP.isInstance(receiver)
+                    || (Boolean.FALSE.equals(call(receiver, IMAP_MARKS_AS_READ))
+                            && !require(receiver, IMAP_SEARCH)
                                     .getClass()
                                     .getName()
                                     .startsWith("org.springframework."));
@@ -91,13 +148,13 @@ interface FetchingSource {
             if (mail instanceof Message<?> message) {
                 return "" + message.getHeaders().getOrDefault("mail_subject", subjectOf(message.getPayload()));
             }
-            return Beans.isA(mail.getClass(), "jakarta.mail.Message") ? "" + call(mail, "getSubject") : "a mail";
+            return MAIL.isInstance(mail) ? "" + call(mail, MAIL_SUBJECT) : "a mail";
         }
 
         @Override
         public Optional<String> warning(boolean hasExecutor) {
-            return !PrivateFields.has(receiver, "maxFetchSize")
-                            || require(receiver, "maxFetchSize").equals(1)
+            return !RECEIVER.isInstance(receiver)
+                            || require(receiver, RECEIVER_FETCH_SIZE).equals(1)
                     ? Optional.empty()
                     : Optional.of("marks several mails at once" + STRANDS + " Set maxFetchSize(1).");
         }
@@ -111,13 +168,16 @@ interface FetchingSource {
 
         /** A scanner of the application's own making counts as its own filter. */
         FileFilters filters() {
-            Object scanner = require(source, "scanner");
-            return PrivateFields.has(scanner, "filter") ? FileFilters.of(scanner) : new FileFilters(List.of(scanner));
+            Object scanner = requireNonNull(call(source, FOLDER_SCANNER));
+            return PrivateFields.has(scanner, SCANNER_FILTER)
+                    ? FileFilters.of(scanner, SCANNER_FILTER)
+                    : new FileFilters(List.of(scanner));
         }
 
         @Override
         public boolean hasNext() {
-            return !queueOf(source).isEmpty() && require(source, "scanEachPoll").equals(false);
+            return !queueOf(source).isEmpty()
+                    && require(source, FOLDER_SCANS_EACH_POLL).equals(false);
         }
 
         @Override
@@ -129,11 +189,11 @@ interface FetchingSource {
         /** A watch service offers a file once for each event. */
         @Override
         public boolean marksOnlyAfterwards() {
-            return !filters().remembers() && Boolean.FALSE.equals(call(source, "isUseWatchService"));
+            return !filters().remembers() && Boolean.FALSE.equals(call(source, FOLDER_IS_WATCHED));
         }
 
         private static Object fileOf(Object item) {
-            return item instanceof File ? item : require(item, "file");
+            return item instanceof File ? item : require(item, FOLDER_ITEM_FILE);
         }
     }
 
@@ -143,9 +203,9 @@ interface FetchingSource {
         public List<Fetch> fetches() {
             List<Fetch> all = new ArrayList<>();
             all.add(new Fetch(queueOf(localSource), "downloaded to this instance", Folder::fileOf, null));
-            if (PrivateFields.has(synchronizer, "fetchCache")) {
-                FileFilters filters = FileFilters.of(synchronizer);
-                Map<String, List<Object>> lists = require(synchronizer, "fetchCache");
+            if (PrivateFields.has(synchronizer, SYNCHRONIZER_LISTS)) {
+                FileFilters filters = FileFilters.of(synchronizer, SYNCHRONIZER_FILTER);
+                Map<String, List<Object>> lists = require(synchronizer, SYNCHRONIZER_LISTS);
                 lists.forEach((folder, files) -> all.add(new Fetch(files, IN_FILTER, file -> file, filters)));
             }
             return all;
@@ -154,13 +214,13 @@ interface FetchingSource {
         /** A fetch that has failed midway leaves downloads that are not yet in the queue. */
         void scan(boolean mayBlock) {
             if (!hasNext() && (mayBlock || !new Folder(localSource).filters().mayBlock())) {
-                call(localSource, "scanInputDirectory");
+                call(localSource, FOLDER_SCAN);
             }
         }
 
         /** Whether the files that a failed fetch has not downloaded are offered again. */
         boolean canEndEarly() {
-            return FileFilters.of(synchronizer).canRollBack();
+            return FileFilters.of(synchronizer, SYNCHRONIZER_FILTER).canRollBack();
         }
 
         @Override
@@ -176,31 +236,34 @@ interface FetchingSource {
 
     /** FTP or SFTP without a local folder. Most filters see a file only when it is sent, so nothing else is taken. */
     record Streams(Object source) implements FetchingSource {
+        private FileFilters filters() {
+            return FileFilters.of(source, STREAMS_FILTER);
+        }
+
         /** Without a persistent filter, the next holder may handle the same files meanwhile. */
         @Override
         public boolean keepsRest() {
-            return FileFilters.of(source).remembersInStore();
+            return filters().remembersInStore();
         }
 
         @Override
         public List<Fetch> fetches() {
-            FileFilters filters = FileFilters.of(source);
-            if (filters.all().stream()
-                    .allMatch(each -> Boolean.TRUE.equals(call(each, "supportsSingleFileFiltering")))) {
+            FileFilters filters = filters();
+            if (filters.all().stream().allMatch(each -> Boolean.TRUE.equals(call(each, FILTER_TAKES_SINGLE_FILES)))) {
                 return List.of();
             }
-            UnaryOperator<Object> unwrap = file -> requireNonNull(call(file, "getFileInfo"));
-            return List.of(new Fetch(queueOf(source), IN_FILTER, unwrap, filters));
+            UnaryOperator<Object> unwrap = file -> requireNonNull(call(file, REMOTE_FILE_ENTRY));
+            return List.of(new Fetch(require(source, STREAMS_QUEUE), IN_FILTER, unwrap, filters));
         }
 
         @Override
         public Optional<String> warning(boolean hasExecutor) {
-            return warningOf(FileFilters.of(source), this, advise(STREAMING_CURE, hasExecutor));
+            return warningOf(filters(), this, advise(STREAMING_CURE, hasExecutor));
         }
 
         @Override
         public boolean marksOnlyAfterwards() {
-            return !FileFilters.of(source).remembers();
+            return !filters().remembers();
         }
     }
 
@@ -210,7 +273,7 @@ interface FetchingSource {
     }
 
     private static Collection<Object> queueOf(Object source) {
-        return require(source, "toBeReceived");
+        return require(source, FOLDER_QUEUE);
     }
 
     private static Optional<String> warningOf(FileFilters filters, FetchingSource source, String cure) {

@@ -1,32 +1,41 @@
 package dev.highlander.spring.internal.messaging;
 
-import dev.highlander.spring.internal.Beans;
+import static dev.highlander.spring.internal.LibraryName.COMPOSITE_FILTER;
+import static dev.highlander.spring.internal.LibraryName.COMPOSITE_FILTER_PARTS;
+import static dev.highlander.spring.internal.LibraryName.EXPRESSION_FILTER;
+import static dev.highlander.spring.internal.LibraryName.FILTER;
+import static dev.highlander.spring.internal.LibraryName.FILTER_FILES;
+import static dev.highlander.spring.internal.LibraryName.FILTER_REMOVE;
+import static dev.highlander.spring.internal.LibraryName.FILTER_STORE;
+import static dev.highlander.spring.internal.LibraryName.MEMORY_FILTER;
+import static dev.highlander.spring.internal.LibraryName.PERSISTENT_FILTER;
+import static dev.highlander.spring.internal.LibraryName.RESETTABLE_FILTER;
+import static dev.highlander.spring.internal.LibraryName.REVERSIBLE_FILTER;
+import static dev.highlander.spring.internal.LibraryName.SIMPLE_STORE_MAP;
+
+import dev.highlander.spring.internal.LibraryName;
 import dev.highlander.spring.internal.PrivateFields;
 import java.lang.reflect.Array;
-import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.springframework.integration.metadata.PropertiesPersistingMetadataStore;
 import org.springframework.integration.metadata.SimpleMetadataStore;
-import org.springframework.util.ReflectionUtils;
 
 /** The filters of a source of files. Some remember each file that they have let through, and never offer it again. */
 record FileFilters(List<Object> all) {
-    private static final String PACKAGE = "org.springframework.integration.file.filters.";
-
     /** Reads the filter of a scanner, a synchronizer or a streaming source. */
-    static FileFilters of(Object owner) {
+    static FileFilters of(Object owner, LibraryName field) {
         return new FileFilters(
-                PrivateFields.get(owner, "filter").map(FileFilters::flatten).orElse(List.of()));
+                PrivateFields.get(owner, field).map(FileFilters::flatten).orElse(List.of()));
     }
 
     private static List<Object> flatten(Object filter) {
-        if (!is(filter, "CompositeFileListFilter")) {
+        if (!COMPOSITE_FILTER.isInstance(filter)) {
             return List.of(filter);
         }
-        Collection<Object> parts = PrivateFields.require(filter, "fileFilters");
+        Collection<Object> parts = PrivateFields.require(filter, COMPOSITE_FILTER_PARTS);
         return parts.stream().flatMap(part -> flatten(part).stream()).toList();
     }
 
@@ -46,8 +55,7 @@ record FileFilters(List<Object> all) {
                 && !all.stream().filter(FileFilters::isOpaque).allMatch(filter -> acceptsAgain(filter, file))) {
             return false;
         }
-        // The next holder asks only the store, which may not show the file yet. Until it does, the memory must keep the
-        // file too.
+        // Only the store counts for the next holder, and it shows a file only after the poll's commit.
         if (remembersInStore() && !removeFrom(filter -> !isInMemory(filter), file)) {
             return false;
         }
@@ -57,14 +65,14 @@ record FileFilters(List<Object> all) {
     private boolean removeFrom(Predicate<Object> filters, Object file) {
         boolean isRemoved = false;
         for (Object filter : resettable()) {
-            isRemoved |= filters.test(filter) && Boolean.TRUE.equals(PrivateFields.call(filter, "remove", file));
+            isRemoved |= filters.test(filter) && Boolean.TRUE.equals(PrivateFields.call(filter, FILTER_REMOVE, file));
         }
         return isRemoved;
     }
 
     /** Whether Spring can make these filters forget the rest of a list after a failed transfer. */
     boolean canRollBack() {
-        return resettable().stream().allMatch(filter -> is(filter, "ReversibleFileListFilter"))
+        return resettable().stream().allMatch(REVERSIBLE_FILTER::isInstance)
                 && (remembersInStore() || all.stream().noneMatch(FileFilters::isOpaque));
     }
 
@@ -75,39 +83,31 @@ record FileFilters(List<Object> all) {
 
     /** Whether the filter runs the application's code and can't be reset. It may only match names, or claim each file in a database. */
     private static boolean isOpaque(Object filter) {
-        return !is(filter, "ResettableFileListFilter")
-                && (is(filter, "ExpressionFileListFilter")
+        return !RESETTABLE_FILTER.isInstance(filter)
+                && (EXPRESSION_FILTER.isInstance(filter)
                         || !filter.getClass().getName().startsWith("org.springframework."));
     }
 
     private static boolean acceptsAgain(Object filter, Object file) {
         Object files = Array.newInstance(file.getClass(), 1);
         Array.set(files, 0, file);
-        Method filterFiles = ReflectionUtils.findMethod(filter.getClass(), "filterFiles", Object[].class);
-        return filterFiles != null
-                && filterFiles.trySetAccessible()
-                && ReflectionUtils.invokeMethod(filterFiles, filter, files) instanceof List<?> accepted
+        return FILTER.isInstance(filter)
+                && PrivateFields.call(filter, FILTER_FILES, files) instanceof List<?> accepted
                 && !accepted.isEmpty();
     }
 
     private List<Object> resettable() {
-        return all.stream()
-                .filter(filter -> is(filter, "ResettableFileListFilter"))
-                .toList();
+        return all.stream().filter(RESETTABLE_FILTER::isInstance).toList();
     }
 
     /** A {@code SimpleMetadataStore} may wrap a distributed map. A store of properties reads its file only at the start. */
     private static boolean isInMemory(Object filter) {
-        if (!is(filter, "AbstractPersistentAcceptOnceFileListFilter")) {
-            return is(filter, "AcceptOnceFileListFilter");
+        if (!PERSISTENT_FILTER.isInstance(filter)) {
+            return MEMORY_FILTER.isInstance(filter);
         }
-        Object store = PrivateFields.require(filter, "store");
+        Object store = PrivateFields.require(filter, FILTER_STORE);
         return store instanceof PropertiesPersistingMetadataStore
                 || (store.getClass() == SimpleMetadataStore.class
-                        && PrivateFields.require(store, "metadata") instanceof ConcurrentHashMap);
-    }
-
-    private static boolean is(Object filter, String simpleName) {
-        return Beans.isA(filter.getClass(), PACKAGE + simpleName);
+                        && PrivateFields.require(store, SIMPLE_STORE_MAP) instanceof ConcurrentHashMap);
     }
 }

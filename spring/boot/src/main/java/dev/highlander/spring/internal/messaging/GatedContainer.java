@@ -6,7 +6,6 @@ import static java.util.Collections.min;
 import dev.highlander.Term;
 import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.internal.supervisor.StopDeadline;
-import dev.highlander.spring.internal.PrivateFields;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +17,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.context.Lifecycle;
@@ -37,14 +35,12 @@ abstract class GatedContainer extends ListenerContainer {
     private static final Duration AFTER_HANDLER = Duration.ofMillis(100);
 
     final HandlerGate gate = new HandlerGate();
-    private final Lifecycle container;
     private final ExecutorService brokerCalls;
     private volatile CompletableFuture<Void> latestStop = CompletableFuture.completedFuture(null);
     private volatile @Nullable Term term;
 
     GatedContainer(Lifecycle container, BeanFactory beans) {
         super(container, beans);
-        this.container = container;
         CustomizableThreadFactory threads = new CustomizableThreadFactory("highlander-listener-");
         threads.setDaemon(true);
         brokerCalls = new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
@@ -55,6 +51,8 @@ abstract class GatedContainer extends ListenerContainer {
 
     /** Installs the gate if it {@link #canBeGated}, and starts the container. */
     abstract void startConsumers();
+
+    abstract long receiveTimeoutMillis();
 
     /** May be called again while consumers are left. */
     abstract void stopConsumers();
@@ -99,7 +97,7 @@ abstract class GatedContainer extends ListenerContainer {
     final void stopAndWait() {
         long began = System.nanoTime();
         StopDeadline deadline = ServiceChild.currentDeadline();
-        Duration orderly = BROKER_TIMEOUT.plusMillis(PrivateFields.<Long>require(container, "receiveTimeout"));
+        Duration orderly = BROKER_TIMEOUT.plusMillis(receiveTimeoutMillis());
         CompletableFuture<Void> stop = CompletableFuture.runAsync(this::endConsumers, brokerCalls);
         latestStop = stop;
         awaitUninterruptibly(() -> {
@@ -112,7 +110,7 @@ abstract class GatedContainer extends ListenerContainer {
         gate.close();
         awaitUninterruptibly(() -> stop.isDone()
                 || (gate.isIdleFor(AFTER_HANDLER, began - AFTER_HANDLER.toNanos())
-                        && consumerThreads().noneMatch(GatedContainer::isFinishingMessage)));
+                        && consumerThreads().noneMatch(Stacks::isFinishingMessage)));
         if (stop.isDone()) {
             stop.join();
         } else {
@@ -140,15 +138,6 @@ abstract class GatedContainer extends ListenerContainer {
             }
             return haveConsumersEnded();
         });
-    }
-
-    /** An error handler and the commit of the container's transaction are the application's work too, but run outside the gate. */
-    private static boolean isFinishingMessage(Thread consumer) {
-        return Stream.of(consumer.getStackTrace())
-                .map(frame -> frame.getClassName() + "." + frame.getMethodName())
-                .takeWhile(method -> !method.matches(".*\\.((Jms|Rabbit)ResourceHolder|JmsTransactionManager)\\.\\w+"))
-                .anyMatch(method -> method.endsWith("Container.invokeErrorHandler")
-                        || method.endsWith("TransactionManager.commit"));
     }
 
     /** Consumers that were left behind handle nothing, although the library may count them as running. */

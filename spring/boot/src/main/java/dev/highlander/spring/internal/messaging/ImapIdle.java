@@ -1,6 +1,22 @@
 package dev.highlander.spring.internal.messaging;
 
-import dev.highlander.spring.internal.Beans;
+import static dev.highlander.spring.internal.LibraryName.IDLE;
+import static dev.highlander.spring.internal.LibraryName.IDLE_EXECUTOR;
+import static dev.highlander.spring.internal.LibraryName.IDLE_IS_ACTIVE;
+import static dev.highlander.spring.internal.LibraryName.IDLE_IS_RUNNING;
+import static dev.highlander.spring.internal.LibraryName.IDLE_PROCESSES;
+import static dev.highlander.spring.internal.LibraryName.IDLE_RECEIVER;
+import static dev.highlander.spring.internal.LibraryName.IDLE_SENDER;
+import static dev.highlander.spring.internal.LibraryName.IDLE_SET_EXECUTOR;
+import static dev.highlander.spring.internal.LibraryName.IMAP;
+import static dev.highlander.spring.internal.LibraryName.IMAP_CLOSE;
+import static dev.highlander.spring.internal.LibraryName.IMAP_FOLDER;
+import static dev.highlander.spring.internal.LibraryName.IMAP_WAITS;
+import static dev.highlander.spring.internal.LibraryName.MAIL;
+import static dev.highlander.spring.internal.LibraryName.RECEIVER;
+import static dev.highlander.spring.internal.LibraryName.RECEIVER_FETCHES;
+
+import dev.highlander.spring.internal.LibraryName;
 import dev.highlander.spring.internal.PrivateFields;
 import java.lang.System.Logger.Level;
 import java.util.Queue;
@@ -21,17 +37,20 @@ final class ImapIdle {
     private volatile boolean hasFailedInStop;
     private volatile CompletableFuture<?> closing = CompletableFuture.completedFuture(null);
 
-    static boolean isOne(Object endpoint) {
-        return Beans.isA(endpoint.getClass(), "org.springframework.integration.mail.inbound.ImapIdleChannelAdapter")
-                || Beans.isA(endpoint.getClass(), "org.springframework.integration.mail.ImapIdleChannelAdapter");
+    /** False if a name is missing in this version, so that the endpoint is stopped like any adapter with threads of its own. */
+    static boolean isOne(AbstractEndpoint endpoint) {
+        String effect = "a stop of " + endpoint.getComponentName() + " may lose the mails that it has fetched";
+        return FetchingSource.isOfModule(endpoint, "mail")
+                && LibraryName.resolve(effect, IDLE, RECEIVER, IMAP, IMAP_FOLDER, MAIL)
+                && IDLE.isInstance(endpoint);
     }
 
     ImapIdle(AbstractEndpoint adapter, HandlerGate gate) {
         this.adapter = adapter;
-        this.sender = PrivateFields.require(adapter, "messageSender");
-        Executor own = PrivateFields.require(adapter, "taskExecutor");
-        PrivateFields.set(adapter, "taskExecutor", (Executor) idle -> own.execute(() -> run(idle, gate)));
-        PrivateFields.set(adapter, "messageSender", (Consumer<Object>) mail -> {
+        this.sender = PrivateFields.require(adapter, IDLE_SENDER);
+        Executor own = PrivateFields.require(adapter, IDLE_EXECUTOR);
+        PrivateFields.call(adapter, IDLE_SET_EXECUTOR, (Executor) idle -> own.execute(() -> run(idle, gate)));
+        PrivateFields.set(adapter, IDLE_SENDER, (Consumer<Object>) mail -> {
             mails.add(mail);
             sendWhileOpen(gate);
         });
@@ -58,7 +77,7 @@ final class ImapIdle {
                 sendNext();
             } catch (RuntimeException e) {
                 hasFailedInStop = gate.isClosed();
-                if (!hasFailedInStop && Stacks.isIn(Thread.currentThread(), "processIdle")) {
+                if (!hasFailedInStop && Stacks.isIn(Thread.currentThread(), IDLE_PROCESSES)) {
                     throw e; // the adapter reports it, and drops the rest of its fetch
                 }
                 Receiver.LOG.log(Level.ERROR, "A mail has failed during a handover.", e);
@@ -69,7 +88,7 @@ final class ImapIdle {
     }
 
     Leftovers leftovers(String owner, BooleanSupplier isSynchronous) {
-        FetchingSource source = new FetchingSource.Mailbox(PrivateFields.require(adapter, "mailReceiver"), mails);
+        FetchingSource source = new FetchingSource.Mailbox(PrivateFields.require(adapter, IDLE_RECEIVER), mails);
         return new Leftovers(
                 owner, source, false, () -> !hasFailedInStop && isSynchronous.getAsBoolean() && sendNext());
     }
@@ -81,14 +100,15 @@ final class ImapIdle {
 
     /** An adapter that is not running begins no fetch, but it drops the mails of one that is in progress. */
     void endAfterFetch() {
-        PrivateFields.set(adapter, "active", false);
-        if (adapter.isRunning() && isIn("waitForNewMessages")) {
-            PrivateFields.set(adapter, "running", false);
-            PrivateFields.set(adapter, "running", isIn("receive")); // a fetch may have begun just before
+        PrivateFields.set(adapter, IDLE_IS_ACTIVE, false);
+        if (adapter.isRunning() && isIn(IMAP_WAITS)) {
+            PrivateFields.set(adapter, IDLE_IS_RUNNING, false);
+            // A fetch may have begun just before.
+            PrivateFields.set(adapter, IDLE_IS_RUNNING, isIn(RECEIVER_FETCHES));
         }
     }
 
-    private boolean isIn(String method) {
+    private boolean isIn(LibraryName method) {
         return loop.threads().stream().anyMatch(each -> Stacks.isIn(each, method));
     }
 
@@ -97,7 +117,7 @@ final class ImapIdle {
     }
 
     void reportSlowFetch(String owner) {
-        if (isIn("receive")) {
+        if (isIn(RECEIVER_FETCHES)) {
             Receiver.LOG.log(
                     Level.ERROR,
                     "The source of " + owner
@@ -107,17 +127,16 @@ final class ImapIdle {
 
     /** Replaces the adapter's own stop, which would close the mailbox on this thread, and so wait for a silent server. */
     void close(String owner) {
-        PrivateFields.set(adapter, "active", false);
-        PrivateFields.set(adapter, "running", false);
-        Object receiver = PrivateFields.require(adapter, "mailReceiver");
+        PrivateFields.set(adapter, IDLE_IS_ACTIVE, false);
+        PrivateFields.set(adapter, IDLE_IS_RUNNING, false);
+        Object receiver = PrivateFields.require(adapter, IDLE_RECEIVER);
         SimpleAsyncTaskExecutor thread = new SimpleAsyncTaskExecutor(owner + "-close-");
         thread.setDaemon(true);
-        closing = closing.handleAsync((result, failure) -> PrivateFields.call(receiver, "cancelPing"), thread);
+        closing = closing.handleAsync((result, failure) -> PrivateFields.call(receiver, IMAP_CLOSE), thread);
     }
 
     /** Unlike a fetch, this needs no answer from the server. */
     boolean isQueueingMails() {
-        return !isWaiting()
-                && loop.threads().stream().noneMatch(each -> Receiver.hasStackFrameIn(each, "org.eclipse.angus."));
+        return !isWaiting() && loop.threads().stream().noneMatch(Stacks::talksToMailServer);
     }
 }

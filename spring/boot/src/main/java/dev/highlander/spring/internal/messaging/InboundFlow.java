@@ -1,5 +1,8 @@
 package dev.highlander.spring.internal.messaging;
 
+import static dev.highlander.spring.internal.LibraryName.CHANNEL_EXECUTOR;
+import static dev.highlander.spring.internal.LibraryName.HANDLER_IS_ASYNC;
+
 import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.spring.internal.PrivateFields;
 import java.lang.System.Logger.Level;
@@ -51,6 +54,7 @@ final class InboundFlow extends Receiver {
         if (endpoints.isEmpty()) {
             return Optional.empty();
         }
+        PollerSettings.resolveNames(name);
         AbstractEndpoint first = endpoints.get(0);
         boolean startsByItself = first.isAutoStartup();
         Consumer<UnprotectedReason> obstacles = obstacle -> {
@@ -105,10 +109,10 @@ final class InboundFlow extends Receiver {
                 || step instanceof FluxMessageChannel
                 || step instanceof DelayHandler
                 || (step instanceof AbstractMessageProducingHandler
-                        && PrivateFields.<Boolean>get(step, "async").orElse(false))
+                        && PrivateFields.<Boolean>get(step, HANDLER_IS_ASYNC).orElse(false))
                 || (step instanceof AbstractExecutorChannel
                         && (!(step instanceof PublishSubscribeChannel)
-                                || PrivateFields.get(step, "executor").isPresent()));
+                                || PrivateFields.get(step, CHANNEL_EXECUTOR).isPresent()));
     }
 
     /** Returns the endpoints of a flow and its subflows in their order, or {@code whole} if that is an endpoint. */

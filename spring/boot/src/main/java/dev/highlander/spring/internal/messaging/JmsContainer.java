@@ -1,5 +1,14 @@
 package dev.highlander.spring.internal.messaging;
 
+import static dev.highlander.spring.internal.LibraryName.JMS;
+import static dev.highlander.spring.internal.LibraryName.JMS_BACK_OFF;
+import static dev.highlander.spring.internal.LibraryName.JMS_CLIENT_ID;
+import static dev.highlander.spring.internal.LibraryName.JMS_CONNECTION;
+import static dev.highlander.spring.internal.LibraryName.JMS_EXECUTOR;
+import static dev.highlander.spring.internal.LibraryName.JMS_RECEIVE_TIMEOUT;
+import static dev.highlander.spring.internal.LibraryName.RETRY;
+
+import dev.highlander.spring.internal.LibraryName;
 import dev.highlander.spring.internal.PrivateFields;
 import jakarta.jms.Message;
 import jakarta.jms.MessageListener;
@@ -21,6 +30,7 @@ import org.springframework.jms.connection.SingleConnectionFactory;
 import org.springframework.jms.listener.DefaultMessageListenerContainer;
 import org.springframework.jms.listener.MessageListenerContainer;
 import org.springframework.jms.listener.SessionAwareMessageListener;
+import org.springframework.util.ErrorHandler;
 
 /**
  * A container of Spring JMS. It is shut down between its terms, because a stopped one may keep its consumers and their prefetched
@@ -32,9 +42,11 @@ public final class JmsContainer extends GatedContainer {
 
     JmsContainer(Object bean, BeanFactory beans) {
         super((Lifecycle) bean, beans);
+        LibraryName.resolve("it can't protect a listener of JMS", JMS, JMS_CONNECTION);
+        LibraryName.resolve(ListenerRetries.IF_UNKNOWN, RETRY);
         container = (DefaultMessageListenerContainer) bean;
-        container.setTaskExecutor(countingExecutor(PrivateFields.require(container, "taskExecutor")));
-        container.setBackOff(failWhenExhausted(PrivateFields.require(container, "backOff")));
+        container.setTaskExecutor(countingExecutor(PrivateFields.require(container, JMS_EXECUTOR)));
+        container.setBackOff(failWhenExhausted(PrivateFields.require(container, JMS_BACK_OFF)));
         // Otherwise a stop interrupts the handler, and drops a message that was acknowledged on receipt.
         container.setAcceptMessagesWhileStopping(true);
         container.shutdown();
@@ -48,16 +60,21 @@ public final class JmsContainer extends GatedContainer {
                     "Call setCacheConsumers(false) on it, or remove spring.jms.cache.consumers."));
         }
         if (container.getConnectionFactory() instanceof SingleConnectionFactory shared
-                && PrivateFields.get(shared, "clientId").isPresent()) {
+                && PrivateFields.get(shared, JMS_CLIENT_ID).isPresent()) {
             return Optional.of(new UnprotectedReason(
                     "its shared connection has a clientId, which it would keep from the next holder",
                     "Give the container the broker's own ConnectionFactory, and set the clientId on the container."));
         }
-        if (PrivateFields.<Long>require(container, "receiveTimeout") == 0) {
+        if (receiveTimeoutMillis() == 0) {
             return Optional.of(new UnprotectedReason(
                     "its receiveTimeout is 0, so a stop would wait until a message arrives", "Remove that setting."));
         }
         return Optional.empty();
+    }
+
+    @Override
+    long receiveTimeoutMillis() {
+        return PrivateFields.require(container, JMS_RECEIVE_TIMEOUT);
     }
 
     @Override
@@ -89,8 +106,25 @@ public final class JmsContainer extends GatedContainer {
             gatedListener = behindGate(listener);
             container.setMessageListener(gatedListener);
         }
+        ErrorHandler errorHandler = container.getErrorHandler();
+        if (errorHandler != null && !(errorHandler instanceof GatedErrorHandler)) {
+            container.setErrorHandler(new GatedErrorHandler(errorHandler, gate));
+        }
         container.initialize();
         container.start();
+    }
+
+    /** An error handler is the application's work too, so a stop must wait for it. */
+    private record GatedErrorHandler(ErrorHandler own, HandlerGate gate) implements ErrorHandler {
+        @Override
+        public void handleError(Throwable failure) {
+            gate.enterEvenIfClosed();
+            try {
+                own.handleError(failure);
+            } finally {
+                gate.leave();
+            }
+        }
     }
 
     /** Keeps the kind of the listener, because the container may open and commit a session for one that takes it. */

@@ -1,8 +1,15 @@
 package dev.highlander.spring.internal.messaging;
 
+import static dev.highlander.spring.internal.LibraryName.KAFKA;
+import static dev.highlander.spring.internal.LibraryName.KAFKA_BATCH_INTERCEPTOR;
+import static dev.highlander.spring.internal.LibraryName.KAFKA_CONSUMER;
+import static dev.highlander.spring.internal.LibraryName.KAFKA_FACTORY;
+import static dev.highlander.spring.internal.LibraryName.KAFKA_RECORD_INTERCEPTOR;
+
 import dev.highlander.Term;
 import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.internal.supervisor.StopDeadline;
+import dev.highlander.spring.internal.LibraryName;
 import dev.highlander.spring.internal.PrivateFields;
 import dev.highlander.spring.internal.connections.HandlerCutOff;
 import java.lang.System.Logger.Level;
@@ -67,13 +74,14 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
     private List<Optional<Object>> ownInterceptors = List.of();
 
     static ListenerContainer of(Object container, BeanFactory beans) {
+        LibraryName.resolve("it can't protect a listener of Kafka", KAFKA, KAFKA_CONSUMER);
         return new KafkaContainer<>((AbstractMessageListenerContainer<?, ?>) container, beans);
     }
 
     private KafkaContainer(AbstractMessageListenerContainer<K, V> container, BeanFactory beans) {
         super(container, beans);
         this.container = container;
-        this.factory = PrivateFields.require(container, "consumerFactory");
+        this.factory = PrivateFields.require(container, KAFKA_FACTORY);
         ContainerProperties settings = container.getContainerProperties();
         settings.setListenerTaskExecutor(countingExecutor(Objects.requireNonNullElseGet(
                 settings.getListenerTaskExecutor(),
@@ -95,8 +103,8 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
 
     private void installInterceptors() {
         Guard guard = new Guard();
-        Optional<RecordInterceptor<K, V>> otherRecords = PrivateFields.get(container, "recordInterceptor");
-        Optional<BatchInterceptor<K, V>> otherBatches = PrivateFields.get(container, "batchInterceptor");
+        Optional<RecordInterceptor<K, V>> otherRecords = PrivateFields.get(container, KAFKA_RECORD_INTERCEPTOR);
+        Optional<BatchInterceptor<K, V>> otherBatches = PrivateFields.get(container, KAFKA_BATCH_INTERCEPTOR);
         container.setRecordInterceptor(
                 otherRecords.isEmpty() ? guard : new CompositeRecordInterceptor<>(guard, otherRecords.get()));
         container.setBatchInterceptor(
@@ -107,7 +115,8 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
 
     private List<Optional<Object>> interceptors() {
         return List.of(
-                PrivateFields.get(container, "recordInterceptor"), PrivateFields.get(container, "batchInterceptor"));
+                PrivateFields.get(container, KAFKA_RECORD_INTERCEPTOR),
+                PrivateFields.get(container, KAFKA_BATCH_INTERCEPTOR));
     }
 
     private boolean commitsAutomatically() {

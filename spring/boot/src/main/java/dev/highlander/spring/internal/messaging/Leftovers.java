@@ -1,5 +1,8 @@
 package dev.highlander.spring.internal.messaging;
 
+import static dev.highlander.spring.internal.LibraryName.ADAPTER_POLL;
+import static dev.highlander.spring.internal.LibraryName.ERROR_HANDLER;
+
 import dev.highlander.spring.internal.PrivateFields;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -58,8 +61,8 @@ final class Leftovers {
     /** Uses the poller's advice and error flow, but not its scheduler, which takes no more work once the context closes. */
     private static boolean poll(SourcePollingChannelAdapter adapter, Object executor) {
         AtomicBoolean isSent = new AtomicBoolean();
-        new ErrorHandlingTaskExecutor(Runnable::run, PrivateFields.require(executor, "errorHandler"))
-                .execute(() -> isSent.set(PrivateFields.call(adapter, "pollForMessage") != null));
+        new ErrorHandlingTaskExecutor(Runnable::run, PrivateFields.require(executor, ERROR_HANDLER))
+                .execute(() -> isSent.set(PrivateFields.call(adapter, ADAPTER_POLL) != null));
         return isSent.get();
     }
 

@@ -1,6 +1,9 @@
 package dev.highlander.spring.internal.messaging;
 
+import static dev.highlander.spring.internal.LibraryName.LIFECYCLES;
+
 import dev.highlander.spring.internal.Beans;
+import dev.highlander.spring.internal.LibraryName;
 import java.lang.reflect.Method;
 import java.util.Objects;
 import java.util.Optional;
@@ -57,6 +60,7 @@ public enum ListenerLibrary {
 
     /** Takes control of {@code container}. Empty if it is not of a supported type. */
     static Optional<ListenerContainer> wrapContainer(Object container, ConfigurableListableBeanFactory beans) {
+        LibraryName.resolve("a shutdown may warn of a stopped registry by mistake", LIFECYCLES);
         Object target = Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(container), container);
         return Stream.of(values())
                 .filter(each -> Beans.isA(target.getClass(), each.containerType))

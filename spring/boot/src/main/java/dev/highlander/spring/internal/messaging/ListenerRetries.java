@@ -18,6 +18,8 @@ import org.springframework.core.NestedExceptionUtils;
  * exception it would go on, or pass the message to a recoverer. The message is refused just outside that advice.
  */
 final class ListenerRetries {
+    static final String IF_UNKNOWN = "a listener's retries may go on after a lost key";
+
     /** The result of an attempt that was left to the next holder. */
     private static final Object LEFT_OVER = new Object();
 

@@ -1,5 +1,15 @@
 package dev.highlander.spring.internal.messaging;
 
+import static dev.highlander.spring.internal.LibraryName.EXECUTOR_CHANNEL;
+import static dev.highlander.spring.internal.LibraryName.POLL;
+import static dev.highlander.spring.internal.LibraryName.POLLER;
+import static dev.highlander.spring.internal.LibraryName.POLLER_ADVICE;
+import static dev.highlander.spring.internal.LibraryName.POLLER_EXECUTOR;
+import static dev.highlander.spring.internal.LibraryName.POLLER_IS_SYNCHRONOUS;
+import static dev.highlander.spring.internal.LibraryName.POLL_TRIGGER;
+import static dev.highlander.spring.internal.LibraryName.PRODUCING_HANDLER;
+
+import dev.highlander.spring.internal.LibraryName;
 import dev.highlander.spring.internal.PrivateFields;
 import java.time.Duration;
 import java.time.LocalDateTime;
@@ -13,6 +23,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.aopalliance.aop.Advice;
 import org.aopalliance.intercept.MethodInterceptor;
+import org.jspecify.annotations.Nullable;
 import org.springframework.integration.endpoint.AbstractPollingEndpoint;
 import org.springframework.scheduling.support.CronExpression;
 import org.springframework.scheduling.support.CronTrigger;
@@ -20,6 +31,12 @@ import org.springframework.scheduling.support.PeriodicTrigger;
 
 /** The settings of a polling endpoint that have no getter. A change takes effect at the endpoint's next start. */
 record PollerSettings(AbstractPollingEndpoint endpoint) {
+    /** Call this before you take control of a flow or a role. */
+    static void resolveNames(String owner) {
+        LibraryName.resolve("it can't protect " + owner, POLLER, PRODUCING_HANDLER, EXECUTOR_CHANNEL);
+        LibraryName.resolve("a stop of " + owner + " may take longer, and its trigger is not checked", POLL);
+    }
+
     /** Adds advice that runs outside the poll's transaction. */
     void addOutermost(MethodInterceptor advice) {
         List<Advice> chain = adviceChain();
@@ -36,17 +53,17 @@ record PollerSettings(AbstractPollingEndpoint endpoint) {
 
     private List<Advice> adviceChain() {
         return new ArrayList<>(
-                PrivateFields.<List<Advice>>get(endpoint, "adviceChain").orElse(List.of()));
+                PrivateFields.<List<Advice>>get(endpoint, POLLER_ADVICE).orElse(List.of()));
     }
 
     /** Whether the application has given the poller an executor with other threads. */
     boolean hasExecutor() {
-        return !PrivateFields.<Boolean>require(endpoint, "syncExecutor");
+        return !PrivateFields.<Boolean>require(endpoint, POLLER_IS_SYNCHRONOUS);
     }
 
     /** Returns what runs each poll and calls the error handler, even if the application has set no executor. */
     Executor executor() {
-        return PrivateFields.require(endpoint, "taskExecutor");
+        return PrivateFields.require(endpoint, POLLER_EXECUTOR);
     }
 
     boolean hasCronTrigger() {
@@ -69,7 +86,7 @@ record PollerSettings(AbstractPollingEndpoint endpoint) {
         return trigger() instanceof PeriodicTrigger periodic ? periodic.getPeriodDuration() : Duration.ZERO;
     }
 
-    private Object trigger() {
-        return PrivateFields.require(endpoint, "trigger");
+    private @Nullable Object trigger() {
+        return POLL_TRIGGER.exists() ? PrivateFields.require(endpoint, POLL_TRIGGER) : null;
     }
 }

@@ -1,6 +1,10 @@
 package dev.highlander.spring.internal.messaging;
 
+import static dev.highlander.spring.internal.LibraryName.ROLES;
+import static dev.highlander.spring.internal.LibraryName.ROLE_MEMBERS;
+
 import dev.highlander.internal.supervisor.ServiceChild;
+import dev.highlander.spring.internal.LibraryName;
 import dev.highlander.spring.internal.PrivateFields;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Start;
@@ -39,6 +43,7 @@ public final class PollingRoles {
         List<AbstractEndpoint> endpoints =
                 bean.start().equals(recipesByRole.get(bean.id())) ? endpointsOf(bean.id()) : List.of();
         if (!endpoints.isEmpty()) {
+            PollerSettings.resolveNames(bean.id());
             pollers.put(bean.id(), new Pollers(bean.id(), endpoints, this::flowOf));
         }
         return !endpoints.isEmpty();
@@ -92,10 +97,11 @@ public final class PollingRoles {
     }
 
     private List<AbstractEndpoint> endpointsOf(String role) {
+        LibraryName.resolve("it can't wait for the polls of " + role, ROLES);
         return beans.getBeanProvider(SmartLifecycleRoleController.class).stream()
                 .filter(controller ->
                         controller.getRoles().contains(role)) // also resolves the members that it knows by name
-                .map(controller -> PrivateFields.<Map<String, List<Object>>>require(controller, "lifecycles"))
+                .map(controller -> PrivateFields.<Map<String, List<Object>>>require(controller, ROLE_MEMBERS))
                 .flatMap(members -> members.getOrDefault(role, List.of()).stream())
                 .flatMap(member -> InboundFlow.partsOf(member, AbstractEndpoint.class).stream())
                 .filter(endpoint -> endpoint instanceof AbstractPollingEndpoint || ImapIdle.isOne(endpoint))

@@ -1,9 +1,22 @@
 package dev.highlander.spring.internal.messaging;
 
+import static dev.highlander.spring.internal.LibraryName.COUNTER;
+import static dev.highlander.spring.internal.LibraryName.COUNTER_CONSUMERS;
+import static dev.highlander.spring.internal.LibraryName.RABBIT;
+import static dev.highlander.spring.internal.LibraryName.RABBIT_ADVICE;
+import static dev.highlander.spring.internal.LibraryName.RABBIT_BACK_OFF;
+import static dev.highlander.spring.internal.LibraryName.RABBIT_COUNTER;
+import static dev.highlander.spring.internal.LibraryName.RABBIT_EXECUTOR;
+import static dev.highlander.spring.internal.LibraryName.RABBIT_PUBLISHER;
+import static dev.highlander.spring.internal.LibraryName.RABBIT_RECEIVE_TIMEOUT;
+import static dev.highlander.spring.internal.LibraryName.RABBIT_REFUSAL;
+import static dev.highlander.spring.internal.LibraryName.RABBIT_RETRY;
+import static dev.highlander.spring.internal.LibraryName.RABBIT_SHUTDOWN_TIMEOUT;
 import static org.springframework.amqp.rabbit.listener.AbstractMessageListenerContainer.DEFAULT_SHUTDOWN_TIMEOUT;
 
 import com.rabbitmq.client.Channel;
 import dev.highlander.internal.thread.Daemons;
+import dev.highlander.spring.internal.LibraryName;
 import dev.highlander.spring.internal.PrivateFields;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -34,14 +47,9 @@ import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.Lifecycle;
-import org.springframework.util.ClassUtils;
 
 /** A container of Spring AMQP. After 5 s, its own stop interrupts the handler, closes its channel and returns. */
 public final class RabbitContainer extends GatedContainer {
-    private static final String REFUSAL = "org.springframework.amqp.listener.MessageRejectedWhileStoppingException";
-    private static final String REFUSAL_BEFORE_4_1 =
-            "org.springframework.amqp.rabbit.listener.exception.MessageRejectedWhileStoppingException";
-
     private final SimpleMessageListenerContainer container;
     private final ListableBeanFactory beans;
     private final ActiveObjectCounter<?> consumerCounter;
@@ -54,13 +62,15 @@ public final class RabbitContainer extends GatedContainer {
 
     RabbitContainer(Object bean, ListableBeanFactory beans) {
         super((Lifecycle) bean, beans);
+        LibraryName.resolve("it can't protect a listener of RabbitMQ", RABBIT, COUNTER, RABBIT_REFUSAL);
+        LibraryName.resolve(ListenerRetries.IF_UNKNOWN, RABBIT_RETRY);
         this.beans = beans;
         container = (SimpleMessageListenerContainer) bean;
-        container.setTaskExecutor(countingExecutor(PrivateFields.require(container, "taskExecutor")));
-        container.setRecoveryBackOff(failWhenExhausted(PrivateFields.require(container, "recoveryBackOff")));
-        consumerCounter = PrivateFields.require(container, "cancellationLock");
-        countedConsumers = PrivateFields.require(consumerCounter, "locks");
-        Optional<ApplicationEventPublisher> publisher = PrivateFields.get(container, "applicationEventPublisher");
+        container.setTaskExecutor(countingExecutor(PrivateFields.require(container, RABBIT_EXECUTOR)));
+        container.setRecoveryBackOff(failWhenExhausted(PrivateFields.require(container, RABBIT_BACK_OFF)));
+        consumerCounter = PrivateFields.require(container, RABBIT_COUNTER);
+        countedConsumers = PrivateFields.require(consumerCounter, COUNTER_CONSUMERS);
+        Optional<ApplicationEventPublisher> publisher = PrivateFields.get(container, RABBIT_PUBLISHER);
         container.setApplicationEventPublisher(observingPublisher(publisher.orElse(null), event -> {
             if (event instanceof ListenerContainerConsumerFailedEvent failed && failed.isFatal()) {
                 fail(String.valueOf(failed.getReason()), failed.getThrowable());
@@ -81,6 +91,11 @@ public final class RabbitContainer extends GatedContainer {
     }
 
     @Override
+    long receiveTimeoutMillis() {
+        return PrivateFields.require(container, RABBIT_RECEIVE_TIMEOUT);
+    }
+
+    @Override
     boolean hasTemporarySubscription() {
         return declaredQueues().anyMatch(queue -> queue.isAutoDelete() || queue.isExclusive());
     }
@@ -97,7 +112,7 @@ public final class RabbitContainer extends GatedContainer {
     }
 
     private List<Advice> adviceChain() {
-        return List.of(PrivateFields.<Advice[]>require(container, "adviceChain"));
+        return List.of(PrivateFields.<Advice[]>require(container, RABBIT_ADVICE));
     }
 
     @Override
@@ -208,9 +223,8 @@ public final class RabbitContainer extends GatedContainer {
 
     @Override
     RuntimeException refusal() {
-        ClassLoader loader = SimpleMessageListenerContainer.class.getClassLoader();
-        String type = ClassUtils.isPresent(REFUSAL, loader) ? REFUSAL : REFUSAL_BEFORE_4_1;
-        return (RuntimeException) BeanUtils.instantiateClass(ClassUtils.resolveClassName(type, loader));
+        return (RuntimeException)
+                BeanUtils.instantiateClass(RABBIT_REFUSAL.type().orElseThrow());
     }
 
     /**
@@ -227,7 +241,7 @@ public final class RabbitContainer extends GatedContainer {
                 gate.close();
             }
         }
-        long timeoutMillis = PrivateFields.<Long>require(container, "shutdownTimeout");
+        long timeoutMillis = PrivateFields.<Long>require(container, RABBIT_SHUTDOWN_TIMEOUT);
         container.setShutdownTimeout(timeoutMillis < DEFAULT_SHUTDOWN_TIMEOUT ? timeoutMillis : Integer.MAX_VALUE);
         container.stop();
         container.setShutdownTimeout(timeoutMillis);

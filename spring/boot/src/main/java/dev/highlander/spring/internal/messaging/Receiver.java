@@ -4,7 +4,6 @@ import dev.highlander.supervisor.ManagedComponent;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import javax.annotation.concurrent.GuardedBy;
 import org.springframework.context.Lifecycle;
 
@@ -72,10 +71,5 @@ public abstract class Receiver implements ManagedComponent {
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
-    }
-
-    static boolean hasStackFrameIn(Thread thread, String prefix) {
-        return Stream.of(thread.getStackTrace())
-                .anyMatch(frame -> (frame.getClassName() + "." + frame.getMethodName()).startsWith(prefix));
     }
 }

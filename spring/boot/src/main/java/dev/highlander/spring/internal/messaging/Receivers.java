@@ -1,5 +1,7 @@
 package dev.highlander.spring.internal.messaging;
 
+import static dev.highlander.spring.internal.LibraryName.LIFECYCLES_STOP;
+
 import dev.highlander.lock.Key;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.internal.Beans;
@@ -24,7 +26,6 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.env.Environment;
 
@@ -172,7 +173,7 @@ public final class Receivers implements BeanFactoryPostProcessor, SmartInitializ
 
     /** Called when the registry of {@code containers} is stopped. If Spring does that, it stops the singletons too. */
     void warnOfStop(Collection<?> containers) {
-        if (Receiver.hasStackFrameIn(Thread.currentThread(), DefaultLifecycleProcessor.class.getName() + ".doStop")) {
+        if (Stacks.isIn(Thread.currentThread(), LIFECYCLES_STOP)) {
             return;
         }
         for (Listener listener : listeners) {

@@ -1,7 +1,18 @@
 package dev.highlander.spring.internal.messaging;
 
+import static dev.highlander.spring.internal.LibraryName.IDLE_PAUSES;
+import static dev.highlander.spring.internal.LibraryName.IDLE_SENDS;
+import static dev.highlander.spring.internal.LibraryName.IMAP_FOLDER;
+import static dev.highlander.spring.internal.LibraryName.IMAP_FOLDER_IDLES;
+import static dev.highlander.spring.internal.LibraryName.KAFKA_HANDLES_BATCH;
+import static dev.highlander.spring.internal.LibraryName.KAFKA_HANDLES_RECORD;
+import static dev.highlander.spring.internal.LibraryName.POLL_RECEIVES;
+import static dev.highlander.spring.internal.LibraryName.POLL_SENDS;
+import static dev.highlander.spring.internal.LibraryName.RABBIT_HANDLES_ERROR;
+import static dev.highlander.spring.internal.LibraryName.SYNCHRONIZER_COPIES;
+
+import dev.highlander.spring.internal.LibraryName;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -14,26 +25,28 @@ final class Stacks {
 
     private Stacks() {}
 
-    /** Whether the thread is in one of these methods of Spring Integration. */
-    static boolean isIn(Thread thread, String... methods) {
-        return Stream.of(thread.getStackTrace()).anyMatch(frame -> isOfIntegration(frame, methods));
+    static boolean isIn(Thread thread, LibraryName... methods) {
+        return isIn(thread.getStackTrace(), methods);
+    }
+
+    private static boolean isIn(StackTraceElement[] stack, LibraryName... methods) {
+        return Stream.of(methods).anyMatch(method -> Stream.of(stack).anyMatch(method::matches));
     }
 
     /** Whether a poll is still in its source. */
     static boolean isReceiving(Thread poll) {
-        return isIn(poll, "receiveMessage");
+        return isIn(poll, POLL_RECEIVES);
     }
 
     /** Whether a poll has left its source with a message. */
     static boolean isSending(Thread poll) {
-        return isIn(poll, "messageReceived", "sendMessage");
+        return isIn(poll, POLL_SENDS, IDLE_SENDS);
     }
 
     /** Whether a poll waits for a file's content in a way that an interrupt ends. Otherwise the interrupt would reach a handler. */
     static boolean waitsForDownload(Thread poll) {
         StackTraceElement[] stack = poll.getStackTrace();
-        return Stream.of(stack).anyMatch(frame -> isOfIntegration(frame, "copyRemoteContentToLocalFile"))
-                && stack[0].getClassName().equals(Object.class.getName());
+        return isIn(stack, SYNCHRONIZER_COPIES) && stack[0].getClassName().equals(Object.class.getName());
     }
 
     /** Whether a source itself waits in a queue. A client that it has called may wait there for the answer to a claim. */
@@ -42,7 +55,7 @@ final class Stacks {
         boolean isInQueue = false;
         for (StackTraceElement frame : stack) {
             String type = frame.getClassName();
-            if (isOfIntegration(frame, "receiveMessage")) {
+            if (POLL_RECEIVES.matches(frame)) {
                 return isInQueue && callers.size() <= 1;
             }
             if (!PLUMBING.matcher(type).matches()) {
@@ -58,7 +71,8 @@ final class Stacks {
     static boolean waitsForKafka(StackTraceElement... stack) {
         boolean commits = has(stack, "KafkaConsumer\\.(commit|position).*") && !has(stack, "TransactionTemplate\\..*");
         return (commits || has(stack, "KafkaProducer\\.(sendOffsetsTo|commit|abort)Transaction"))
-                && !has(stack, "(onMessage|doInvoke(Batch)?OnMessage)");
+                && !has(stack, "onMessage")
+                && !isIn(stack, KAFKA_HANDLES_RECORD, KAFKA_HANDLES_BATCH);
     }
 
     /** Whether a consumer runs a rebalance listener that is not itself waiting for Kafka. */
@@ -70,17 +84,26 @@ final class Stacks {
     }
 
     static boolean waitsForMail(Thread idleLoop) {
-        return has(idleLoop.getStackTrace(), "(IMAPFolder\\.idle|delayNextIdleCall)");
+        return isIn(idleLoop, IMAP_FOLDER_IDLES, IDLE_PAUSES);
     }
 
+    static boolean talksToMailServer(Thread idleLoop) {
+        return Stream.of(idleLoop.getStackTrace()).anyMatch(IMAP_FOLDER::isInLibrary);
+    }
+
+    /** RabbitMQ's error handler and the commit of a container's transaction are the application's work too, but run outside the gate. */
+    static boolean isFinishingMessage(Thread consumer) {
+        return Stream.of(consumer.getStackTrace())
+                .map(frame -> frame.getClassName() + "." + frame.getMethodName())
+                .takeWhile(method -> !method.matches(".*\\.((Jms|Rabbit)ResourceHolder|JmsTransactionManager)\\.\\w+"))
+                .anyMatch(method -> method.endsWith("Container." + RABBIT_HANDLES_ERROR.member())
+                        || method.endsWith("TransactionManager.commit"));
+    }
+
+    /** Only for names in a library's public API. All others need a {@link LibraryName}. */
     private static boolean has(StackTraceElement[] stack, String methodPattern) {
         return Stream.of(stack)
                 .map(frame -> frame.getClassName() + "." + frame.getMethodName())
                 .anyMatch(Pattern.compile("\\." + methodPattern + "$").asPredicate());
-    }
-
-    private static boolean isOfIntegration(StackTraceElement frame, String... methods) {
-        return frame.getClassName().startsWith("org.springframework.integration.")
-                && List.of(methods).contains(frame.getMethodName());
     }
 }

@@ -5,6 +5,8 @@
  * start, and sees for itself when the work has ended. {@code Receivers} finds the one for a bean or a method.
  * {@code GatedContainer} keeps a silent broker from holding up a stop, and {@code ListenerRetries} ends retries after a lost key.
  *
+ * <p>{@code LibraryName} lists what they use of a library's insides. Adopt no further source or container that has no public hook.
+ *
  * <p>All these libraries are optional, so a class that imports one must be used only after a check by name.
  */
 @NullMarked

@@ -1,5 +1,9 @@
 package dev.highlander.spring.internal.scheduled;
 
+import static dev.highlander.spring.internal.LibraryName.ERROR_HANDLING_TASK;
+import static dev.highlander.spring.internal.LibraryName.ERROR_HANDLING_TASK_DELEGATE;
+
+import dev.highlander.spring.internal.LibraryName;
 import dev.highlander.spring.internal.PrivateFields;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -20,6 +24,9 @@ final class AgentSpans {
 
     /** Returns {@code task} itself if there is no agent. */
     static Runnable around(Runnable task) {
+        if (!LibraryName.resolve("a tracing agent does not see the runs of " + task, ERROR_HANDLING_TASK)) {
+            return task;
+        }
         ScheduledThreadPoolExecutor discarding =
                 new ScheduledThreadPoolExecutor(0, new ThreadPoolExecutor.DiscardPolicy());
         discarding.shutdown();
@@ -33,7 +40,7 @@ final class AgentSpans {
         try {
             // Removes this scheduler's error handler, which would swallow the errors that the application's handler
             // must get.
-            return PrivateFields.read(submitted.get(0), "delegate", Runnable.class)
+            return PrivateFields.read(submitted.get(0), ERROR_HANDLING_TASK_DELEGATE, Runnable.class)
                     .orElse(task);
         } catch (NoSuchFieldException | IndexOutOfBoundsException e) {
             LOG.log(

@@ -1,5 +1,9 @@
 package dev.highlander.spring.internal.scheduled;
 
+import static dev.highlander.spring.internal.LibraryName.TRACKED_TASK;
+import static dev.highlander.spring.internal.LibraryName.TRACKED_TASK_DELEGATE;
+
+import dev.highlander.spring.internal.LibraryName;
 import dev.highlander.spring.internal.PrivateFields;
 import dev.highlander.spring.internal.SetupException;
 import java.lang.StackWalker.Option;
@@ -24,6 +28,8 @@ final class GuardedRegistrar extends ScheduledTaskRegistrar {
 
     void watch(Object singleton, String name) {
         if (singleton instanceof SchedulingConfigurer || singleton instanceof Runnable) {
+            LibraryName.resolve(
+                    "it can't see whether a SchedulingConfigurer runs " + name + " on every instance", TRACKED_TASK);
             singletons.put(singleton, name);
         }
     }
@@ -77,8 +83,8 @@ final class GuardedRegistrar extends ScheduledTaskRegistrar {
     /** A task wraps its runnable, to record the outcome. */
     private static Object unwrapped(Runnable runnable) {
         try {
-            Optional<Runnable> inner = runnable.getClass().getEnclosingClass() == Task.class
-                    ? PrivateFields.read(runnable, "runnable", Runnable.class)
+            Optional<Runnable> inner = TRACKED_TASK.isInstance(runnable)
+                    ? PrivateFields.read(runnable, TRACKED_TASK_DELEGATE, Runnable.class)
                     : Optional.empty();
             return inner.isPresent() ? unwrapped(inner.get()) : runnable;
         } catch (NoSuchFieldException e) {

@@ -1,5 +1,19 @@
 package dev.highlander.spring.internal.scheduled;
 
+import static dev.highlander.spring.internal.LibraryName.ASYNC_DECORATOR;
+import static dev.highlander.spring.internal.LibraryName.ASYNC_ERROR_HANDLER;
+import static dev.highlander.spring.internal.LibraryName.ASYNC_TARGET;
+import static dev.highlander.spring.internal.LibraryName.ASYNC_TERMINATION;
+import static dev.highlander.spring.internal.LibraryName.ASYNC_VIRTUAL_THREADS;
+import static dev.highlander.spring.internal.LibraryName.CONCURRENT_DECORATOR;
+import static dev.highlander.spring.internal.LibraryName.CONCURRENT_ERROR_HANDLER;
+import static dev.highlander.spring.internal.LibraryName.CONCURRENT_EXECUTOR;
+import static dev.highlander.spring.internal.LibraryName.POOL_AWAITS_TASKS;
+import static dev.highlander.spring.internal.LibraryName.POOL_DECORATOR;
+import static dev.highlander.spring.internal.LibraryName.POOL_ERROR_HANDLER;
+import static dev.highlander.spring.internal.LibraryName.POOL_TERMINATION;
+
+import dev.highlander.spring.internal.LibraryName;
 import dev.highlander.spring.internal.PrivateFields;
 import java.lang.System.Logger.Level;
 import java.time.Clock;
@@ -75,16 +89,16 @@ final class SchedulerSettings {
 
     private static Duration terminationOf(TaskScheduler scheduler) throws NoSuchFieldException {
         if (scheduler instanceof SimpleAsyncTaskScheduler) {
-            return millis(scheduler, "taskTerminationTimeout");
+            return millis(scheduler, ASYNC_TERMINATION);
         }
         return scheduler instanceof ThreadPoolTaskScheduler
-                        && PrivateFields.read(scheduler, "waitForTasksToCompleteOnShutdown", Boolean.class)
+                        && PrivateFields.read(scheduler, POOL_AWAITS_TASKS, Boolean.class)
                                 .orElse(false)
-                ? millis(scheduler, "awaitTerminationMillis")
+                ? millis(scheduler, POOL_TERMINATION)
                 : Duration.ZERO;
     }
 
-    private static Duration millis(TaskScheduler scheduler, String field) throws NoSuchFieldException {
+    private static Duration millis(TaskScheduler scheduler, LibraryName field) throws NoSuchFieldException {
         return Duration.ofMillis(
                 Math.max(0, PrivateFields.read(scheduler, field, Long.class).orElse(0L)));
     }
@@ -92,30 +106,32 @@ final class SchedulerSettings {
     /** Reads only Spring's own classes, because a subclass or a proxy may do anything with a task. */
     private boolean read(TaskScheduler scheduler) throws NoSuchFieldException {
         Class<?> type = scheduler.getClass();
-        boolean known;
         if (type == SimpleAsyncTaskScheduler.class) {
-            known = readThreads((SimpleAsyncTaskScheduler) scheduler);
+            return readThreads((SimpleAsyncTaskScheduler) scheduler)
+                    && readHooks(scheduler, ASYNC_DECORATOR, ASYNC_ERROR_HANDLER);
         } else if (type == ThreadPoolTaskScheduler.class) {
-            known = readThreads(((ThreadPoolTaskScheduler) scheduler).getScheduledThreadPoolExecutor());
-        } else {
-            known = type == ConcurrentTaskScheduler.class
-                    && PrivateFields.read(scheduler, "scheduledExecutor", ScheduledExecutorService.class)
-                            .filter(executor -> executor.getClass() == ScheduledThreadPoolExecutor.class)
-                            .map(executor -> readThreads((ScheduledThreadPoolExecutor) executor))
-                            .orElse(false);
+            return readThreads(((ThreadPoolTaskScheduler) scheduler).getScheduledThreadPoolExecutor())
+                    && readHooks(scheduler, POOL_DECORATOR, POOL_ERROR_HANDLER);
         }
-        if (known) {
-            decorator = setting(scheduler, "taskDecorator", TaskDecorator.class).orElse(decorator);
-            errorHandler =
-                    setting(scheduler, "errorHandler", ErrorHandler.class).orElse(errorHandler);
-        }
-        return known;
+        return type == ConcurrentTaskScheduler.class
+                && PrivateFields.read(scheduler, CONCURRENT_EXECUTOR, ScheduledExecutorService.class)
+                        .filter(executor -> executor.getClass() == ScheduledThreadPoolExecutor.class)
+                        .map(executor -> readThreads((ScheduledThreadPoolExecutor) executor))
+                        .orElse(false)
+                && readHooks(scheduler, CONCURRENT_DECORATOR, CONCURRENT_ERROR_HANDLER);
+    }
+
+    private boolean readHooks(TaskScheduler scheduler, LibraryName decoratorField, LibraryName errorHandlerField)
+            throws NoSuchFieldException {
+        decorator = setting(scheduler, decoratorField, TaskDecorator.class).orElse(decorator);
+        errorHandler = setting(scheduler, errorHandlerField, ErrorHandler.class).orElse(errorHandler);
+        return true;
     }
 
     /** Reads a setting of the scheduler. The result is empty if the scheduler has no such setter, as before Boot 3.4. */
-    private static <T> Optional<T> setting(TaskScheduler scheduler, String name, Class<T> type)
+    private static <T> Optional<T> setting(TaskScheduler scheduler, LibraryName name, Class<T> type)
             throws NoSuchFieldException {
-        return ClassUtils.hasMethod(scheduler.getClass(), "set" + StringUtils.capitalize(name), type)
+        return ClassUtils.hasMethod(scheduler.getClass(), "set" + StringUtils.capitalize(name.member()), type)
                 ? PrivateFields.read(scheduler, name, type)
                 : Optional.empty();
     }
@@ -127,11 +143,11 @@ final class SchedulerSettings {
     }
 
     private boolean readThreads(SimpleAsyncTaskScheduler scheduler) throws NoSuchFieldException {
-        if (PrivateFields.read(scheduler, "targetTaskExecutor", Executor.class).isPresent()) {
+        if (PrivateFields.read(scheduler, ASYNC_TARGET, Executor.class).isPresent()) {
             return false;
         }
         ThreadFactory given = scheduler.getThreadFactory();
-        if (PrivateFields.read(scheduler, "virtualThreadDelegate", Object.class).isPresent()) {
+        if (PrivateFields.read(scheduler, ASYNC_VIRTUAL_THREADS, Object.class).isPresent()) {
             threads = new VirtualThreadTaskExecutor(scheduler.getThreadNamePrefix()).getVirtualThreadFactory();
         } else {
             threads = given == null ? scheduler::createThread : given;

@@ -1,5 +1,12 @@
 package dev.highlander.spring.internal.scheduled;
 
+import static dev.highlander.spring.internal.LibraryName.ASYNC_SCHEDULER;
+import static dev.highlander.spring.internal.LibraryName.CONCURRENT_SCHEDULER;
+import static dev.highlander.spring.internal.LibraryName.POOL_SCHEDULER;
+import static dev.highlander.spring.internal.LibraryName.ROUTER;
+import static dev.highlander.spring.internal.LibraryName.ROUTER_OWN_EXECUTOR;
+
+import dev.highlander.spring.internal.LibraryName;
 import dev.highlander.spring.internal.PrivateFields;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -25,6 +32,14 @@ final class Schedulers extends TaskSchedulerRouter {
 
     /** {@code name} is empty for the default scheduler. Spring ignores it if a configurer has set a scheduler. */
     synchronized SchedulerSettings named(String name) {
+        if (byName.isEmpty() && byScheduler.isEmpty()) {
+            LibraryName.resolve(
+                    "scheduled singletons may wait for the scheduler's threads",
+                    ASYNC_SCHEDULER,
+                    POOL_SCHEDULER,
+                    CONCURRENT_SCHEDULER,
+                    ROUTER);
+        }
         return chosen.getClass() == TaskSchedulerRouter.class
                 ? byName.computeIfAbsent(name, this::find)
                 : settingsOf(chosen);
@@ -36,7 +51,7 @@ final class Schedulers extends TaskSchedulerRouter {
         }
         TaskScheduler found = determineDefaultScheduler();
         try {
-            if (PrivateFields.read(this, "localExecutor", Object.class)
+            if (PrivateFields.read(this, ROUTER_OWN_EXECUTOR, Object.class)
                     .isPresent()) { // the application has no scheduler
                 destroy();
                 return SchedulerSettings.standard();
