@@ -6,9 +6,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
@@ -17,6 +19,7 @@ class LinksTest {
     private static final Pattern CODE = Pattern.compile("(?s)```.*?```");
     private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#]*)#?([^)]*)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
+    private static final Pattern PLACE = Pattern.compile("(?:\"([\\w ]+)\\\\?\" in )?(docs/[\\w/-]+\\.md)");
 
     @Test
     void no_link_is_broken() throws IOException {
@@ -28,6 +31,25 @@ class LinksTest {
                         .results()
                         .filter(link -> !leadsSomewhere(page, link.group(1), link.group(2)))
                         .map(link -> Checkout.ROOT.relativize(page) + ": " + link.group())));
+    }
+
+    @Test
+    void each_page_and_section_that_the_code_names_exists() throws IOException {
+        List<String> missing = new ArrayList<>();
+        for (Path source : Checkout.files(".java")) {
+            if (!source.toString().replace('\\', '/').contains("/src/main/")) {
+                continue;
+            }
+            String joinedStrings = Files.readString(source).replaceAll("\"\\s*\\+ \"", "");
+            for (MatchResult place : PLACE.matcher(joinedStrings).results().toList()) {
+                String section = place.group(1) == null ? "" : anchor(place.group(1));
+                if (!leadsSomewhere(Checkout.ROOT.resolve("README.md"), place.group(2), section)) {
+                    missing.add(source.getFileName() + ": " + place.group());
+                }
+            }
+        }
+
+        Findings.assertNone(missing.stream());
     }
 
     /** Messages and Javadoc name these places, and a released version can't follow when one moves. */
