@@ -33,11 +33,11 @@ class ExamplesTest {
             import java.security.Security;
             import java.time.*;
             import java.util.concurrent.*;
-            import java.util.concurrent.atomic.AtomicReference;
             import javax.sql.DataSource;
             import org.springframework.context.annotation.Bean;
             import org.springframework.integration.dsl.IntegrationFlow;
             import org.springframework.integration.file.dsl.Files;
+            import org.springframework.integration.file.filters.*;
             import org.springframework.kafka.annotation.KafkaListener;
             import org.springframework.scheduling.annotation.Scheduled;
             class MailRelay {
