@@ -171,6 +171,7 @@
           <includes>
             <include>JmsComponentTest</include>
             <include>FetchingSourcesTest</include>
+            <include>PollerInSilenceTest</include>
             <include>LibraryNamesTest</include>
           </includes>
         </configuration>

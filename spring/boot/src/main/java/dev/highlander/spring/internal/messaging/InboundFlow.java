@@ -75,7 +75,7 @@ final class InboundFlow extends Receiver {
                             "Prefer an annotated listener method or a poller, and do not call context.start(), which starts the adapter without its key.")
                     .warn(origin);
         }
-        InboundFlow flow = new InboundFlow(name, (Lifecycle) whole, first, obstacles);
+        InboundFlow flow = new InboundFlow(name, (Lifecycle) whole, first, obstacles, beans);
         flow.checkLateSetup();
         return Optional.of(flow);
     }
@@ -132,14 +132,19 @@ final class InboundFlow extends Receiver {
         return type.isInstance(whole) ? List.of(type.cast(whole)) : List.of();
     }
 
-    private InboundFlow(String name, Lifecycle whole, AbstractEndpoint source, Consumer<UnprotectedReason> obstacles) {
+    private InboundFlow(
+            String name,
+            Lifecycle whole,
+            AbstractEndpoint source,
+            Consumer<UnprotectedReason> obstacles,
+            ListableBeanFactory beans) {
         super(source);
         this.flowOrAdapter = whole;
         this.source = source;
         this.obstacles = obstacles;
         source.setAutoStartup(false);
         List<AbstractEndpoint> endpoints = partsOf(whole, AbstractEndpoint.class);
-        pollers = new Pollers(name, endpoints, any -> endpoints);
+        pollers = new Pollers(name, endpoints, any -> endpoints, beans);
         pollers.pause();
     }
 

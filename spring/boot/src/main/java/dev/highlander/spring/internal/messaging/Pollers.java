@@ -5,6 +5,7 @@ import dev.highlander.internal.singleton.FailureWatch;
 import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.internal.supervisor.StopDeadline;
 import dev.highlander.lock.Subscription;
+import dev.highlander.spring.internal.connections.HandlerCutOff;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.core.task.SyncTaskExecutor;
 import org.springframework.integration.channel.QueueChannel;
 import org.springframework.integration.channel.ReactiveStreamsSubscribableChannel;
@@ -61,9 +63,13 @@ final class Pollers {
     private volatile boolean hasFailed;
 
     /** Takes effect at the next start of the endpoints. {@code owner} is the name of their bean or role, and {@code flowOf} lists the flow of a source. */
-    Pollers(String owner, List<AbstractEndpoint> all, Function<AbstractEndpoint, List<AbstractEndpoint>> flowOf) {
+    Pollers(
+            String owner,
+            List<AbstractEndpoint> all,
+            Function<AbstractEndpoint, List<AbstractEndpoint>> flowOf,
+            BeanFactory beans) {
         this.owner = owner;
-        this.cutOff = new PollCutOff(owner, pollGate, true);
+        this.cutOff = new PollCutOff(owner, pollGate, HandlerCutOff.isSwitchedOn(beans));
         for (AbstractEndpoint endpoint : all) {
             adoptSource(
                     endpoint,

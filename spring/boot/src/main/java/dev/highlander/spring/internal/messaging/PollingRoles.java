@@ -44,7 +44,7 @@ public final class PollingRoles {
                 bean.start().equals(recipesByRole.get(bean.id())) ? endpointsOf(bean.id()) : List.of();
         if (!endpoints.isEmpty()) {
             PollerSettings.resolveNames(bean.id());
-            pollers.put(bean.id(), new Pollers(bean.id(), endpoints, this::flowOf));
+            pollers.put(bean.id(), new Pollers(bean.id(), endpoints, this::flowOf, beans));
         }
         return !endpoints.isEmpty();
     }
@@ -63,6 +63,10 @@ public final class PollingRoles {
             Thread.interrupted(); // a poll that has outlasted the grace must not make the listeners fail
             revocation.run();
         });
+    }
+
+    boolean hasPollers() {
+        return !pollers.isEmpty();
     }
 
     /** Lets the endpoints of {@code role} poll again. */

@@ -95,7 +95,10 @@ public final class Receivers implements BeanFactoryPostProcessor, SmartInitializ
 
     /** Whether a singleton is a listener, a flow or a role with pollers. Known once the singletons have been found. */
     public boolean hasAny() {
-        return !listeners.isEmpty() || byBeanName.values().stream().anyMatch(Optional::isPresent) || false;
+        return !listeners.isEmpty()
+                || byBeanName.values().stream().anyMatch(Optional::isPresent)
+                || (beans.containsBean(PollingRoles.BEAN_NAME)
+                        && beans.getBean(PollingRoles.class).hasPollers());
     }
 
     /** Whether a test has replaced the listener of {@code key} with a mock that got no container. Known once the context starts. */
