@@ -67,7 +67,6 @@ module dev.highlander.core {
             dev.highlander.micrometer,
             dev.highlander.spring;
     exports dev.highlander.internal.job to
-            dev.highlander.jdbc,
             dev.highlander.spring;
     exports dev.highlander.internal.job.record to
             dev.highlander.micrometer,

@@ -15,6 +15,10 @@ public interface Reserver {
     /** The term of a singleton or of a run. */
     interface Source {
         Reserver reserver();
+
+        default boolean isOfRun() {
+            return false;
+        }
     }
 
     static Reserver of(Object term) {

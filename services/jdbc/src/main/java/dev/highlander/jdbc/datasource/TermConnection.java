@@ -3,7 +3,6 @@ package dev.highlander.jdbc.datasource;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import dev.highlander.Term;
-import dev.highlander.internal.job.RunTerm;
 import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.thread.ConnectionHook;
 import dev.highlander.internal.thread.Daemons;
@@ -317,7 +316,7 @@ final class TermConnection {
         }
         if (!calls.isEmpty()) {
             cut();
-        } else if (hasHandedOutDriverObject && !(term instanceof RunTerm)) {
+        } else if (hasHandedOutDriverObject && !(term instanceof Reserver.Source source && source.isOfRun())) {
             var unused = WATCH.schedule(this::cut, UNSEEN_CALL_MILLIS, MILLISECONDS);
         }
     }

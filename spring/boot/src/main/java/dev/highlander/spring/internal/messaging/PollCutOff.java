@@ -96,6 +96,7 @@ final class PollCutOff {
     }
 
     /** Fails the poll inside its transaction, so that this does not commit. */
+    @SuppressWarnings("NullAway") // a holder has no message at first either
     private @Nullable Object failIfCutOff(MethodInvocation poll) throws Throwable {
         refuseIfCutOff();
         try {
