@@ -142,11 +142,6 @@ public final class RunTerm implements Term, Reserver.Source {
     }
 
     @Override
-    public boolean isOfRun() {
-        return true;
-    }
-
-    @Override
     public Key key() {
         return term.key();
     }

@@ -16,7 +16,8 @@ public interface Reserver {
     interface Source {
         Reserver reserver();
 
-        default boolean isOfRun() {
+        /** Whether the work was killed and is a loop, or a tree that may have one. */
+        default boolean isKilledLoop() {
             return false;
         }
     }

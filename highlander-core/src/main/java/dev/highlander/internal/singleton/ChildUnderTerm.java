@@ -156,7 +156,7 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
     void kill(StopReason why) {
         // A kill would abort the connections that a component's start has opened.
         if (!isComponent() && !(isOnlyStuckLeft && tree.areOnlyComponentsStuck())) {
-            term.kill();
+            term.kill(service == null);
         }
         List<Consumer<StopReason>> hooks = term.takeHooks(why);
         if (!hooks.isEmpty()) {

@@ -42,6 +42,7 @@ final class HeldTerm implements InterruptibleTerm, Reserver.Source {
     private boolean hasWarned;
     private volatile boolean over;
     private volatile boolean killed;
+    private volatile boolean isLoop;
     private volatile @Nullable URI address;
     private volatile @Nullable String ending;
     private volatile Runnable whenPublished = () -> {};
@@ -138,7 +139,13 @@ final class HeldTerm implements InterruptibleTerm, Reserver.Source {
         return killed;
     }
 
-    void kill() {
+    @Override
+    public boolean isKilledLoop() {
+        return killed && isLoop;
+    }
+
+    void kill(boolean isLoop) {
+        this.isLoop = isLoop;
         killed = true;
     }
 

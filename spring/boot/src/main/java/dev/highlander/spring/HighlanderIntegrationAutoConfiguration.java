@@ -23,7 +23,7 @@ public class HighlanderIntegrationAutoConfiguration {
 
     @Bean(PollingRoles.BEAN_NAME)
     PollingRoles highlanderPollingRoles(AbstractApplicationContext context) {
-        return new PollingRoles(context);
+        return new PollingRoles(context.getBeanFactory());
     }
 
     /** The default of {@code highlander.stand-aside} is meant for a crash loop. After a yield, it would leave a lone instance idle. */

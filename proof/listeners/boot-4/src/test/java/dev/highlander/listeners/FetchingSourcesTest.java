@@ -337,6 +337,25 @@ class FetchingSourcesTest {
     }
 
     @Test
+    void a_restart_finds_the_downloads_that_a_stop_had_no_time_for() {
+        grace = "20s";
+        File local = root.resolve("lasting-" + folder.getName()).toFile();
+        Supplier<IntegrationFlowBuilder> source = () -> polled(downloads()
+                .localDirectory(local)
+                .filter(new SftpPersistentAcceptOnceFileListFilter(store, ""))
+                .localFilter(new FileSystemPersistentAcceptOnceFileListFilter(store, "local")));
+        Instance first = new Instance(Annotated.class, source.get()).busy();
+
+        first.stepDown();
+        soon().during(Duration.ofSeconds(10)).until(() -> !first.hold.isReleased());
+        first.finishStop();
+
+        assertThat(handled).hasSize(1);
+        assertThat(logged(Level.SEVERE)).singleElement().asString().contains("local folder");
+        new Instance(Annotated.class, source.get()).assertHandlesTheRest();
+    }
+
+    @Test
     void a_stop_leaves_a_slow_file_on_the_server_and_handles_those_before_it() {
         grace = "20s";
         Supplier<IntegrationFlowBuilder> source = () -> polled(downloads()

@@ -20,6 +20,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -32,18 +33,25 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
+import org.springframework.integration.IntegrationMessageHeaderAccessor;
+import org.springframework.integration.acks.AcknowledgmentCallback;
+import org.springframework.integration.core.MessageSource;
 import org.springframework.integration.dsl.IntegrationFlow;
 import org.springframework.integration.dsl.IntegrationFlowBuilder;
 import org.springframework.integration.dsl.PollerSpec;
 import org.springframework.integration.dsl.Pollers;
 import org.springframework.integration.file.dsl.Files;
+import org.springframework.integration.file.filters.FileSystemPersistentAcceptOnceFileListFilter;
+import org.springframework.integration.metadata.SimpleMetadataStore;
 import org.springframework.integration.transaction.DefaultTransactionSynchronizationFactory;
 import org.springframework.integration.transaction.ExpressionEvaluatingTransactionSynchronizationProcessor;
 import org.springframework.integration.transaction.PseudoTransactionManager;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.SubscribableChannel;
+import org.springframework.messaging.support.GenericMessage;
 
 /** The contract for a silent database, for a poller of files. Its filter remembers each file, as Spring's default does. */
 @Tag("thorough")
@@ -89,6 +97,38 @@ class PollerInSilenceTest {
         start(Transactional.class).handler.swallowsFailures = true;
 
         database.assertIsOutlived(instance);
+    }
+
+    @Test
+    void a_persistent_filter_forgets_the_file_in_hand() {
+        start(Persistent.class).handler.holds = 3;
+        FakeLocks.FakeHold hold = database.grantUntilSilence(instance);
+        var store = instance.context.getBean(SimpleMetadataStore.class);
+        String key = folder.resolve("03").toString();
+        assertThat(store.get(key)).isNotNull();
+
+        SilentDatabase.loseKeyUntilReleased(instance, hold);
+
+        soon().until(() -> store.get(key) == null);
+    }
+
+    @Test
+    void a_source_that_acknowledges_or_rejects_its_message_is_left_alone() {
+        start(Acknowledged.class).handler.holds = 3;
+        FakeLocks.FakeHold hold = database.grantUntilSilence(instance);
+
+        SilentDatabase.loseKey(instance, hold);
+
+        ListenerContract.assertKept(hold, Duration.ofSeconds(3));
+        database.wire.heal();
+        soon().until(hold::isReleased);
+        assertThat(instance.handler.handled).containsExactly(3);
+    }
+
+    @Test
+    void a_role_creates_no_lazy_flow() {
+        assertThat(start(Role.class).context.getBeanFactory().containsSingleton("unused"))
+                .isFalse();
     }
 
     @Test
@@ -238,7 +278,44 @@ class PollerInSilenceTest {
         }
     }
 
+    static class Persistent {
+        @Bean
+        SimpleMetadataStore store() {
+            return new SimpleMetadataStore() {}; // a subclass may be a shared store
+        }
+
+        @Bean
+        @ClusterSingleton("orders")
+        IntegrationFlow orders(@Value("${folder}") File folder, Handler handler, SimpleMetadataStore store) {
+            var files =
+                    Files.inboundAdapter(folder).filter(new FileSystemPersistentAcceptOnceFileListFilter(store, ""));
+            return IntegrationFlow.from(files, adapter -> adapter.poller(once().maxMessagesPerPoll(-1)))
+                    .handle(message -> handler.handle(((File) message.getPayload()).getName()))
+                    .get();
+        }
+    }
+
+    static class Acknowledged {
+        @Bean
+        @ClusterSingleton("orders")
+        IntegrationFlow orders(Handler handler) {
+            AcknowledgmentCallback callback = status -> {};
+            MessageSource<String> source = () -> new GenericMessage<>(
+                    "3", Map.of(IntegrationMessageHeaderAccessor.ACKNOWLEDGMENT_CALLBACK, callback));
+            return IntegrationFlow.from(source, adapter -> adapter.poller(once()))
+                    .handle(message -> handler.handle((String) message.getPayload()))
+                    .get();
+        }
+    }
+
     static class Role {
+        @Bean
+        @Lazy
+        IntegrationFlow unused() {
+            return IntegrationFlow.fromSupplier(() -> "any", adapter -> adapter.poller(once()))
+                    .nullChannel();
+        }
+
         @Bean
         ChildSpec role(LeaderRoles roles) {
             return roles.role("orders");

@@ -316,7 +316,7 @@ final class TermConnection {
         }
         if (!calls.isEmpty()) {
             cut();
-        } else if (hasHandedOutDriverObject && !(term instanceof Reserver.Source source && source.isOfRun())) {
+        } else if (hasHandedOutDriverObject && term instanceof Reserver.Source source && source.isKilledLoop()) {
             var unused = WATCH.schedule(this::cut, UNSEEN_CALL_MILLIS, MILLISECONDS);
         }
     }

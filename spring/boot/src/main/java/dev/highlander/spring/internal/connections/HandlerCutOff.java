@@ -29,6 +29,7 @@ public final class HandlerCutOff {
     private final boolean keepsInterrupt;
     private final Set<HandlerConnections> threads = ConcurrentHashMap.newKeySet();
     private volatile boolean refusesConnections;
+    private volatile boolean isCalledOff;
 
     private HandlerCutOff(@Nullable Term term, @Nullable CutOff decision, boolean keepsInterrupt) {
         this.term = term;
@@ -65,7 +66,12 @@ public final class HandlerCutOff {
 
     /** If so, the outcome of a handler says nothing about its message, because it may have swallowed its failure. */
     public boolean hasBegun() {
-        return decision != null && decision.hasBegun();
+        return decision != null && decision.hasBegun() && !isCalledOff;
+    }
+
+    /** Leaves the handlers alone, because a failure would lose a message. */
+    public void callOff() {
+        isCalledOff = true;
     }
 
     /** Notes the connections that the current thread borrows, until it closes the result. */
@@ -87,6 +93,9 @@ public final class HandlerCutOff {
     }
 
     private void cut(Term lost) {
+        if (isCalledOff) {
+            return;
+        }
         refusesConnections = true;
         threads.forEach(HandlerConnections::cut);
         LOG.log(

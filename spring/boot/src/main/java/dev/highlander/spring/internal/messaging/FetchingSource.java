@@ -98,6 +98,13 @@ interface FetchingSource {
 
     List<Fetch> fetches();
 
+    /** The folder on this machine from which the source sends files. */
+    default Optional<Folder> localFolder() {
+        return this instanceof Downloads remote
+                ? Optional.of(new Folder(remote.localSource()))
+                : Optional.of(this).filter(Folder.class::isInstance).map(Folder.class::cast);
+    }
+
     /** Whether the next poll sends an item that is already taken, and fetches nothing. */
     default boolean hasNext() {
         return !fetches().isEmpty() && !fetches().get(0).items().isEmpty();

@@ -22,7 +22,7 @@ final class Leftovers {
     private static final int MAX_NAMES_IN_LOG = 100;
     private static final String REPEATS =
             "offers an item again while it is in progress, so several threads of the poller's executor can handle it at once."
-                    + " Remove the poller's taskExecutor.";
+                    + " Remove the poller's taskExecutor, unless a filter of your own claims each item.";
 
     private final String origin;
     private final FetchingSource source;
@@ -114,6 +114,21 @@ final class Leftovers {
         if (source instanceof FetchingSource.Downloads downloads) {
             loggingFailure(() -> downloads.scan(mayBlock));
         }
+    }
+
+    /** Makes a persistent local filter forget the unhandled downloads, which a restart would otherwise skip for ever. */
+    void forgetDownloads(BooleanSupplier hasTime) {
+        loggingFailure(() -> source.localFolder()
+                .filter(folder -> !folder.equals(source)
+                        && source.hasNext()
+                        && folder.filters().remembersInStore())
+                .ifPresent(folder -> {
+                    Receiver.LOG.log(
+                            Level.ERROR,
+                            origin
+                                    + " has stopped with unhandled downloads, which wait in its local folder until this instance gets the key again.");
+                    folder.fetches().forEach(fetch -> fetch.giveBackWhile(hasTime));
+                }));
     }
 
     /** A stop that throws would keep the key for ever. */

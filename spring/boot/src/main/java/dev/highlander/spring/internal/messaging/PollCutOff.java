@@ -1,9 +1,8 @@
 package dev.highlander.spring.internal.messaging;
 
+import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Subscription;
 import dev.highlander.spring.internal.connections.HandlerCutOff;
-import dev.highlander.spring.internal.messaging.FetchingSource.Downloads;
-import dev.highlander.spring.internal.messaging.FetchingSource.Folder;
 import java.io.File;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -13,6 +12,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.springframework.integration.StaticMessageHeaderAccessor;
 import org.springframework.integration.endpoint.AbstractEndpoint;
 import org.springframework.integration.endpoint.IntegrationConsumer;
 import org.springframework.integration.endpoint.SourcePollingChannelAdapter;
@@ -36,6 +36,7 @@ final class PollCutOff {
     private final List<Runnable> channelGuards = new ArrayList<>();
 
     private boolean isAllowed;
+    private boolean hasPoller;
     private volatile HandlerCutOff present = HandlerCutOff.NEVER;
 
     PollCutOff(String owner, HandlerGate polls, boolean isSwitchedOn) {
@@ -45,6 +46,7 @@ final class PollCutOff {
     }
 
     void adopt(PollerSettings poller, Supplier<List<AbstractEndpoint>> flow) {
+        hasPoller = true;
         poller.addInnermost(this::failIfCutOff);
         if (poller.endpoint() instanceof SourcePollingChannelAdapter adapter) {
             isAllowed &= !POLLED_BROKERS.contains(String.valueOf(adapter.getComponentType()));
@@ -54,7 +56,7 @@ final class PollCutOff {
 
     /** Call this on a thread of the term. */
     void prepare() {
-        present = isAllowed ? HandlerCutOff.prepare(true, () -> {}) : HandlerCutOff.NEVER;
+        present = isAllowed && hasPoller ? HandlerCutOff.prepare(true, () -> {}) : HandlerCutOff.NEVER;
         if (present.isPossible()) {
             channelGuards.removeIf(PollCutOff::succeeds);
         }
@@ -148,21 +150,29 @@ final class PollCutOff {
         public Message<?> preSend(Message<?> message, MessageChannel channel) {
             if (sender == null) {
                 refuseIfCutOff();
+            } else if (StaticMessageHeaderAccessor.getAcknowledgmentCallback(message) != null && !present.hasBegun()) {
+                present.callOff(); // another source of that kind, or a wrapper of one
             }
             return message;
         }
 
-        /** A halt would have cleared a filter in memory, so this instance must be able to take the file again. */
         @Override
         public void afterSendCompletion(
                 Message<?> message, MessageChannel channel, boolean isSent, @Nullable Exception failure) {
             if (sender != null && isCurrentPollCutOff() && message.getPayload() instanceof File file) {
                 FetchingSource.of(sender)
-                        .map(source -> source instanceof Downloads remote ? new Folder(remote.localSource()) : source)
-                        .map(source -> source instanceof Folder folder ? folder.filters() : null)
-                        .filter(filters -> !filters.mayBlock())
-                        .ifPresent(filters -> filters.forget(file));
+                        .flatMap(FetchingSource::localFolder)
+                        .ifPresent(folder -> giveBack(file, folder.filters()));
             }
+        }
+    }
+
+    /** The error flow can't reset the filter any more. A store may be the silent database, so the poll does not wait for it. */
+    private void giveBack(File file, FileFilters filters) {
+        if (filters.mayBlock()) {
+            Daemons.thread(owner + "-handover", () -> filters.forget(file)).start();
+        } else {
+            filters.forget(file);
         }
     }
 }

@@ -288,6 +288,7 @@ final class Pollers {
             } finally {
                 pollGate.leave();
             }
+            leftovers.forEach(each -> each.forgetDownloads(() -> hasTime(SHARE_TO_GIVE_BACK)));
         }
 
         private void giveBack() {

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.integration.dsl.IntegrationFlow;
 import org.springframework.integration.endpoint.AbstractEndpoint;
 import org.springframework.integration.endpoint.AbstractPollingEndpoint;
@@ -26,11 +26,11 @@ import org.springframework.integration.support.SmartLifecycleRoleController;
 public final class PollingRoles {
     public static final String BEAN_NAME = "highlanderPollingRoles";
 
-    private final ListableBeanFactory beans;
+    private final ConfigurableListableBeanFactory beans;
     private final Map<String, Start> recipesByRole = new ConcurrentHashMap<>();
     private final Map<String, Pollers> pollers = new ConcurrentHashMap<>();
 
-    public PollingRoles(ListableBeanFactory beans) {
+    public PollingRoles(ConfigurableListableBeanFactory beans) {
         this.beans = beans;
     }
 
@@ -93,7 +93,8 @@ public final class PollingRoles {
 
     /** Usually only the source of a flow is a member of the role. */
     private List<AbstractEndpoint> flowOf(AbstractEndpoint source) {
-        return beans.getBeansOfType(IntegrationFlow.class, false, false).values().stream()
+        return Stream.of(beans.getBeanNamesForType(IntegrationFlow.class, false, false))
+                .map(beans::getSingleton) // a lazy flow would start on every instance if it were created here
                 .map(flow -> InboundFlow.partsOf(flow, AbstractEndpoint.class))
                 .filter(parts -> parts.contains(source))
                 .findFirst()
