@@ -38,8 +38,8 @@ import org.springframework.integration.leader.DefaultCandidate;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 
 /**
- * Measures one poller on two instances, under Highlander and under Spring Integration's election, both with their defaults. Each fault
- * strikes as a poll of 8 s begins.
+ * Measures one poller on two instances, under Highlander and under Spring Integration's election, with their defaults or a short outage
+ * grace. Each fault strikes as a poll of 8 s begins.
  */
 @Tag("drills")
 class PollerComparisonTest {
@@ -51,6 +51,11 @@ class PollerComparisonTest {
     @Test
     void under_highlander(@TempDir Path folder) throws Exception {
         assertThat(gapsMillis(Annotated.class, folder)).allMatch(gap -> gap >= 0);
+    }
+
+    @Test
+    void under_highlander_with_a_short_outage_grace(@TempDir Path folder) throws Exception {
+        assertThat(gapsMillis(ShortGrace.class, folder)).allMatch(gap -> gap >= 0);
     }
 
     @Test
@@ -127,7 +132,7 @@ class PollerComparisonTest {
                 .properties(
                         "spring.datasource.url=" + node.locksUrl,
                         "spring.integration.jdbc.initialize-schema=always",
-                        "highlander.enabled=" + (application == Annotated.class))
+                        "highlander.enabled=" + (application != Elected.class))
                 .initializers(context -> context.getBeanFactory().registerSingleton("node", node))
                 .run()
                 .getBean("stepDown", Runnable.class);
@@ -160,6 +165,15 @@ class PollerComparisonTest {
         @Bean
         Runnable stepDown() {
             return () -> Highlander.find("orders").orElseThrow().stepDown(Duration.ofSeconds(10));
+        }
+    }
+
+    static class ShortGrace extends Annotated {
+        @Override
+        @Bean
+        @ClusterSingleton(value = "orders", outageGrace = "5s")
+        IntegrationFlow orders(ComponentNode node) {
+            return super.orders(node);
         }
     }
 
