@@ -90,6 +90,11 @@ final class CrontabReader {
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i);
             Matcher variable = VARIABLE.matcher(line);
+            if (!line.startsWith("#") && line.matches("(?s).*[\u00a0\u2007\u202f].*")) {
+                remarks.add(
+                        i + 1,
+                        "The line has a no-break space, which separates no words in cron or a shell. If it was pasted by mistake, type a plain space, and import again.");
+            }
             if (line.startsWith("#")) {
                 comments.add(line.replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}\ufeff\ufffe\uffff]", " "));
             } else if (variable.matches()) {

@@ -330,6 +330,16 @@ class CrontabImportTest {
                 .contains(":2: -q", ":2: -s", ":3: The line is dropped", ":4: The line is dropped", ":5: AFTER");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"0\u00a03 * * * /a", "\u00a00 3 * * * /a", "@daily\u202f/a", "@daily /a\u2007-v"})
+    void no_break_spaces_are_named_unless_they_are_in_a_comment(String line) {
+        assertThat(convert("# a\u00a0comment\n" + line + "\n@daily /b\n").remarks())
+                .filteredOn(remark -> remark.contains("no-break space"))
+                .singleElement()
+                .asString()
+                .startsWith("crontab:2: ");
+    }
+
     @Test
     void the_user_comes_from_the_column_the_option_or_the_spool() throws IOException {
         assertThat(users("cron.d/app", "@daily www-data x\n", Optional.of("given")))
