@@ -21,8 +21,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import java.util.logging.Level;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** A job that keeps failing on its node, in virtual time. */
 @Tag("slow")
@@ -88,6 +90,16 @@ class FailingJobTest {
 
         assertThat(String.join("", runs)).isEqualTo("aaabbbcccc");
         assertEachTickRanOnce(ofMinutes(1));
+    }
+
+    @Test
+    @ResourceLock("the log of singletons")
+    void its_stop_names_the_failures_as_the_cause() {
+        broken.add("a");
+        start("a", "b");
+
+        assertThat(JobLines.in("dev.highlander", Level.INFO, () -> time.advance(ofMinutes(5))))
+                .anyMatch(line -> line.contains("stopping, because a job keeps failing"));
     }
 
     @Test

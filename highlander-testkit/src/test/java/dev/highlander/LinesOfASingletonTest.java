@@ -3,6 +3,7 @@ package dev.highlander;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.lock.Condition;
+import dev.highlander.lock.Key;
 import dev.highlander.lock.Loss;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Exit;
@@ -81,6 +82,19 @@ class LinesOfASingletonTest {
         hold.startable();
         stage.until(singleton, State.RUNNING);
         assertThat(lines.take()).containsExactly("INFO child: running here, with token 1");
+    }
+
+    @Test
+    void keys_that_wait_together_share_a_line_with_the_shortest_wait() {
+        Key other = Key.of("other");
+        stage.start(puppets.spec());
+        stage.highlander.start(other, puppets.spec());
+        stage.time.runUntilIdle();
+        stage.locks.grantUnsettled(Stage.KEY, Duration.ofMillis(12_500));
+        stage.locks.grantUnsettled(other, Duration.ofSeconds(5));
+        stage.time.advance(Duration.ofSeconds(1));
+
+        assertThat(lines.take()).singleElement().asString().startsWith("INFO child, other: starting in at least 5 s,");
     }
 
     @Test

@@ -82,7 +82,7 @@ class OutageGraceTest {
     }
 
     @Test
-    void the_first_line_about_a_wait_names_what_a_reservation_may_add() {
+    void the_first_line_about_a_wait_says_at_least_because_no_reservation_has_been_read() {
         FakeLocks manual = FakeLocks.withLease(time, Lease.DEFAULT);
         node = Highlander.with(shelf.around(manual)).withoutShutdownHook();
         start(child);
@@ -92,7 +92,8 @@ class OutageGraceTest {
         assertThat(JobLines.in("dev.highlander", Level.INFO, () -> time.advance(ofSeconds(1))))
                 .singleElement()
                 .asString()
-                .contains(" 5 s", " 50 s");
+                .contains("at least 5 s")
+                .doesNotContain("50 s");
     }
 
     @Test

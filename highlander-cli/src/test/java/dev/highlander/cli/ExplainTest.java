@@ -72,6 +72,18 @@ class ExplainTest {
     }
 
     @Test
+    void leaves_old_versions_to_the_manual_and_names_each_time_as_it_does() {
+        environment.put("DATABASE_URL", "postgres://db.example/app");
+
+        assertThat(run()).isZero();
+
+        assertThat(out())
+                .doesNotContain("older than")
+                .containsPattern("outage grace\\) .* 40 s")
+                .containsPattern("JVM halts .* 43 s");
+    }
+
+    @Test
     void prints_each_bound_from_the_actual_numbers_without_a_database() {
         environment.put("DATABASE_URL", "postgres://u:s3cret@db.example/app");
 

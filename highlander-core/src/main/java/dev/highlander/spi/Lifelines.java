@@ -63,6 +63,7 @@ public final class Lifelines {
     private final @Nullable LifelineCaller caller;
     private final Subscription texts;
     private final AtomicBoolean hinted = new AtomicBoolean();
+    private volatile boolean hasCoverableClaim;
     private volatile boolean listens;
     private volatile @Nullable Lifeline own;
     private volatile @Nullable String ownWords;
@@ -188,6 +189,9 @@ public final class Lifelines {
 
     /** Whether the death of the announced processes proves the end of the children of {@code claimant}. */
     public boolean covers(Claimant claimant) {
+        if (claimant.diesWithProcess() || ProcessLifelines.hasGuard()) {
+            hasCoverableClaim = true;
+        }
         return listen.isOn() && (listen.guard != null || claimant.diesWithProcess());
     }
 
@@ -223,15 +227,18 @@ public final class Lifelines {
         }
     }
 
-    /** Names the setting in the log, once and only if it is off. Call this when a key is waited for because its holder failed. */
+    /**
+     * Names the setting in the log, once, if it is off and would {@linkplain #covers cover} one of this node's claims. Call this when a key
+     * is waited for because its holder failed.
+     */
     public void settles() {
-        if (!listen.isOn() && ProcessLifelines.isSupported() && !hinted.getAndSet(true)) {
+        if (!listen.isOn() && hasCoverableClaim && ProcessLifelines.isSupported() && !hinted.getAndSet(true)) {
             ADVICE.log(
                     Level.INFO,
                     "node " + node
                             + ": a start is delayed, because the previous holder has not confirmed that it stopped. With"
                             + " listen=auto on all nodes, a killed process is replaced at once (Spring Boot:"
-                            + " highlander.listen=auto, command line: --listen auto).");
+                            + " highlander.listen=auto, command line: --listen auto). A supervision tree still waits.");
         }
     }
 

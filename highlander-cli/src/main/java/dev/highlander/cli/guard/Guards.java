@@ -8,6 +8,7 @@ import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.run.Launch;
 import dev.highlander.internal.lifeline.ListenAddress;
+import dev.highlander.internal.lifeline.ProcessLifelines;
 import dev.highlander.lock.Key;
 import dev.highlander.spi.Listen;
 import dev.highlander.time.Time;
@@ -55,6 +56,7 @@ public final class Guards implements Listen.Guard, GuardSupply {
         this.key = key;
         this.choice = choice;
         this.environment = environment;
+        ProcessLifelines.noteGuard();
     }
 
     /** Makes the guard listen, and returns the setting for the lock service. Call this before {@link #start}. */

@@ -135,7 +135,7 @@ public record ExplainReport(
                 "If a crashed Java application (not an agent) restarts on the same Linux machine or pod, the extra time ends one lease after the restart.",
                 "Reservations need job records on Postgres, SQL tables, Kubernetes, MongoDB or "
                         + (outlast.isPresent() ? "Redis." : "a durable Redis."),
-                "During a long outage, a second copy can start if a node is older than 0.5.0, if the lock service loses the reservation, or if somebody ends it with 'highlander unreserve'.",
+                "During a long outage, a second copy can start if the reservation is lost, ignored, or ended with 'highlander unreserve'. See \"Conditions\" in docs/reference/lock-services.md.",
                 "If you clone a running machine that has Java jobs, give each clone its own host name.",
                 "If a Java job starts subprocesses, make sure that they die with the JVM.");
     }

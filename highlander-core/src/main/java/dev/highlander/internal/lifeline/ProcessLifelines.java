@@ -9,8 +9,18 @@ import java.util.Map;
 public final class ProcessLifelines {
     private static final System.Logger LOG = System.getLogger("dev.highlander");
     private static final Map<ListenAddress, Lifeline> OPEN = new HashMap<>();
+    private static volatile boolean hasGuard;
 
     private ProcessLifelines() {}
+
+    /** Notes that this process has a guard, with which {@code listen} would cover its command too. This affects only advice. */
+    public static void noteGuard() {
+        hasGuard = true;
+    }
+
+    public static boolean hasGuard() {
+        return hasGuard;
+    }
 
     public static boolean isSupported() {
         return !System.getProperty("os.name").toLowerCase(Locale.ROOT).startsWith("windows");

@@ -110,10 +110,6 @@ public final class OutageGrace {
         return hold instanceof ReservedHold term && term.isReserved() ? grace.toNanos() : 0;
     }
 
-    public Duration reservationLength() {
-        return reservationLength;
-    }
-
     /** Whether a stop that has run for {@code stopNanos} is out of time although its reservation, which is intact, promised much more. */
     public boolean hasExpiredEarly(ReservedHold hold, long stopNanos) {
         return hold.shortfall(outlast, whyNoRecords.isEmpty()) == UnreservedReason.TOO_SHORT

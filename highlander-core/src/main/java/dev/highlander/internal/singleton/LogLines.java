@@ -5,7 +5,6 @@ import dev.highlander.Reason;
 import dev.highlander.Transition;
 import dev.highlander.internal.request.Sentences;
 import dev.highlander.internal.request.WindDown;
-import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.lock.Holder;
 import dev.highlander.time.DurationText;
@@ -33,8 +32,9 @@ final class LogLines {
      * Returns the line for a change of state; empty if the change needs none.
      *
      * @param aside how long this node leaves the key to others after the change
+     * @param whyStepDown the cause, if the change is a step-down
      */
-    static Optional<Line> changed(Transition change, Optional<Duration> aside) {
+    static Optional<Line> changed(Transition change, Optional<Duration> aside, String whyStepDown) {
         return Optional.ofNullable(
                 switch (change.to()) {
                     case RUNNING ->
@@ -42,7 +42,7 @@ final class LogLines {
                                 + (change.token().isPresent()
                                         ? ", with token " + change.token().getAsLong()
                                         : ""));
-                    case STOPPING -> stopping(change);
+                    case STOPPING -> stopping(change, whyStepDown);
                     case STARTING ->
                         change.reason() == Reason.SETTLED ? null : ended(change, "It is started again now.");
                     case STANDBY ->
@@ -56,12 +56,12 @@ final class LogLines {
                 });
     }
 
-    private static Line stopping(Transition change) {
+    private static Line stopping(Transition change, String whyStepDown) {
         String why = change.cause().map(cause -> ": " + cause.getMessage()).orElse("");
         return switch (change.reason()) {
             case CLOSED -> Line.info("stopping");
             case STOPPED -> Line.info("giving up the key, because the runs that went on without the lock have ended");
-            case STEPPED_DOWN -> Line.info("stopping, because this node was asked to give up the key");
+            case STEPPED_DOWN -> Line.info("stopping, because " + whyStepDown);
             case NO_PROGRESS, FAILED -> new Line(Level.WARNING, "stopping" + why, null);
             default ->
                 Line.info("lost the key, because " + loss(change.reason()) + "; stopping until a node gets it again");
@@ -173,7 +173,7 @@ final class LogLines {
                         : "waiting for a " + work + " on " + detail
                                 + ", which has reserved the key. Starting when that " + work + " ends, or in "
                                 + DurationText.of(wait) + " if " + detail
-                                + " stays silent. No action is needed.";
+                                + " stays silent.";
             case UNKNOWN -> "not starting yet, because it is unknown whether a run has reserved the key. " + detail;
             case WITHOUT_LOCK ->
                 isForStop
@@ -190,18 +190,12 @@ final class LogLines {
         return text == null ? Optional.empty() : Optional.of(new Line(Level.WARNING, text, null));
     }
 
-    /** The record of a reservation is read only after this wait, so the line can only say what it may add. */
-    static String settling(Duration left, Optional<Duration> reserved) {
-        String text = left.toMillis() == 0
+    /** {@code mayBeLonger} is true if the key may be reserved, because that is read only after this wait. */
+    static String settling(Duration left, boolean mayBeLonger) {
+        return left.toMillis() == 0
                 ? "starting when the lock service has confirmed the key"
-                : "starting in " + DurationText.of(left)
+                : "starting in " + (mayBeLonger ? "at least " : "") + DurationText.of(left)
                         + ", because an earlier copy might still be running until then";
-        if (left.toMillis() == 0 || reserved.filter(Duration::isZero).isPresent()) {
-            return text;
-        }
-        String amount = reserved.map(length -> "about " + DurationText.of(Reservation.waitingTime(length)) + " ")
-                .orElse("");
-        return text + ", or " + amount + "later if that copy has left the key reserved. No action is needed.";
     }
 
     /** {@code node} is the name of the node that stands by. */

@@ -33,11 +33,9 @@ sealed class Reserving {
         return runner.jobs().isEmpty() ? new Reserving(runner, outageGraces) : new ForRuns(runner);
     }
 
-    /** For how long the key is reserved by the settings. A tree may know that only once its children start. */
-    Optional<Duration> length() {
-        return runner.reservedHold().isPresent() && isForStop()
-                ? outageGrace.map(OutageGrace::reservationLength)
-                : Optional.of(Duration.ZERO);
+    /** Whether an earlier copy may have left the key reserved. A tree knows its outage grace only once its children start. */
+    boolean mayBeReserved() {
+        return runner.reservedHold().isPresent() && (reservesKey() || isForStop());
     }
 
     /** Whether the child has more than the usual time after a lost key. */
@@ -115,11 +113,6 @@ sealed class Reserving {
         ForRuns(SingletonRunner runner) {
             super(runner, any -> Optional.empty());
             job = runner.jobs().get(0);
-        }
-
-        @Override
-        Optional<Duration> length() {
-            return Optional.of(runner.reservedHold().isPresent() ? job.outlast().length() : Duration.ZERO);
         }
 
         @Override

@@ -7,6 +7,7 @@ import dev.highlander.State;
 import dev.highlander.Transition;
 import dev.highlander.internal.log.LastingLog;
 import dev.highlander.internal.log.TypedLog;
+import dev.highlander.internal.request.Sentences;
 import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.internal.supervisor.DeadComponentException;
 import dev.highlander.lock.Condition.Phase;
@@ -24,6 +25,8 @@ import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -62,6 +65,8 @@ final class SingletonReporter {
     private static final Set<Reason> FAILURES =
             EnumSet.of(Reason.START_FAILED, Reason.FAILED, Reason.NO_PROGRESS, Reason.CRASH_LOOP);
 
+    private static final String ASKED = "this node was asked to give up the key";
+
     private final Key key;
     private final ChildSpec spec;
     private final Locks locks;
@@ -76,6 +81,12 @@ final class SingletonReporter {
     private volatile Instant lastEnd = Instant.MIN;
     private volatile Instant loopsUntil = Instant.MIN;
     private volatile Instant readyBy = Instant.MAX;
+    private volatile String whyStepDown = ASKED;
+
+    /** The present settle, once it has proved not to be brief and until it is logged. Used on the thread of listeners. */
+    private @Nullable Settle unloggedSettle;
+
+    private record Settle(Key key, Duration length, boolean mayBeLonger) {}
 
     /**
      * Counts changes of state, so that a delayed line about an earlier state is dropped. Used on the thread of
@@ -127,13 +138,13 @@ final class SingletonReporter {
      * Reports a change of state.
      *
      * @param wait how long this node settles or stands aside from now on, if it does
-     * @param reserved how long an earlier copy with this node's settings would have reserved the key, if that is known
+     * @param mayBeReserved whether an earlier copy with this node's settings may have left the key reserved
      */
     void changed(
             SingletonMachine.Action.Changed change,
             OptionalLong token,
             Optional<Duration> wait,
-            Optional<Duration> reserved) {
+            boolean mayBeReserved) {
         Transition transition = new Transition(
                 key,
                 spec.id(),
@@ -153,7 +164,12 @@ final class SingletonReporter {
             lastEnd = transition.at();
         }
         readyBy = change.to() == State.STARTING ? transition.at().plus(MAX_START) : Instant.MAX;
-        events.execute(() -> publishTransition(transition, wait, reserved));
+        events.execute(() -> publishTransition(transition, wait, mayBeReserved));
+    }
+
+    /** Names the cause of the next step-down, if nobody has asked for it. */
+    void stepsDownBecause(String why) {
+        whyStepDown = why;
     }
 
     /** Goes on with the reports of a wrapped singleton that its supervisor has restarted. A normal end is no trouble there. */
@@ -270,8 +286,9 @@ final class SingletonReporter {
     /**
      * Listeners get the transition even if logging fails, as it does for an exception whose {@code getMessage} throws.
      */
-    private void publishTransition(Transition transition, Optional<Duration> wait, Optional<Duration> reserved) {
+    private void publishTransition(Transition transition, Optional<Duration> wait, boolean mayBeReserved) {
         changes++;
+        unloggedSettle = null;
         try {
             log.log(
                     Level.DEBUG,
@@ -281,10 +298,15 @@ final class SingletonReporter {
                     transition.reason(),
                     key,
                     node);
-            LogLines.changed(transition, wait).ifPresent(line -> write(log, line.level(), line.text(), line.cause()));
+            LogLines.changed(transition, wait, whyStepDown)
+                    .ifPresent(line -> write(log, line.level(), line.text(), line.cause()));
             if (transition.to() == State.SETTLING) {
-                wait.ifPresent(settle -> later(BRIEF_NANOS, () -> logInfo(LogLines.settling(settle, reserved))));
+                wait.ifPresent(length -> later(BRIEF_NANOS, () -> {
+                    unloggedSettle = new Settle(key, length, mayBeReserved);
+                    later(BRIEF_NANOS, this::logSettles);
+                }));
             } else if (transition.to() == State.STANDBY) {
+                whyStepDown = ASKED;
                 standBy(wait.map(Duration::toNanos).orElse(0L));
             }
         } finally {
@@ -293,6 +315,22 @@ final class SingletonReporter {
                 endReported.countDown();
             }
         }
+    }
+
+    /** Logs one line for all keys of this node that began to settle at about the same time, with the shortest of their waits. */
+    private void logSettles() {
+        List<Settle> all = new ArrayList<>();
+        for (SingletonRunner runner : unloggedSettle == null ? List.<SingletonRunner>of() : runtime.open()) {
+            Optional.ofNullable(runner.reporter().unloggedSettle).ifPresent(all::add);
+            runner.reporter().unloggedSettle = null;
+        }
+        all.stream().min(Comparator.comparing(Settle::length)).ifPresent(shortest -> {
+            String keys =
+                    Sentences.list(all.stream().map(each -> each.key.toString()).toList());
+            log.log(
+                    Level.INFO,
+                    keys + ": " + LogLines.settling(shortest.length, shortest.mayBeLonger || all.size() > 1));
+        });
     }
 
     /**

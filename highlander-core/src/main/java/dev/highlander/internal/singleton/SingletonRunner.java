@@ -615,7 +615,10 @@ public final class SingletonRunner implements Child {
         }
         hints.afterChange(changed);
         reporter.changed(
-                changed, token, changed.to() == State.SETTLING ? settling() : standingAside(), reserving.length());
+                changed,
+                token,
+                changed.to() == State.SETTLING ? settling() : standingAside(),
+                reserving.mayBeReserved());
     }
 
     /** Takes this singleton and its jobs off all lists. Call this before the state changes, because {@code close()} may return at once. */

@@ -89,6 +89,13 @@ public record Concern(Level level, String code, String what, String remedy, List
         return unread(Code.STATUS_INCOMPLETE, "This status is incomplete.", why);
     }
 
+    /** Removes a {@code note} from {@code all} if a concern with the code {@code fuller} says the same. */
+    static void dropNote(List<Concern> all, Code note, Code fuller) {
+        if (all.stream().anyMatch(each -> each.code.equals(fuller.name()))) {
+            all.removeIf(each -> each.code.equals(note.name()));
+        }
+    }
+
     Concern with(Level otherLevel, String otherRemedy) {
         return otherLevel.of(code, what, otherRemedy);
     }

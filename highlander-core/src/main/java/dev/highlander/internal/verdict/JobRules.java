@@ -81,6 +81,7 @@ final class JobRules {
             concerns.replaceAll(found -> found.with(NOTE, remedy));
         }
         concerns.addAll(0, shared);
+        Concern.dropNote(concerns, Code.NO_NODE, Code.JOB_WITHOUT_NODE);
         KeyState own = job.running().isPresent() ? KeyState.RUNNING : hasFailed ? KeyState.FAILED : KeyState.IDLE;
         return new KeyVerdict.Job(job, ofKey == KeyState.RUNNING || ofKey == KeyState.IDLE ? own : ofKey, concerns);
     }

@@ -135,6 +135,9 @@ final class KeyRules {
         }
         judgeState();
         concerns.addAll(reservation.concerns());
+        if (!reservation.isAwaited()) { // until a successor names its wait, only the takeover has the whole time
+            Concern.dropNote(concerns, Code.RESERVATION_AWAITED, Code.TAKEOVER);
+        }
         judgeHolders();
         judgeTroubles();
         facts.file.ifPresent(this::judgeFiles);
@@ -142,6 +145,7 @@ final class KeyRules {
                 .map(job -> new JobRules(job, facts, state, reading).verdict(concerns, reservation))
                 .toList();
         jobs.forEach(job -> concerns.addAll(job.concerns()));
+        Concern.dropNote(concerns, Code.NO_NODE, Code.JOB_WITHOUT_NODE);
         Optional<List<String>> standbys = facts.standbys(!reading.claims().isEmpty() && !mayHaveUnseenNode());
         return Optional.of(new KeyVerdict(
                 facts.key,
@@ -313,7 +317,7 @@ final class KeyRules {
                     Code.TAKEOVER,
                     takeover.get().describe(state == KeyState.HELD ? facts.holders() : successors, reading, false),
                     "The new node waits until the old copy is certain to have stopped. The takeover is automatic.");
-        } else {
+        } else if (reservation.concerns().isEmpty()) {
             add(
                     NOTE,
                     Code.SETTLING,

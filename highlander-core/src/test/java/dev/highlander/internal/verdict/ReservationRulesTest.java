@@ -75,7 +75,11 @@ class ReservationRulesTest {
                 row(
                         "no node was asked",
                         lockedBy("b", RELAY).reserved(RELAY, true, 60),
-                        "well held note SETTLING RESERVATION_AWAITED"),
+                        "well held note RESERVATION_AWAITED"),
+                row(
+                        "the time of a takeover includes the reservation",
+                        ended(End.OPEN, 0).standby("b").reserved(RELAY, true, 60),
+                        "well wanted note TAKEOVER"),
                 row(
                         "an older node ignores it",
                         lockedBy("b", RELAY).reserved(RELAY, true, 60).older("b"),
@@ -83,7 +87,7 @@ class ReservationRulesTest {
                 row(
                         "a locked table",
                         lockedBy("b", RELAY).answers("b", RELAY, UNKNOWN, "why", 0),
-                        "warning held warning RESERVATION_UNKNOWN SETTLING"),
+                        "warning held warning RESERVATION_UNKNOWN"),
                 row(
                         "it stays locked",
                         lockedBy("b", RELAY)

@@ -82,7 +82,7 @@ class VerdictTest {
                 row(
                         "stopped, and a tick is overdue",
                         ended(STOPPED, 5).overdueJob(),
-                        "problem gone problem JOB_WITHOUT_NODE NO_NODE"),
+                        "problem gone problem JOB_WITHOUT_NODE"),
                 row(
                         "stopped after a failure",
                         ended(STOPPED, 0).job(FAILED),
@@ -103,7 +103,7 @@ class VerdictTest {
                 row(
                         "resumed without a node",
                         leftInPause(FAILED).acknowledged(0),
-                        "problem gone problem JOB_WITHOUT_NODE NO_NODE RUN_FAILED"),
+                        "problem gone problem JOB_WITHOUT_NODE RUN_FAILED"),
                 row("cron needs no node", ended(STOPPED, 30).job("", false, 30, SUCCEEDED), "well gone note NO_NODE"),
                 row(
                         "acknowledged",
@@ -288,7 +288,7 @@ class VerdictTest {
                 row(
                         "its key has no node either",
                         ended(STOPPED, 5).overdueJob().renamed(),
-                        "problem gone problem JOB_WITHOUT_NODE NO_NODE"),
+                        "problem gone problem JOB_WITHOUT_NODE"),
                 row("the lock service is down", running().outage(), "unknown running STATUS_UNREADABLE"),
                 row("a table is forbidden", running().gap(Gap.Part.JOBS), "unknown running STATUS_INCOMPLETE"),
                 row(

@@ -29,7 +29,7 @@ final class PostgresExplanation extends Explanation {
             "Each heartbeat sends a NOTIFY, so that a standby can take over sooner. The times marked 'usually' above apply only with at most "
                     + PostgresProtocol.MAX_ANNOUNCING_NODES + " nodes with at most "
                     + PostgresProtocol.MAX_ANNOUNCED_KEYS
-                    + " keys each. They also need room in the notification queue, a standby node that stayed connected, and no node older than 0.3.0.";
+                    + " keys each. For their other conditions, see \"Announced heartbeats\" in docs/reference/postgres.md.";
 
     private final PostgresBounds bounds;
     private final boolean ledger;
