@@ -29,11 +29,10 @@ class MailRelayIT {
                 Instance first = new Instance("first", postgres);
                 Connection connection = postgres.getPostgresDatabase().getConnection();
                 Statement database = connection.createStatement()) {
-            first.awaitLog("mail-relay: starting");
-            first.awaitLog("report: starting");
+            first.awaitLog("mail-relay: running here");
+            first.awaitLog("report: running here");
             try (Instance second = new Instance("second", postgres)) {
                 second.awaitLog("mail-relay: standing by");
-                first.awaitLog("mail-relay: running here");
                 await(database, "select to_regclass('sent') is not null");
                 await(database, "select count(distinct node) = 1 from sent");
                 await(database, "select to_regclass('reports') is not null");

@@ -102,10 +102,7 @@ public record SingletonOpener(
         }
         OpenSingleton singleton = new OpenSingleton(runner);
         for (OpenJob job : runner.jobs()) {
-            job.renewTermBy(() -> {
-                runner.reporter().stepsDownBecause("its jobs need a new term to save their state");
-                singleton.stepDown(Duration.ZERO);
-            });
+            job.renewTermBy(() -> singleton.stepDown(Duration.ZERO));
         }
         OpenSingletons.add(singleton, closer);
         runner.open(singleton, listeners);
