@@ -94,13 +94,12 @@ class FailingJobTest {
 
     @Test
     @ResourceLock("the log of singletons")
-    void its_stop_does_not_claim_that_somebody_asked_for_it() {
+    void its_stop_names_the_failures_as_the_cause() {
         broken.add("a");
         start("a", "b");
 
         assertThat(JobLines.in("dev.highlander", Level.INFO, () -> time.advance(ofMinutes(5))))
-                .anyMatch(line -> line.contains("stopping"))
-                .noneMatch(line -> line.contains("asked"));
+                .anyMatch(line -> line.contains("stopping, because a job keeps failing"));
     }
 
     @Test

@@ -179,7 +179,7 @@ class LinesOfASingletonTest {
         puppets.last().end(Exit.stopped());
         assertThat(lines.take())
                 .containsExactly(
-                        "INFO child: stopping, to give up the key",
+                        "INFO child: stopping, because this node was asked to give up the key",
                         "INFO child: stopped. This node leaves the key to others for 1 min.");
     }
 

@@ -32,8 +32,9 @@ final class LogLines {
      * Returns the line for a change of state; empty if the change needs none.
      *
      * @param aside how long this node leaves the key to others after the change
+     * @param whyStepDown the cause, if the change is a step-down
      */
-    static Optional<Line> changed(Transition change, Optional<Duration> aside) {
+    static Optional<Line> changed(Transition change, Optional<Duration> aside, String whyStepDown) {
         return Optional.ofNullable(
                 switch (change.to()) {
                     case RUNNING ->
@@ -41,7 +42,7 @@ final class LogLines {
                                 + (change.token().isPresent()
                                         ? ", with token " + change.token().getAsLong()
                                         : ""));
-                    case STOPPING -> stopping(change);
+                    case STOPPING -> stopping(change, whyStepDown);
                     case STARTING ->
                         change.reason() == Reason.SETTLED ? null : ended(change, "It is started again now.");
                     case STANDBY ->
@@ -55,12 +56,12 @@ final class LogLines {
                 });
     }
 
-    private static Line stopping(Transition change) {
+    private static Line stopping(Transition change, String whyStepDown) {
         String why = change.cause().map(cause -> ": " + cause.getMessage()).orElse("");
         return switch (change.reason()) {
             case CLOSED -> Line.info("stopping");
             case STOPPED -> Line.info("giving up the key, because the runs that went on without the lock have ended");
-            case STEPPED_DOWN -> Line.info("stopping, to give up the key"); // whoever decides that logs the cause
+            case STEPPED_DOWN -> Line.info("stopping, because " + whyStepDown);
             case NO_PROGRESS, FAILED -> new Line(Level.WARNING, "stopping" + why, null);
             default ->
                 Line.info("lost the key, because " + loss(change.reason()) + "; stopping until a node gets it again");

@@ -410,7 +410,13 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
 
     @Override
     public void leaveWhenIdle(long nanos) {
-        role.leaveWhenIdle(nanos == 0 ? null : () -> stepDown(nanos));
+        role.leaveWhenIdle(
+                nanos == 0
+                        ? null
+                        : () -> {
+                            runner.reporter().stepsDownBecause("a job keeps failing on this node");
+                            stepDown(nanos);
+                        });
     }
 
     @Override

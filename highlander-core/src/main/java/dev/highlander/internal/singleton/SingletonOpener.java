@@ -102,7 +102,10 @@ public record SingletonOpener(
         }
         OpenSingleton singleton = new OpenSingleton(runner);
         for (OpenJob job : runner.jobs()) {
-            job.renewTermBy(() -> singleton.stepDown(Duration.ZERO));
+            job.renewTermBy(() -> {
+                runner.reporter().stepsDownBecause("its jobs need a new term to save their state");
+                singleton.stepDown(Duration.ZERO);
+            });
         }
         OpenSingletons.add(singleton, closer);
         runner.open(singleton, listeners);

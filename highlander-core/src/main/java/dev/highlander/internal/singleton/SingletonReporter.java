@@ -65,6 +65,8 @@ final class SingletonReporter {
     private static final Set<Reason> FAILURES =
             EnumSet.of(Reason.START_FAILED, Reason.FAILED, Reason.NO_PROGRESS, Reason.CRASH_LOOP);
 
+    private static final String ASKED = "this node was asked to give up the key";
+
     private final Key key;
     private final ChildSpec spec;
     private final Locks locks;
@@ -79,6 +81,7 @@ final class SingletonReporter {
     private volatile Instant lastEnd = Instant.MIN;
     private volatile Instant loopsUntil = Instant.MIN;
     private volatile Instant readyBy = Instant.MAX;
+    private volatile String whyStepDown = ASKED;
 
     /** The present settle, once it has proved not to be brief and until it is logged. Used on the thread of listeners. */
     private @Nullable Settle unloggedSettle;
@@ -135,10 +138,13 @@ final class SingletonReporter {
      * Reports a change of state.
      *
      * @param wait how long this node settles or stands aside from now on, if it does
-     * @param reserves whether an earlier copy with this node's settings may have left the key reserved
+     * @param mayBeReserved whether an earlier copy with this node's settings may have left the key reserved
      */
     void changed(
-            SingletonMachine.Action.Changed change, OptionalLong token, Optional<Duration> wait, boolean reserves) {
+            SingletonMachine.Action.Changed change,
+            OptionalLong token,
+            Optional<Duration> wait,
+            boolean mayBeReserved) {
         Transition transition = new Transition(
                 key,
                 spec.id(),
@@ -158,7 +164,12 @@ final class SingletonReporter {
             lastEnd = transition.at();
         }
         readyBy = change.to() == State.STARTING ? transition.at().plus(MAX_START) : Instant.MAX;
-        events.execute(() -> publishTransition(transition, wait, reserves));
+        events.execute(() -> publishTransition(transition, wait, mayBeReserved));
+    }
+
+    /** Names the cause of the next step-down, if nobody has asked for it. */
+    void stepsDownBecause(String why) {
+        whyStepDown = why;
     }
 
     /** Goes on with the reports of a wrapped singleton that its supervisor has restarted. A normal end is no trouble there. */
@@ -275,7 +286,7 @@ final class SingletonReporter {
     /**
      * Listeners get the transition even if logging fails, as it does for an exception whose {@code getMessage} throws.
      */
-    private void publishTransition(Transition transition, Optional<Duration> wait, boolean reserves) {
+    private void publishTransition(Transition transition, Optional<Duration> wait, boolean mayBeReserved) {
         changes++;
         unloggedSettle = null;
         try {
@@ -287,11 +298,15 @@ final class SingletonReporter {
                     transition.reason(),
                     key,
                     node);
-            LogLines.changed(transition, wait).ifPresent(line -> write(log, line.level(), line.text(), line.cause()));
+            LogLines.changed(transition, wait, whyStepDown)
+                    .ifPresent(line -> write(log, line.level(), line.text(), line.cause()));
             if (transition.to() == State.SETTLING) {
-                wait.ifPresent(length -> later(BRIEF_NANOS, () -> unloggedSettle = new Settle(key, length, reserves)));
-                later(2 * BRIEF_NANOS, this::logSettles);
+                wait.ifPresent(length -> later(BRIEF_NANOS, () -> {
+                    unloggedSettle = new Settle(key, length, mayBeReserved);
+                    later(BRIEF_NANOS, this::logSettles);
+                }));
             } else if (transition.to() == State.STANDBY) {
+                whyStepDown = ASKED;
                 standBy(wait.map(Duration::toNanos).orElse(0L));
             }
         } finally {

@@ -111,7 +111,8 @@ public final class SingletonReports {
             case STARTING -> "It is being started here.";
             case SETTLING ->
                 "The key was granted to this instance, and it starts"
-                        + settling.map(left -> " in " + seconds(left)).orElse("")
+                        + settling.map(left -> " in " + seconds(left) + " at the earliest")
+                                .orElse("")
                         + ", when any earlier copy must have stopped.";
             case STOPPING -> "It is being stopped here" + because + ".";
             case STUCK -> "It does not stop although it was told to, and keeps the key until it ends.";
