@@ -1,5 +1,6 @@
 package dev.highlander.spring.internal.messaging;
 
+import dev.highlander.Term;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Subscription;
 import dev.highlander.spring.internal.connections.HandlerCutOff;
@@ -29,18 +30,17 @@ final class PollCutOff {
     /** These reject a message whose flow fails, before any advice sees that failure. */
     private static final Set<String> POLLED_BROKERS = Set.of("amqp:message-source", "kafka:message-source");
 
-    private final String owner;
     private final HandlerGate polls;
 
     /** These wait for the first term, because a channel may not exist before. */
     private final List<Runnable> channelGuards = new ArrayList<>();
 
+    private volatile String key = "";
     private boolean isAllowed;
     private boolean hasPoller;
     private volatile HandlerCutOff present = HandlerCutOff.NEVER;
 
-    PollCutOff(String owner, HandlerGate polls, boolean isSwitchedOn) {
-        this.owner = owner;
+    PollCutOff(HandlerGate polls, boolean isSwitchedOn) {
         this.polls = polls;
         this.isAllowed = isSwitchedOn;
     }
@@ -56,6 +56,7 @@ final class PollCutOff {
 
     /** Call this on a thread of the term. */
     void prepare() {
+        key = Term.current().map(term -> term.key().toString()).orElse("");
         present = isAllowed && hasPoller ? HandlerCutOff.prepare(true, () -> {}) : HandlerCutOff.NEVER;
         if (present.isPossible()) {
             channelGuards.removeIf(PollCutOff::succeeds);
@@ -87,7 +88,7 @@ final class PollCutOff {
             }
             Receiver.LOG.log(
                     Level.WARNING,
-                    "A poll of " + owner
+                    "A poll of " + key
                             + " was cut off, and its error flow is skipped. If its source has marked the message"
                             + " outside a transaction, recover it by hand.",
                     t);
@@ -117,7 +118,7 @@ final class PollCutOff {
 
     private void refuseIfCutOff() {
         if (isCurrentPollCutOff()) {
-            throw new IllegalStateException("The poll of " + owner + " leaves its message to the next holder.");
+            throw new IllegalStateException("The poll of " + key + " leaves its message to the next holder.");
         }
     }
 
@@ -170,7 +171,7 @@ final class PollCutOff {
     /** The error flow can't reset the filter any more. A store may be the silent database, so the poll does not wait for it. */
     private void giveBack(File file, FileFilters filters) {
         if (filters.mayBlock()) {
-            Daemons.thread(owner + "-handover", () -> filters.forget(file)).start();
+            Daemons.thread(key + "-handover", () -> filters.forget(file)).start();
         } else {
             filters.forget(file);
         }

@@ -69,7 +69,7 @@ final class Pollers {
             Function<AbstractEndpoint, List<AbstractEndpoint>> flowOf,
             BeanFactory beans) {
         this.owner = owner;
-        this.cutOff = new PollCutOff(owner, pollGate, HandlerCutOff.isSwitchedOn(beans));
+        this.cutOff = new PollCutOff(pollGate, HandlerCutOff.isSwitchedOn(beans));
         for (AbstractEndpoint endpoint : all) {
             adoptSource(
                     endpoint,
