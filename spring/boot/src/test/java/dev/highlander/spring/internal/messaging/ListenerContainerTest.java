@@ -9,6 +9,7 @@ import org.springframework.amqp.listener.MessageRejectedWhileStoppingException;
 import org.springframework.amqp.rabbit.config.RetryInterceptorBuilder;
 import org.springframework.amqp.rabbit.listener.SimpleMessageListenerContainer;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.core.env.StandardEnvironment;
 import org.springframework.jms.connection.SingleConnectionFactory;
 import org.springframework.jms.listener.DefaultMessageListenerContainer;
 import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
@@ -62,8 +63,10 @@ class ListenerContainerTest {
     }
 
     private static ListenerContainer wrapAndStop(Object container) {
-        ListenerContainer adapter = ListenerLibrary.wrapContainer(container, new DefaultListableBeanFactory())
-                .orElseThrow();
+        var beans = new DefaultListableBeanFactory();
+        beans.registerSingleton("environment", new StandardEnvironment());
+        ListenerContainer adapter =
+                ListenerLibrary.wrapContainer(container, beans).orElseThrow();
         adapter.stop();
         return adapter;
     }
