@@ -337,6 +337,18 @@ class FetchingSourcesTest {
     }
 
     @Test
+    void a_stop_finds_what_an_overlapping_poll_has_downloaded_since_the_last_scan() throws IOException {
+        Path local = root.resolve("overlapping-" + folder.getName());
+        Instance instance = new Instance(Annotated.class, polled(downloads().localDirectory(local.toFile()))).busy();
+        java.nio.file.Files.createFile(local.resolve("late"));
+
+        instance.stepDown();
+        instance.finishStop();
+
+        assertThat(handled).hasSize(ITEMS.size() + 1).contains("late");
+    }
+
+    @Test
     void a_restart_finds_the_downloads_that_a_stop_had_no_time_for() {
         grace = "20s";
         File local = root.resolve("lasting-" + folder.getName()).toFile();

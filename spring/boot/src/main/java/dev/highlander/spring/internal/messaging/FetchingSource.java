@@ -218,9 +218,10 @@ interface FetchingSource {
             return all;
         }
 
-        /** A fetch that has failed midway leaves downloads that are not yet in the queue. */
+        /** A fetch that has failed midway leaves downloads that are not in the queue, even if an overlapping poll has queued others. */
         void scan(boolean mayBlock) {
-            if (!hasNext() && (mayBlock || !new Folder(localSource).filters().mayBlock())) {
+            FileFilters filters = new Folder(localSource).filters();
+            if ((!hasNext() || filters.remembers()) && (mayBlock || !filters.mayBlock())) {
                 call(localSource, FOLDER_SCAN);
             }
         }
