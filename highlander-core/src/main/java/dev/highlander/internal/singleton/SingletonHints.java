@@ -410,13 +410,8 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
 
     @Override
     public void leaveWhenIdle(long nanos) {
-        role.leaveWhenIdle(
-                nanos == 0
-                        ? null
-                        : () -> {
-                            runner.reporter().stepsDownBecause("a job keeps failing on this node");
-                            stepDown(nanos);
-                        });
+        Runnable leave = runner.reporter().because("a job keeps failing on this node", () -> stepDown(nanos));
+        role.leaveWhenIdle(nanos == 0 ? null : leave);
     }
 
     @Override

@@ -102,10 +102,8 @@ public record SingletonOpener(
         }
         OpenSingleton singleton = new OpenSingleton(runner);
         for (OpenJob job : runner.jobs()) {
-            job.renewTermBy(() -> {
-                runner.reporter().stepsDownBecause("its jobs need a new term to save their state");
-                singleton.stepDown(Duration.ZERO);
-            });
+            Runnable stepDown = () -> singleton.stepDown(Duration.ZERO);
+            job.renewTermBy(runner.reporter().because("its jobs need a new term to save their state", stepDown));
         }
         OpenSingletons.add(singleton, closer);
         runner.open(singleton, listeners);

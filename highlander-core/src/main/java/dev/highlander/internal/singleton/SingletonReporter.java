@@ -167,9 +167,12 @@ final class SingletonReporter {
         events.execute(() -> publishTransition(transition, wait, mayBeReserved));
     }
 
-    /** Names the cause of the next step-down, if nobody has asked for it. */
-    void stepsDownBecause(String why) {
-        whyStepDown = why;
+    /** Makes the log name the cause of a step-down that nobody has asked for. */
+    Runnable because(String why, Runnable stepDown) {
+        return () -> {
+            whyStepDown = why;
+            stepDown.run();
+        };
     }
 
     /** Goes on with the reports of a wrapped singleton that its supervisor has restarted. A normal end is no trouble there. */
