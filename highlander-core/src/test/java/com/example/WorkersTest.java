@@ -6,6 +6,7 @@ import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.Term;
 import dev.highlander.TermTask;
+import dev.highlander.internal.lifeline.Await;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.LocalLocks;
@@ -25,7 +26,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
@@ -150,18 +150,12 @@ class WorkersTest {
                 waitIn(wait);
             });
             Thread thread = waiter.get();
-            await(() -> LockSupport.getBlocker(thread) != null && thread.getState() == Thread.State.WAITING);
+            Await.until(() -> LockSupport.getBlocker(thread) != null && thread.getState() == Thread.State.WAITING);
             singleton.close();
         }
 
-        await(() -> warnings.size() >= count);
+        Await.until(() -> warnings.size() >= count);
         assertThat(warnings).hasSize(count).allMatch(line -> line.contains("WorkersTest.waitIn"));
-    }
-
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            Thread.sleep(1);
-        }
     }
 
     private void waitIn(String wait) throws Exception {

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** What a singleton reserves its key for. This class reserves it for the child's stop, and {@link ForRuns} for the runs of jobs. */
+/** This class reserves a singleton's key for the stop of its child. {@link ForRuns} reserves it for the runs of jobs instead. */
 sealed class Reserving {
     final SingletonRunner runner;
     private final Function<ChildSpec, Optional<OutageGrace>> outageGraces;

@@ -5,12 +5,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 
 /** Waits for a state that sends no signal. */
-final class Await {
+public final class Await {
     static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private Await() {}
 
-    static void until(Callable<Boolean> reached) throws Exception {
+    public static void until(Callable<Boolean> reached) throws Exception {
         long start = System.nanoTime();
         while (!reached.call()) {
             if (System.nanoTime() - start > TIMEOUT.toNanos()) {

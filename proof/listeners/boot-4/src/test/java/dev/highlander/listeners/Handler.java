@@ -22,7 +22,7 @@ final class Handler {
 
     final AtomicInteger calls = new AtomicInteger();
 
-    /** Where a call is held, if not in {@link #mayGoOn}. It counts {@link #isHolding} down itself. */
+    /** This code holds a call instead of {@link #mayGoOn}, if it is set. It must count {@link #isHolding} down itself. */
     volatile Runnable waitsIn;
 
     /** Whether a failure of the database ends a call as a success would. */

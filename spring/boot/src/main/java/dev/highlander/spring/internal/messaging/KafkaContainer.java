@@ -282,7 +282,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         }
     }
 
-    /** Must be repeated, because each wakeup ends only one call, and a handler may commit again. */
+    /** A stop must repeat this, because each wakeup ends only one call, and a handler may commit again. */
     private void endCommitsIfCutOff() {
         if (cutOff.hasBegun()) {
             handlerGate.threads().stream()

@@ -31,7 +31,7 @@ public abstract class ListenerContainer extends Receiver {
     private final boolean abortsConnections;
     private volatile @Nullable RuntimeException failure;
 
-    /** That of the latest start. */
+    /** The cut-off of the latest start. Each start gets a new one, because a cut-off that has begun stays so. */
     volatile HandlerCutOff cutOff = HandlerCutOff.NEVER;
 
     /** Hears the outcome of each message that passes the gate. */

@@ -171,9 +171,21 @@ final class PollCutOff {
     /** The error flow can't reset the filter any more. A store may be the silent database, so the poll does not wait for it. */
     private void giveBack(File file, FileFilters filters) {
         if (filters.mayBlock()) {
-            Daemons.thread(key + "-handover", () -> filters.forget(file)).start();
+            Daemons.thread(key + "-handover", () -> forget(file, filters)).start();
         } else {
+            forget(file, filters);
+        }
+    }
+
+    private void forget(File file, FileFilters filters) {
+        try {
             filters.forget(file);
+        } catch (RuntimeException e) {
+            Receiver.LOG.log(
+                    Level.ERROR,
+                    "The filter of " + key + " may still count the unhandled file " + file
+                            + " as seen. If so, remove it from that filter.",
+                    e);
         }
     }
 }

@@ -185,9 +185,10 @@ public final class RabbitContainer extends GatedContainer {
     /** A channel counts as closed at once, but its abort then waits for the broker. */
     @Override
     void preventAcknowledgements() {
-        channels.forEach(
+        List<Channel> aborted = List.copyOf(channels); // a later one would stay open, and the gate refuses its messages
+        aborted.forEach(
                 each -> Daemons.shared("highlander-cut-off", () -> abort(each)).start());
-        awaitUninterruptibly(() -> channels.stream().noneMatch(Channel::isOpen));
+        awaitUninterruptibly(() -> aborted.stream().noneMatch(Channel::isOpen));
     }
 
     private static void abort(Channel channel) {
