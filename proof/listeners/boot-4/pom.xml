@@ -16,7 +16,10 @@
 
   <properties>
     <!-- Kafka's broker does not start in Turkish. The nodes of the contract are other processes, and keep the machine's language. -->
-    <test.options>-Duser.language=en</test.options>
+    <test.options>
+      -Duser.language=en
+      -Dorg.springframework.boot.logging.LoggingSystem=none -Djava.util.logging.config.file=target/test-classes/logging.properties
+    </test.options>
     <spring-boot4.version>4.1.3</spring-boot4.version>
     <!-- An application has starters, and uses what comes with them. -->
     <mdep.analyze.skip>true</mdep.analyze.skip>
