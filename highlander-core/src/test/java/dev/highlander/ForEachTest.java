@@ -22,6 +22,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -37,6 +38,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -377,6 +380,27 @@ class ForEachTest {
         term.forEach(items(10), dropping, 2, begun::add);
 
         assertThat(begun.stream().sorted()).isEqualTo(items(10));
+    }
+
+    @Tag("thorough")
+    @Test
+    @Timeout(300)
+    void a_minute_without_an_item_gets_a_warning_and_the_call_goes_on() throws Exception {
+        List<String> warnings = new CopyOnWriteArrayList<>();
+        Executor droppingUntilWarned = task -> {
+            if (warnings.stream().anyMatch(line -> line.contains("has begun no item for a minute"))) {
+                task.run();
+            }
+        };
+        Logger log = Logger.getLogger("dev.highlander");
+        log.setFilter(line -> line.getLevel().equals(Level.WARNING) && warnings.add(line.getMessage()));
+        try {
+            term.forEach(items(10), droppingUntilWarned, 2, begun::add);
+        } finally {
+            log.setFilter(null);
+        }
+
+        assertThat(begun).containsExactlyElementsOf(items(10));
     }
 
     @Tag("thorough")
