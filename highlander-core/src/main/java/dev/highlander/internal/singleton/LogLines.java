@@ -178,10 +178,10 @@ final class LogLines {
             case WITHOUT_LOCK ->
                 isForStop
                         ? "lost the lock, so it must stop within " + DurationText.of(wait)
-                                + ", or this JVM halts by default. Other nodes wait for it, and no action is needed."
+                                + ", or this JVM halts by default. Other nodes wait for it."
                         : "lost the lock, but the run goes on, because it has reserved the key. It is stopped within "
                                 + DurationText.of(wait)
-                                + " unless the lock service answers again. Other nodes wait for it, and no action is needed.";
+                                + " unless the lock service answers again. Other nodes wait for it.";
             case PREVENTED ->
                 unreserved + "These nodes would ignore a reservation: " + detail + ". "
                         + ReservationStatus.remedy(node, detail);

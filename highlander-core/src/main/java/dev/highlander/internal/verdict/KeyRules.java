@@ -271,7 +271,7 @@ final class KeyRules {
     static String readFailure(KeyFacts facts) {
         return facts.file.isPresent()
                 ? "Read its output with " + Concern.command("logs", " --failed")
-                : "Read its output or the log of its node";
+                : "Read the log of its node";
     }
 
     /** All keys of a dead node get the same words, so that they share one concern. */
@@ -300,7 +300,7 @@ final class KeyRules {
                     NOTE,
                     Code.STARTING,
                     "It has started, and is not ready yet.",
-                    "If this lasts, read its output or the log of its node.");
+                    "If this lasts, read the log of its node.");
         } else if (state == KeyState.WANTED
                 && !successors.isEmpty()
                 && successors.stream().allMatch(facts::standsAside)) {

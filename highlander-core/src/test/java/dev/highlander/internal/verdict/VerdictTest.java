@@ -372,7 +372,7 @@ class VerdictTest {
     @Test
     void a_timeout_names_the_commands_that_end_its_problem() {
         assertThat(running().job(TIMED_OUT).verdict().concerns().toString())
-                .contains("Read its output", "time limit", "highlander start", "highlander acknowledge");
+                .contains("Read the log", "time limit", "highlander start", "highlander acknowledge");
     }
 
     @Test
