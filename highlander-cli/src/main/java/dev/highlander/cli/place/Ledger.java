@@ -19,12 +19,7 @@ import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /** The tables in Postgres that record terms and runs. */
-public final class Ledger {
-    private final PostgresService postgres;
-
-    private Ledger(PostgresService postgres) {
-        this.postgres = postgres;
-    }
+public record Ledger(PostgresService postgres) {
 
     static Optional<Ledger> of(LockService service) {
         return service instanceof PostgresService postgres ? Optional.of(new Ledger(postgres)) : Optional.empty();

@@ -5,7 +5,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,37 +14,21 @@ import java.util.stream.Collectors;
  * The signals that were ignored when this process started. The command ignores them too, as it would without highlander.
  * For example, systemd ignores PIPE, and {@code nohup} ignores HUP.
  */
-final class IgnoredSignals {
+record IgnoredSignals(long mask) {
     /** The launcher passes the signals in this variable, in the form of {@code SigIgn} in {@code /proc/PID/status}. */
     static final String VARIABLE = "HIGHLANDER_IGNORED_SIGNALS";
 
     private static final Path STATUS = Path.of("/proc/self/status");
     private static final String LINE = "SigIgn:";
 
-    /** The numbers of the signals on Linux. A process can't ignore the other signals, or must not. */
-    private static final Map<String, Integer> NUMBERS = new LinkedHashMap<>();
+    /** The signals in the order of their numbers on Linux. A dash stands for one that a process can't ignore, or must not. */
+    private static final List<String> NAMES =
+            List.of(("HUP INT QUIT - - - - - - USR1 - USR2 PIPE ALRM TERM - CHLD - - TSTP"
+                            + " TTIN TTOU URG XCPU XFSZ VTALRM PROF WINCH IO PWR")
+                    .split(" ", -1));
 
     /** The JVM installs handlers for these signals, so its child processes get the default action. */
     private static final List<String> TAKEN_BY_JAVA = List.of("QUIT", "USR2", "PIPE", "CHLD", "XFSZ");
-
-    static {
-        String names =
-                "HUP INT QUIT - - - - - - USR1 - USR2 PIPE ALRM TERM - CHLD - - TSTP TTIN TTOU URG XCPU XFSZ VTALRM"
-                        + " PROF WINCH IO PWR";
-        int number = 0;
-        for (String name : names.split(" ", -1)) {
-            number++;
-            if (!name.equals("-")) {
-                NUMBERS.put(name, number);
-            }
-        }
-    }
-
-    private final long mask;
-
-    private IgnoredSignals(long mask) {
-        this.mask = mask;
-    }
 
     /** Reads the launcher's variable. Without it, finds only the signals that the JVM has left alone. */
     static IgnoredSignals find(Map<String, String> environment) {
@@ -67,8 +50,8 @@ final class IgnoredSignals {
     }
 
     boolean contains(String name) {
-        Integer number = NUMBERS.get(name);
-        return number != null && (mask >>> (number - 1) & 1) == 1;
+        int bit = NAMES.indexOf(name);
+        return bit >= 0 && (mask >>> bit & 1) == 1;
     }
 
     /**

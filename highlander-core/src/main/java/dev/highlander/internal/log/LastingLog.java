@@ -8,14 +8,8 @@ import org.jspecify.annotations.Nullable;
  * A logger for the outcomes of children and runs, which go on for their grace while the JVM shuts down. The JDK's own logging closes its
  * handlers as soon as the shutdown begins, so warnings and errors then go to standard error.
  */
-public final class LastingLog implements System.Logger {
+public record LastingLog(System.Logger log) implements System.Logger {
     private static volatile boolean isForwarded;
-
-    private final System.Logger log;
-
-    private LastingLog(System.Logger log) {
-        this.log = log;
-    }
 
     public static System.Logger named(String name) {
         System.Logger log = System.getLogger(name);

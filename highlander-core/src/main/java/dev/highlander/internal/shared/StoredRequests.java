@@ -18,22 +18,15 @@ import java.util.function.Supplier;
  * Keeps records as the notes of a lock service. Each write compares the note first, so its versions rise even if writers race.
  *
  * <p>All methods block. They throw {@link LocksUnavailableException} if the notes can't be read or written.
+ *
+ * @param ids makes the id of each write
  */
-public final class StoredRequests {
+public record StoredRequests(Notes notes, Supplier<String> ids) {
     private static final long TIMEOUT_SECONDS = 20;
     private static final int MAX_ATTEMPTS = 50;
 
-    private final Notes notes;
-    private final Supplier<String> ids;
-
     public StoredRequests(Notes notes) {
         this(notes, () -> UUID.randomUUID().toString());
-    }
-
-    /** {@code ids} makes the id of each write. */
-    public StoredRequests(Notes notes, Supplier<String> ids) {
-        this.notes = notes;
-        this.ids = ids;
     }
 
     public static List<SharedRecord> recordsIn(Map<String, String> notes) {

@@ -116,7 +116,7 @@ final class DnsDiscovery implements DNSResolver {
      *
      * <p>The cache distinguishes upper and lower case, and name servers do not. So each look-up uses another spelling.
      */
-    static final class FreshLookup implements Lookup {
+    record FreshLookup(Lookup java) implements Lookup {
         /**
          * Large enough that a cache entry expires before its spelling is used again. Small enough to keep the cache small if
          * entries never expire.
@@ -124,12 +124,6 @@ final class DnsDiscovery implements DNSResolver {
         private static final int SPELLINGS = 1 << 8;
 
         private static final AtomicInteger ASKED = new AtomicInteger();
-
-        private final Lookup java;
-
-        FreshLookup(Lookup java) {
-            this.java = java;
-        }
 
         @Override
         public InetAddress[] addresses(String name) throws UnknownHostException {

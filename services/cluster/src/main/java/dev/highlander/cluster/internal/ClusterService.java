@@ -26,21 +26,10 @@ import java.util.stream.Stream;
 
 /** One peer cluster. */
 @SuppressWarnings("deprecation") // the builder's directory is deprecated only for applications
-final class ClusterService implements LockService {
+record ClusterService(String name, ClusterBuilder builder, Detection detection, boolean urlHasSecret)
+        implements LockService {
     /** How long a node may take to answer. */
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
-
-    private final String name;
-    private final ClusterBuilder builder;
-    private final Detection detection;
-    private final boolean urlHasSecret;
-
-    private ClusterService(String name, ClusterBuilder builder, Detection detection, boolean urlHasSecret) {
-        this.name = name;
-        this.builder = builder;
-        this.detection = detection;
-        this.urlHasSecret = urlHasSecret;
-    }
 
     static LockService of(LockSettings settings, ServiceUrl url, Context context) {
         Detection detection = detection(url);
@@ -124,11 +113,6 @@ final class ClusterService implements LockService {
     @Override
     public Explanation explain(Lease lease, Explanation.Stop stop, Optional<Locks> connected) {
         return new ClusterExplanation(guarantee(lease), stop);
-    }
-
-    @Override
-    public boolean urlHasSecret() {
-        return urlHasSecret;
     }
 
     @Override

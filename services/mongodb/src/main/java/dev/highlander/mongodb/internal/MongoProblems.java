@@ -22,7 +22,7 @@ import org.bson.BsonDocument;
 import org.jspecify.annotations.Nullable;
 
 /** Turns unsupported servers and the failures of requests into problems with a remedy. */
-final class MongoProblems {
+record MongoProblems(MongoUrl url) {
     static final String SUPPORTED =
             "Use a standalone server or a replica set of MongoDB 5.0 or newer, or another lock service.";
     static final String REPLICA = "REPLICA";
@@ -34,12 +34,6 @@ final class MongoProblems {
 
     private static final int UNAUTHORIZED = 13;
     private static final int COMMAND_NOT_FOUND = 59;
-
-    private final MongoUrl url;
-
-    MongoProblems(MongoUrl url) {
-        this.url = url;
-    }
 
     /** Throws unless the server that has answered {@code hello} can keep locks. Returns a warning about it. */
     Optional<Problem> admit(BsonDocument hello, boolean driverSeeksPrimary) {

@@ -18,7 +18,7 @@ import redis.clients.jedis.Protocol.Command;
  *
  * <p>Heartbeats use the same connection. So the content goes to a draft in pieces, each no larger than the record of a job.
  */
-public final class RedisOutputs implements OutputStore {
+public record RedisOutputs(Primary primary, Namespace namespace) implements OutputStore {
     static final String READER = "~highlander-output:* +get";
     public static final String WRITER = READER + " +getrange +set +append +rename +expire";
 
@@ -51,14 +51,6 @@ public final class RedisOutputs implements OutputStore {
             """;
 
     private static final byte[] SECONDS = Link.bytes(Long.toString(RETENTION.toSeconds()));
-
-    private final Primary primary;
-    private final Namespace namespace;
-
-    RedisOutputs(Primary primary, Namespace namespace) {
-        this.primary = primary;
-        this.namespace = namespace;
-    }
 
     @Override
     public String version(Key key) {

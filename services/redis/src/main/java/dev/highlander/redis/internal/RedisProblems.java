@@ -11,7 +11,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 
 /** Turns the failures of requests into problems with a remedy. */
-final class RedisProblems {
+record RedisProblems(RedisUrl url) {
     /** Keys of other applications expire, and the name of a hosted server leads to a replica during a failover. */
     static final Set<String> PASSING = Set.of("OUT_OF_MEMORY", "REPLICA");
 
@@ -21,12 +21,6 @@ final class RedisProblems {
 
     private static final String TRIES_AGAIN = "Highlander keeps trying.";
     private static final String NO_RIGHT = "(?s)(NOPERM|ERR ACL|ERR The user executing).*";
-
-    private final RedisUrl url;
-
-    RedisProblems(RedisUrl url) {
-        this.url = url;
-    }
 
     /** Throws if the script has refused the server. */
     void check(Reply reply) {

@@ -21,16 +21,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.LongFunction;
 
 /** A node's reservations in tables. Each call is a question to the protocol, which sends it between its own requests. */
-final class TableReservations implements ReservationShelf {
-    private final JdbcSession session;
-    private final TableRules rules;
-    private final Connector connector;
-
-    TableReservations(JdbcSession session, TableRules rules, Connector connector) {
-        this.session = session;
-        this.rules = rules;
-        this.connector = connector;
-    }
+record TableReservations(JdbcSession session, TableRules rules, Connector connector) implements ReservationShelf {
 
     @Override
     public boolean covers(Key key) {

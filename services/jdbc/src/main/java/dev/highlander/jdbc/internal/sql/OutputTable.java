@@ -13,17 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /** The statements of an {@link OutputStore}, for the table {@code highlander_output}. */
-public final class OutputTable {
+public record OutputTable(Statements statements, Namespace namespace) {
     /** Oracle takes 1000 values in a list. */
     private static final int BATCH = 1000;
-
-    private final Statements statements;
-    private final Namespace namespace;
-
-    OutputTable(Statements statements, Namespace namespace) {
-        this.statements = statements;
-        this.namespace = namespace;
-    }
 
     public String version(Key key) throws SQLException, RefusedException {
         Sql sql = Sql.of("select version_kept from highlander_output where key_id = ?", id(key));

@@ -15,8 +15,10 @@ import java.util.function.ToLongFunction;
  *
  * <p>A request about many keys is one statement, not a JDBC batch. A batch needs a transaction, whose row locks would stay if
  * the commit were lost (rule 9).
+ *
+ * <p>Each connection has its own instance, because a portable node identifies the connection by it (rule 15).
  */
-public final class TableSql {
+public record TableSql(String incarnation) {
     static final String ENTER =
             "insert into highlander_node (run_id, beat, freed, lease_ms, name) values (?, 0, 0, ?, ?)";
 
@@ -65,8 +67,6 @@ public final class TableSql {
             "update highlander_key set holder = '-', token = 0 where key_id = '-'",
             "delete from highlander_node where run_id = '-'");
 
-    private final String incarnation;
-
     /** A statement, and the values of its question marks. */
     public record Sql(String text, List<?> values) {
         public static Sql of(String text, Object... values) {
@@ -97,11 +97,6 @@ public final class TableSql {
                     "insert into " + into + " " + dialect.rows(template, some.size()),
                     some.stream().flatMap(List::stream).toList());
         }
-    }
-
-    /** Creates the SQL of one connection. Do not share it, because a portable node identifies the connection by it (rule 15). */
-    TableSql(String incarnation) {
-        this.incarnation = incarnation;
     }
 
     String selectServer() {

@@ -19,16 +19,9 @@ import org.springframework.util.ReflectionUtils;
  * begin again. This class therefore takes the remaining interceptors out of that private iterator, and calls them itself. The
  * emptied chain then only sends the request. The chains of Spring Framework 7 can be repeated as they are.
  */
-public final class RepeatableChain implements ClientHttpRequestExecution {
+public record RepeatableChain(List<ClientHttpRequestInterceptor> interceptors, ClientHttpRequestExecution end)
+        implements ClientHttpRequestExecution {
     private static final @Nullable Field ITERATOR = iteratorOfSpring6();
-
-    private final List<ClientHttpRequestInterceptor> interceptors;
-    private final ClientHttpRequestExecution end;
-
-    private RepeatableChain(List<ClientHttpRequestInterceptor> interceptors, ClientHttpRequestExecution end) {
-        this.interceptors = interceptors;
-        this.end = end;
-    }
 
     private static @Nullable Field iteratorOfSpring6() {
         try {

@@ -17,14 +17,8 @@ import org.springframework.boot.ssl.SslBundles;
  * Reads {@code spring.data.redis.*} with the precedence that Spring Boot gives them. It needs no class of Spring Data, and borrows no
  * connection: the application's client reconnects and repeats commands.
  */
-final class ApplicationRedis {
+record ApplicationRedis(Binder binder) {
     private static final String PREFIX = "spring.data.redis.";
-
-    private final Binder binder;
-
-    ApplicationRedis(Binder binder) {
-        this.binder = binder;
-    }
 
     /** Opens the locks with all of {@code common} but its URL. */
     Locks open(LockSettings common, BeanFactory beans) {

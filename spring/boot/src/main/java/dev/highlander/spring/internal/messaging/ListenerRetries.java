@@ -17,17 +17,11 @@ import org.springframework.core.NestedExceptionUtils;
  * Ends the retries of a message after a lost key, and returns the message to the broker. The retry advice sees a success, because after an
  * exception it would go on, or pass the message to a recoverer. The message is refused just outside that advice.
  */
-final class ListenerRetries {
+record ListenerRetries(GatedContainer container) {
     static final String IF_UNKNOWN = "a listener's retries may go on after a lost key";
 
     /** The result of an attempt that was left to the next holder. */
     private static final Object LEFT_OVER = new Object();
-
-    private final GatedContainer container;
-
-    ListenerRetries(GatedContainer container) {
-        this.container = container;
-    }
 
     /** Whether this is retry advice of Spring Framework, Spring AMQP or Spring Retry, which all pass a result on. */
     static boolean isRetry(Advice advice) {

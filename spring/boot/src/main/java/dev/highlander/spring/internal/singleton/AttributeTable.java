@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.annotation.AnnotationUtils;
 
 /** Says which attribute of {@link ClusterSingleton} applies to which kind of work, so that none is ignored in silence. */
-final class AttributeTable {
+record AttributeTable(AttributeValues values) {
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
 
     enum Use {
@@ -59,12 +59,6 @@ final class AttributeTable {
             new Row("preferredNodes", APPLIES, APPLIES, APPLIES, APPLIES),
             new Row("avoidedNodes", APPLIES, APPLIES, APPLIES, APPLIES),
             new Row("podLabel", APPLIES, APPLIES, APPLIES, APPLIES));
-
-    private final AttributeValues values;
-
-    AttributeTable(AttributeValues values) {
-        this.values = values;
-    }
 
     /** Warns of each attribute that does not apply to this {@code kind} of work, or refuses it. */
     void check(String origin, ClusterSingleton annotation, Work kind) {

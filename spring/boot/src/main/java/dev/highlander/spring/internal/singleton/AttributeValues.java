@@ -22,15 +22,9 @@ import org.springframework.util.StringUtils;
  * Reads the attributes of {@link ClusterSingleton}, with their placeholders and expressions. All methods throw {@link
  * IllegalArgumentException} for a text that they can't read.
  */
-final class AttributeValues {
+record AttributeValues(ConfigurableListableBeanFactory beans) {
     private static final String EXPRESSION = "#{";
     private static final Pattern UNESCAPED_EXPRESSION = Pattern.compile("(?<!\\\\)#\\{");
-
-    private final ConfigurableListableBeanFactory beans;
-
-    AttributeValues(ConfigurableListableBeanFactory beans) {
-        this.beans = beans;
-    }
 
     /**
      * Evaluates a key only if it begins with an expression, because no earlier version starts with such a key. Versions up to

@@ -13,12 +13,7 @@ import org.springframework.context.SmartLifecycle;
  * Tells which lifecycle beans Spring starts. Before Spring starts an auto-startup bean, it starts all plain lifecycle beans
  * that the bean depends on. Spring follows these dependencies even through beans without auto-startup.
  */
-final class AutoStartups {
-    private final ConfigurableListableBeanFactory beans;
-
-    AutoStartups(ConfigurableListableBeanFactory beans) {
-        this.beans = beans;
-    }
+record AutoStartups(ConfigurableListableBeanFactory beans) {
 
     /** Returns the bean that makes Spring start the plain lifecycle bean {@code name}. */
     Optional<String> starterOf(String name) {

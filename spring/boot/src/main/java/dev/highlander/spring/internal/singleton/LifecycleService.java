@@ -10,15 +10,9 @@ import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
 
 /** Stops a lifecycle bean. {@link OneCallStart} starts the bean. */
-final class LifecycleService implements Service<Lifecycle> {
+record LifecycleService(Lifecycle bean) implements Service<Lifecycle> {
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
     private static final long POLL_INTERVAL_NANOS = 100_000_000L;
-
-    private final Lifecycle bean;
-
-    LifecycleService(Lifecycle bean) {
-        this.bean = bean;
-    }
 
     @Override
     public Lifecycle start() {

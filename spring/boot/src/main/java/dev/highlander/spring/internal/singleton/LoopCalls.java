@@ -21,19 +21,11 @@ import org.springframework.util.ReflectionUtils.MethodFilter;
  * Finds scheduled methods and start-up callbacks that call the method of a loop. ShedLock locks such a call, so its users expect that of
  * {@code @ClusterSingleton} too. Here the call would run on every instance, and the loop would repeat the work.
  */
-final class LoopCalls {
+record LoopCalls(ConfigurableListableBeanFactory beans, List<Loop> loops) {
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
 
     /** A method that Highlander calls on a thread of its own, without a schedule. */
     record Loop(SingletonAnnotations bean, Method method, Restart restart) {}
-
-    private final ConfigurableListableBeanFactory beans;
-    private final List<Loop> loops;
-
-    private LoopCalls(ConfigurableListableBeanFactory beans, List<Loop> loops) {
-        this.beans = beans;
-        this.loops = loops;
-    }
 
     /**
      * Warns of each such call in {@code all} beans. Reads nothing if there is no loop.
