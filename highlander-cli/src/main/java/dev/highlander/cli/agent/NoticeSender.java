@@ -5,6 +5,7 @@ import dev.highlander.cli.run.Program;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Key;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,8 +17,6 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import javax.annotation.concurrent.GuardedBy;
@@ -76,13 +75,6 @@ final class NoticeSender {
         this.whenChanged = whenChanged;
     }
 
-    private static Executor newThreads() {
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                16, 16, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Daemons.factory("highlander-notice"));
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
-    }
-
     /** Takes the jobs of a new file. Earlier failures are forgotten, because the next notice may be months away. */
     void jobs(Collection<JobDefinition> jobs) {
         synchronized (this) {
@@ -117,7 +109,10 @@ final class NoticeSender {
     private synchronized boolean offer(Channel channel, Start start) {
         Queue<Start> queue = waiting.get(channel);
         if (queue == null) {
-            threads.computeIfAbsent(channel.setting, any -> newThreads()).execute(() -> sendAll(channel, start));
+            threads.computeIfAbsent(
+                            channel.setting,
+                            any -> Daemons.pool(16, Duration.ofSeconds(10), Daemons.factory("highlander-notice")))
+                    .execute(() -> sendAll(channel, start));
             waiting.put(channel, new ArrayDeque<>());
             return true;
         }

@@ -4,11 +4,9 @@ import dev.highlander.internal.thread.Daemons;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class Pings {
     private static final int TIMEOUT_MILLIS = 10_000;
     private static final int TRIES = 3;
-    private static final ExecutorService THREADS = threads();
+    private static final ExecutorService THREADS =
+            Daemons.pool(16, Duration.ofSeconds(10), Daemons.factory("highlander-ping"));
 
     private final URI monitor;
     private final Consumer<String> failures;
@@ -28,13 +27,6 @@ final class Pings {
     Pings(URI monitor, Consumer<String> failures) {
         this.monitor = monitor;
         this.failures = failures;
-    }
-
-    private static ExecutorService threads() {
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                16, 16, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Daemons.factory("highlander-ping"));
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
     }
 
     void started() {

@@ -1,7 +1,11 @@
 package dev.highlander.internal.thread;
 
 import java.security.PrivilegedAction;
+import java.time.Duration;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -67,5 +71,13 @@ public final class Daemons {
         } finally {
             current.setContextClassLoader(before);
         }
+    }
+
+    /** Makes a pool with a queue, and with up to {@code threads} threads that end when they have been idle for {@code idle}. */
+    public static ThreadPoolExecutor pool(int threads, Duration idle, ThreadFactory factory) {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                threads, threads, idle.toNanos(), TimeUnit.NANOSECONDS, new LinkedBlockingQueue<>(), factory);
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 }

@@ -23,7 +23,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -97,14 +96,10 @@ public final class JobConnection implements AutoCloseable {
         this.limits = lease.nanos() > Lease.DEFAULT.nanos() ? lease : Lease.DEFAULT;
         this.sessions = sessions;
         this.logInLimit = new LogInLimit(limits);
-        this.worker = new ThreadPoolExecutor(
+        this.worker = Daemons.pool(
                 1,
-                1,
-                1,
-                TimeUnit.MINUTES,
-                new LinkedBlockingQueue<>(),
+                Duration.ofMinutes(1),
                 work -> Daemons.thread(name, JobConnection.class.getClassLoader(), Untraced.of(work)));
-        worker.allowCoreThreadTimeOut(true);
     }
 
     /** How long a statement may wait for another session's lock. */
