@@ -48,7 +48,7 @@ import picocli.CommandLine.Parameters;
             "  highlander forget billing --job invoices",
             "  highlander forget --node web-3"
         })
-final class ForgetCommand extends RequestCommand implements Settings.Aware {
+final class ForgetCommand extends RequestCommand {
     @Parameters(arity = "0..1", paramLabel = "KEY", description = "The key.")
     private @Nullable Key key;
 
@@ -68,13 +68,6 @@ final class ForgetCommand extends RequestCommand implements Settings.Aware {
 
     @Mixin
     private final OutputFiles outputs = new OutputFiles();
-
-    private Settings settings = Settings.none();
-
-    @Override
-    public void settings(Settings found) {
-        settings = found;
-    }
 
     @Override
     public Integer call() {

@@ -1,15 +1,17 @@
 package dev.highlander.cli;
 
+import dev.highlander.cli.input.Settings;
 import dev.highlander.cli.log.Logging;
 import dev.highlander.cli.place.LockServiceClient;
 import dev.highlander.cli.place.LockServiceOptions;
+import dev.highlander.cli.place.NodeOptions;
 import java.io.PrintStream;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 
 /** A command with the options that say where keys are kept. */
-abstract class LockServiceCommand implements Callable<Integer> {
+abstract class LockServiceCommand extends Settings.Aware implements Callable<Integer> {
     Map<String, String> environment = Map.of();
     PrintStream out = System.out;
     PrintStream err = System.err;
@@ -29,7 +31,7 @@ abstract class LockServiceCommand implements Callable<Integer> {
 
     LockServiceClient place() {
         logging.configure();
-        return where.place(environment);
+        return where.place(environment, new NodeOptions());
     }
 
     /** Writes a remark to standard error, so that standard output has only the answer. */

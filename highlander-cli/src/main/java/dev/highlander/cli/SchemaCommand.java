@@ -46,9 +46,8 @@ import picocli.CommandLine.Option;
             "  highlander schema --database kubernetes --grant-to app | kubectl apply -f -",
             "  highlander schema --database redis --grant-to app | redis-cli",
         })
-final class SchemaCommand implements Callable<Integer>, Settings.Aware {
+final class SchemaCommand extends Settings.Aware implements Callable<Integer> {
     private final PrintStream out;
-    private Settings settings = Settings.none();
 
     @Option(
             names = "--namespace",
@@ -122,11 +121,6 @@ final class SchemaCommand implements Callable<Integer>, Settings.Aware {
 
     SchemaCommand(PrintStream out) {
         this.out = out;
-    }
-
-    @Override
-    public void settings(Settings where) {
-        settings = where;
     }
 
     @Override

@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
             "70:a bug in highlander",
         },
         footer = "  highlander unreserve backup --force")
-final class UnreserveCommand extends LockServiceCommand implements Settings.Aware {
+final class UnreserveCommand extends LockServiceCommand {
     @Parameters(arity = "0..1", paramLabel = "KEY", description = "The key.")
     private @Nullable Key key;
 
@@ -45,13 +45,6 @@ final class UnreserveCommand extends LockServiceCommand implements Settings.Awar
             order = 1,
             description = "Confirm that the node and its commands are dead. Can't be set by a variable or a file.")
     private boolean force;
-
-    private Settings settings = Settings.none();
-
-    @Override
-    public void settings(Settings found) {
-        settings = found;
-    }
 
     @Override
     public Integer call() {

@@ -13,6 +13,7 @@ import dev.highlander.internal.job.record.Suspicion;
 import dev.highlander.internal.supervisor.WorkKind;
 import dev.highlander.job.JobTask;
 import dev.highlander.job.Run;
+import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.lock.Lease;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.CommandFailedException;
@@ -169,6 +170,7 @@ final class ScheduledCommand implements JobTask, Notice.Listener {
         } else if (exit.kind() == Kind.STOPPED) {
             narrator.warn("the run was stopped" + after);
             throw new CutShortException(
+                    Outcome.LOST,
                     agentEnds
                             ? "its agent was stopped"
                             : isHurried

@@ -13,7 +13,7 @@ import java.util.Map;
 import picocli.CommandLine.Option;
 
 /** The options that say how a command is kept from outliving its key. */
-public final class GuardOptions implements Settings.Aware {
+public final class GuardOptions extends Settings.Aware {
     @Option(
             names = "--on-loss",
             paramLabel = "HOW",
@@ -50,8 +50,6 @@ public final class GuardOptions implements Settings.Aware {
                             + " after a fixed one is used too. The guard runs as a small JVM. Default: off.")
     private Listen listen = Listen.OFF;
 
-    private Settings settings = Settings.none();
-
     /** Reads a value of {@code --on-loss}, and returns whether it is {@code kill}. */
     public static boolean killsOnLoss(String text) {
         return new OfOnLoss().convert(text) == OnLoss.KILL;
@@ -67,11 +65,6 @@ public final class GuardOptions implements Settings.Aware {
         OfGuard() {
             super(GuardChoice.class);
         }
-    }
-
-    @Override
-    public void settings(Settings where) {
-        settings = where;
     }
 
     /**

@@ -6,7 +6,6 @@ import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -71,11 +70,9 @@ final class PidNamespaces implements Enclosures {
     }
 
     private static String tool(String name, Map<String, String> environment) throws IOException {
-        Path found = Program.find(name, environment).orElse(null);
-        if (found == null) {
-            throw new IOException("there is no " + name + " on the PATH; install util-linux");
-        }
-        return found.toString();
+        return Program.find(name, environment)
+                .orElseThrow(() -> new IOException("there is no " + name + " on the PATH; install util-linux"))
+                .toString();
     }
 
     /** Returns the reason why a trial command failed; empty if it ran. */

@@ -29,8 +29,12 @@ import picocli.CommandLine.ParseResult;
  */
 public final class Settings {
     /** A class with options that needs to know their sources. */
-    public interface Aware {
-        void settings(Settings settings);
+    public abstract static class Aware {
+        protected Settings settings = none();
+
+        public final void settings(Settings found) {
+            settings = found;
+        }
     }
 
     /** The source of an option's value, from the highest precedence to the lowest. */

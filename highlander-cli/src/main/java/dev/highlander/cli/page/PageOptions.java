@@ -22,11 +22,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that say who may use the page. */
-public final class PageOptions implements Settings.Aware {
+public final class PageOptions extends Settings.Aware {
     private static final int MIN_TOKEN_LENGTH = 16;
     private static final String MAKE_ONE = "(umask 077; openssl rand -hex 24 >FILE) makes one.";
-
-    private Settings settings = Settings.none();
 
     @Option(
             names = "--token-file",
@@ -52,11 +50,6 @@ public final class PageOptions implements Settings.Aware {
                     "Further names under which browsers reach the page, such as that of a proxy, with commas between them."
                             + " IP addresses, localhost and the name of this machine always work.")
     private String allowed = "";
-
-    @Override
-    public void settings(Settings where) {
-        settings = where;
-    }
 
     /** Refuses these options on the command line of an agent that has no port. A shared configuration file may have them. */
     public void refuseUnused() {

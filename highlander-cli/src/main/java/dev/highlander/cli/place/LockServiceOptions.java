@@ -23,8 +23,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that say where keys are kept; the same for all commands. */
-public final class LockServiceOptions implements Settings.Aware {
-    private Settings settings = Settings.none();
+public final class LockServiceOptions extends Settings.Aware {
     private @Nullable LockServiceProvider provider;
 
     @Option(
@@ -123,11 +122,6 @@ public final class LockServiceOptions implements Settings.Aware {
                     + " without the dashes. Default: /etc/highlander/config, if it exists.")
     @SuppressWarnings("UnusedVariable") // Settings reads it by name, before parsing is complete.
     private @Nullable Path config;
-
-    @Override
-    public void settings(Settings where) {
-        settings = where;
-    }
 
     public Namespace namespace() {
         return namespace;
@@ -229,11 +223,6 @@ public final class LockServiceOptions implements Settings.Aware {
         }
     }
 
-    /** Returns the lock service for a command that claims no key. */
-    public LockServiceClient place(Map<String, String> environment) {
-        return place(environment, new NodeOptions());
-    }
-
     /** Returns the lock service for a node that runs no command. It opens no port, even if the URL says so. */
     public LockServiceClient place(Map<String, String> environment, NodeOptions how) {
         return place(environment, how, Listen.OFF, configured -> Listen.OFF);
@@ -274,7 +263,8 @@ public final class LockServiceOptions implements Settings.Aware {
 
     private LockService configure(LockSettings all, Map<String, String> environment, UnaryOperator<Listen> guarded) {
         try {
-            return provider().configure(all, Providers.context(provider(), environment, settings, guarded));
+            ClassLoader loader = provider().getClass().getClassLoader();
+            return provider().configure(all, new Providers.Context(loader, environment, settings, guarded));
         } catch (IllegalArgumentException e) {
             if (given().isEmpty()) {
                 throw DatabaseVariable.invalid(e);

@@ -16,7 +16,7 @@ final class Providers {
     private static final ClassLoader OWN = Providers.class.getClassLoader();
 
     /** The command line, as a provider sees it. */
-    private record Context(
+    record Context(
             ClassLoader classLoader, Map<String, String> environment, Settings settings, UnaryOperator<Listen> guarded)
             implements LockServiceProvider.Context {
         @Override
@@ -60,14 +60,6 @@ final class Providers {
             boolean hasScheme = url.matches("(?s)[A-Za-z][A-Za-z0-9+.-]*:.*");
             throw FailedException.invalid(settings.shown("locks"), e, hasScheme ? where : "");
         }
-    }
-
-    static LockServiceProvider.Context context(
-            LockServiceProvider provider,
-            Map<String, String> environment,
-            Settings settings,
-            UnaryOperator<Listen> guarded) {
-        return new Context(provider.getClass().getClassLoader(), environment, settings, guarded);
     }
 
     private static LockServices in(ClassLoader loader, Settings settings) {

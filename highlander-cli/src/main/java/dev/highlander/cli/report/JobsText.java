@@ -61,7 +61,6 @@ public final class JobsText {
     /** A table with a row for each job, and below it a line for the jobs that are not stored. */
     static String summary(List<JobStatus> jobs) {
         List<List<String>> lines = new ArrayList<>(List.of(JOBS));
-        List<String> remarks = new ArrayList<>();
         for (JobStatus job : jobs) {
             Optional<RunRecord> latest = latest(job);
             lines.add(List.of(
@@ -74,12 +73,9 @@ public final class JobsText {
         }
         List<String> unstored =
                 jobs.stream().filter(job -> !job.stored()).map(JobStatus::label).toList();
-        if (!unstored.isEmpty()) {
-            remarks.add("These jobs have no stored record, so a restart of all nodes can lose a run: "
-                    + PrintableText.escaped(Sentences.list(unstored)) + ".");
-        }
-        remarks.add(0, StatusText.aligned(lines));
-        return String.join("\n", remarks);
+        String remark = "\nThese jobs have no stored record, so a restart of all nodes can lose a run: "
+                + PrintableText.escaped(Sentences.list(unstored)) + ".";
+        return StatusText.aligned(lines) + (unstored.isEmpty() ? "" : remark);
     }
 
     /** Returns a line for each thing that the records say besides their runs. Jobs with the same remark share a line. */

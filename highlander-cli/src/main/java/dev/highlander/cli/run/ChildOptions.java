@@ -27,12 +27,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that say how the command is run. */
-public final class ChildOptions implements Settings.Aware {
+public final class ChildOptions extends Settings.Aware {
     private static final Set<String> CREDENTIALS = Set.of("DATABASE_URL", "PGPASSWORD", "PGPASSFILE");
 
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(1);
-
-    private Settings settings = Settings.none();
 
     @Option(
             names = "--grace",
@@ -151,11 +149,6 @@ public final class ChildOptions implements Settings.Aware {
             case "ready-timeout" -> readyWhen == null && readyTimeout != null;
             default -> false;
         };
-    }
-
-    @Override
-    public void settings(Settings where) {
-        settings = where;
     }
 
     private static final class OfRestart extends Converters.OfChoice<Restart> {
