@@ -39,8 +39,7 @@ public final class Acknowledge {
             List<String> keys = all.stream().map(job -> job.key().toString()).toList();
             return failure(
                     Outcome.UNKNOWN_NAME,
-                    "No job of the key " + key + " has a stored record." + Sentences.similar(key.toString(), keys),
-                    List.of());
+                    "No job of the key " + key + " has a stored record." + Sentences.similar(key.toString(), keys));
         }
         List<JobRecord> named = ofKey.stream()
                 .filter(job -> job.id().equals(JobRecord.idOf(key, request.job().orElse(job.name()))))
@@ -56,11 +55,11 @@ public final class Acknowledge {
         RunRecord last = Entries.lastResult(job.history()).orElse(null);
         if (last == null || last.outcome() == RunRecord.Outcome.SUCCEEDED) {
             String why = last == null ? "none of its runs has ended yet." : "its last run has succeeded.";
-            return failure(Outcome.NOT_DONE, label + " has no failure to acknowledge, because " + why, List.of());
+            return failure(Outcome.NOT_DONE, label + " has no failure to acknowledge, because " + why);
         }
         records.acknowledge(job, Acknowledgement.of(last, asker));
         String message = "Acknowledged the failure of " + label + " at "
                 + last.lastTick().truncatedTo(ChronoUnit.SECONDS) + ". Its next failure will be reported again.";
-        return new Receipt(Outcome.DONE, message, List.of(), List.of(), List.of(), List.of(), true);
+        return RunRequestReceipts.stored(message, List.of());
     }
 }

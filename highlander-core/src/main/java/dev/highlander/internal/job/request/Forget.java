@@ -101,9 +101,7 @@ public final class Forget {
         boolean isListed = !livingEntries(snapshot).isEmpty();
         if (isUnused && isListed && contenders.isEmpty()) { // a close returns before the release is stored
             return failure(
-                    Outcome.NOT_DONE,
-                    "Nothing was removed, because " + key + " is not released yet. Try again.",
-                    List.of());
+                    Outcome.NOT_DONE, "Nothing was removed, because " + key + " is not released yet. Try again.");
         }
         Optional<KeyRecords> records = access.withJobRecords(KeyRecords::read);
         keyRecords = records.map(KeyRecords::texts).orElse(Map.of());
@@ -113,7 +111,7 @@ public final class Forget {
             forgetReservation(done, kept);
         }
         if (named.isEmpty() && done.isEmpty()) {
-            return kept.isEmpty() ? unknown(key.toString(), ofKey) : failure(Outcome.NOT_DONE, kept.get(0), List.of());
+            return kept.isEmpty() ? unknown(key.toString(), ofKey) : failure(Outcome.NOT_DONE, kept.get(0));
         }
         List<JobRecord> removed = new ArrayList<>();
 
@@ -140,8 +138,8 @@ public final class Forget {
             done.add(0, "Removed the record of " + labels(removed) + ".");
         }
         return done.isEmpty()
-                ? failure(Outcome.NOT_DONE, String.join(" ", kept) + " Remove the job from all nodes first.", List.of())
-                : new Receipt(Outcome.DONE, String.join(" ", done), kept, List.of(), List.of(), List.of(), true);
+                ? failure(Outcome.NOT_DONE, String.join(" ", kept) + " Remove the job from all nodes first.")
+                : RunRequestReceipts.stored(String.join(" ", done), kept);
     }
 
     private boolean remove(JobRecords store, JobRecord record, String text) {
@@ -189,8 +187,7 @@ public final class Forget {
 
     private Receipt unknown(String job, List<JobRecord> ofKey) {
         String others = ofKey.isEmpty() ? "" : " The key has: " + labels(ofKey) + ".";
-        return failure(
-                Outcome.UNKNOWN_NAME, "No record of " + JobRecord.label(key, job) + " is stored." + others, List.of());
+        return failure(Outcome.UNKNOWN_NAME, "No record of " + JobRecord.label(key, job) + " is stored." + others);
     }
 
     /** Returns a sentence for each thing that it has retired. */

@@ -59,8 +59,7 @@ public final class ForgetNode {
             return failure(
                     Outcome.NOT_DONE,
                     name
-                            + " still answers, or the lock service still lists it, so nothing was changed. Stop it first, or wait for its lease to end.",
-                    List.of());
+                            + " still answers, or the lock service still lists it, so nothing was changed. Stop it first, or wait for its lease to end.");
         }
         Departures gone = Departures.read(access, snapshot, records, living);
         List<String> known = Stream.of(
@@ -75,8 +74,7 @@ public final class ForgetNode {
         if (!isDrained && known.stream().noneMatch(this::isMeant)) {
             return failure(
                     Outcome.UNKNOWN_NAME,
-                    "Nothing is stored about a node " + name + "." + Sentences.similar(name, known),
-                    List.of());
+                    "Nothing is stored about a node " + name + "." + Sentences.similar(name, known));
         }
         done.add("Retired " + name + ".");
         retire(gone, records.map(KeyRecords::texts).orElse(Map.of()));
@@ -91,7 +89,7 @@ public final class ForgetNode {
         if (records.isPresent()) {
             warnOfWhatStays(gone, records.get(), living);
         }
-        return new Receipt(Outcome.DONE, String.join(" ", done), warnings, List.of(), List.of(), List.of(), true);
+        return RunRequestReceipts.stored(String.join(" ", done), warnings);
     }
 
     private void retire(Departures gone, Map<String, String> texts) throws InterruptedException {

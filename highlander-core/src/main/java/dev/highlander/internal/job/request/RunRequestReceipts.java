@@ -68,7 +68,7 @@ final class RunRequestReceipts {
         }
         return decision.isAccepted()
                 ? new Receipt(Outcome.DONE, message, List.of(), List.of(node), List.of(), List.of(), false)
-                : failure(Outcome.NOT_DONE, message.strip(), List.of());
+                : failure(Outcome.NOT_DONE, message.strip());
     }
 
     /** @param isWithdrawn whether it is certain that the request has no effect */
@@ -91,8 +91,7 @@ final class RunRequestReceipts {
         return failure(
                 Outcome.NOT_DONE,
                 node + " can't stop a run of " + job + ", because it has a version of Highlander before 0.5.0."
-                        + " Restart or upgrade that node, which ends all its runs.",
-                List.of());
+                        + " Restart or upgrade that node, which ends all its runs.");
     }
 
     static Receipt noSuchJob(Request request, List<String> names) {
@@ -103,8 +102,7 @@ final class RunRequestReceipts {
                 request.job()
                         .map(job -> key + " has no job " + job + ". It has: " + list + "."
                                 + (names.size() > 1 ? Sentences.similar(job, names) : ""))
-                        .orElse(key + " has several jobs, so name one of them: " + list + "."),
-                List.of());
+                        .orElse(key + " has several jobs, so name one of them: " + list + "."));
     }
 
     /** Says why no node has offered to run a job of {@code key}. */
@@ -145,5 +143,14 @@ final class RunRequestReceipts {
     static Receipt failure(Outcome outcome, String message, List<String> silent) {
         List<String> warnings = Sentences.silence(silent).stream().toList();
         return new Receipt(outcome, message, warnings, List.of(), List.of(), silent, false);
+    }
+
+    static Receipt failure(Outcome outcome, String message) {
+        return failure(outcome, message, List.of());
+    }
+
+    /** The receipt of a change that is stored, and for which no node had to act. */
+    static Receipt stored(String message, List<String> warnings) {
+        return new Receipt(Outcome.DONE, message, warnings, List.of(), List.of(), List.of(), true);
     }
 }

@@ -45,7 +45,7 @@ public final class Unreserve {
         Reservation named = Reservation.stored(key.normal(), textOf(key, before));
         if (named.isFree()) {
             String others = open.isEmpty() ? "" : " The reserved keys are: " + keysOf(open) + ".";
-            return failure(Outcome.UNKNOWN_NAME, key + " is not reserved." + others, List.of());
+            return failure(Outcome.UNKNOWN_NAME, key + " is not reserved." + others);
         }
         List<Reservation> group = groupOf(named, open);
         watch.await(leaseOf(key, stored.orElseThrow(), access).multipliedBy(5).dividedBy(4));
@@ -59,7 +59,7 @@ public final class Unreserve {
                     ? lockOf(record, snapshot)
                     : Optional.of(changed(record, text));
             if (refusal.isPresent()) {
-                return failure(Outcome.NOT_DONE, "Nothing was changed, because " + refusal.get(), List.of());
+                return failure(Outcome.NOT_DONE, "Nothing was changed, because " + refusal.get());
             }
         }
         return access.withJobRecords(store -> free(group, before, (KeyShelf) store));
@@ -146,18 +146,10 @@ public final class Unreserve {
                 String done = i == 0 ? "" : " Freed only " + keysOf(group.subList(0, i)) + ".";
                 return failure(
                         Outcome.NOT_DONE,
-                        "The reservation of " + key + " has just changed, so the work may be running." + done,
-                        List.of());
+                        "The reservation of " + key + " has just changed, so the work may be running." + done);
             }
         }
-        return new Receipt(
-                Outcome.DONE,
-                "Freed " + keysOf(group) + ", so the next holder need not wait.",
-                List.of(),
-                List.of(),
-                List.of(),
-                List.of(),
-                true);
+        return RunRequestReceipts.stored("Freed " + keysOf(group) + ", so the next holder need not wait.", List.of());
     }
 
     private static String keysOf(List<Reservation> records) {
