@@ -99,14 +99,14 @@ final class KubernetesLabel implements PodLabel {
     private Json ownPod(Key key) {
         Json own = list("fieldSelector", "metadata.name=" + pod).stream()
                 .findFirst()
-                .orElseThrow(() -> refusal(
+                .orElseThrow(() -> Problems.refusal(
                         "NO_POD",
                         "The namespace " + config.namespace() + " has no such pod.",
                         LabelProvider.NAME_THE_POD));
         String found = markOf(own);
         boolean isForeign = found.isEmpty() || (found.startsWith(SET_FOR) && !found.equals(setFor(key)));
         if (isForeign && own.at("metadata", "labels").fields().containsKey(name)) {
-            throw refusal(
+            throw Problems.refusal(
                     "TAKEN",
                     "The pod has a label called " + name + " that Highlander has not set for this key.",
                     "Choose a name that neither the pod's template nor another key uses.");
@@ -148,11 +148,7 @@ final class KubernetesLabel implements PodLabel {
             case "REJECTED" -> "Check the cluster's admission policies for pods.";
             default -> usual.remedy();
         };
-        return refusal(usual.code(), usual.what(), remedy);
-    }
-
-    private static StoreException refusal(String code, String what, String remedy) {
-        return StoreException.refusal(new Problem(code, what, remedy), null);
+        return Problems.refusal(usual.code(), usual.what(), remedy);
     }
 
     private boolean isOwn(Json read) {

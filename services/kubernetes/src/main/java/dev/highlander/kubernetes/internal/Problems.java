@@ -100,7 +100,7 @@ final class Problems {
                 "Switch off buffering in the proxy in front of the API server, or check the server's load.");
     }
 
-    private static StoreException refusal(String code, String what, String remedy) {
+    static StoreException refusal(String code, String what, String remedy) {
         return StoreException.refusal(new Problem(code, what, remedy), null);
     }
 }

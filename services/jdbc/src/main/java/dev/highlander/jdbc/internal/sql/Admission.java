@@ -149,9 +149,7 @@ final class Admission {
         try {
             server = readServer();
         } catch (SQLException e) {
-            if (!Errors.isRefused(e)) {
-                throw e;
-            }
+            Errors.rethrowUnlessRefused(e);
             server = createTables();
         }
         if (identity.lease().nanos() > server.longestLease()) {
@@ -198,9 +196,7 @@ final class Admission {
         try {
             return readServer();
         } catch (SQLException e) {
-            if (!Errors.isRefused(e)) {
-                throw e;
-            }
+            Errors.rethrowUnlessRefused(e);
             throw new RefusedException(Problems.noTables(
                     dialect.database(), identity.schema(), e, failures.stream().findFirst()));
         }

@@ -113,6 +113,12 @@ public final class Errors {
         return meaningOf(e) == Meaning.REFUSED;
     }
 
+    static void rethrowUnlessRefused(SQLException e) throws SQLException {
+        if (!isRefused(e)) {
+            throw e;
+        }
+    }
+
     /** Whether a table is certainly missing. The states belong to Postgres, MySQL, H2 and Derby, the number to SQL Server. */
     static boolean isMissingTable(SQLException e) {
         return Set.of("42P01", "42S02", "42S03", "42S04", "42X05").contains(String.valueOf(e.getSQLState()))

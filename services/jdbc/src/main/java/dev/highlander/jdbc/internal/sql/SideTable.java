@@ -58,9 +58,7 @@ enum SideTable {
                     "Commit or end that transaction" + (mayBeSlow ? ", or find out why statements stall." : ".");
             return new RefusedException(new Problem("LOCKED", what, remedy), e);
         }
-        if (!Errors.isRefused(e)) {
-            throw e;
-        }
+        Errors.rethrowUnlessRefused(e);
         if (!statements.hasUser()) {
             String remedy = "Execute \"" + create(statements) + "\".";
             return new RefusedException(

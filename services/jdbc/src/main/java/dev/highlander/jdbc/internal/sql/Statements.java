@@ -26,8 +26,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Executes statements on one connection so that no transaction stays open on the server (rule 9). Each statement commits by
  * itself, and the server limits how long a statement waits for a lock.
+ *
+ * @param prefix the quoted schema and a dot, or empty to use the connection's default schema
+ * @param leavesSession whether each statement brings its own limit and commits durably, because the session must stay as it is
+ * @param isBrief whether statements wait only {@linkplain #brief briefly} for a lock
  */
-public final class Statements {
+public record Statements(
+        Connection connection, Dialect dialect, Lease lease, String prefix, boolean leavesSession, boolean isBrief) {
     private static final long MILLI = 1_000_000L;
     private static final long BRIEF_MILLIS = 100;
     private static final Pattern TABLE = Pattern.compile("\\b(from|into|update|join|table|exists|on) (?=highlander_)");
@@ -35,37 +40,12 @@ public final class Statements {
     private static final String DURABLY =
             ", set_config('synchronous_commit', 'on', true), set_config('client_min_messages', 'warning', true)";
 
-    private final Connection connection;
-    private final Dialect dialect;
-    private final Lease lease;
-    /** The quoted schema and a dot, or empty to use the connection's default schema. */
-    private final String prefix;
-    /** Whether each statement brings its own limit and commits durably, because the session must stay as it is. */
-    private final boolean leavesSession;
-    /** Whether statements wait only {@linkplain #brief briefly} for a lock. */
-    private final boolean isBrief;
-
     public interface RowReader<T> {
         T read(ResultSet row) throws SQLException;
     }
 
     private interface ResultReader<T> {
         T read(Statement executed) throws SQLException;
-    }
-
-    private Statements(
-            Connection connection,
-            Dialect dialect,
-            Lease lease,
-            String prefix,
-            boolean leavesSession,
-            boolean isBrief) {
-        this.connection = connection;
-        this.dialect = dialect;
-        this.lease = lease;
-        this.prefix = prefix;
-        this.leavesSession = leavesSession;
-        this.isBrief = isBrief;
     }
 
     /** Prepares a connection that was just opened. A null schema means the connection's default schema. */
@@ -106,14 +86,6 @@ public final class Statements {
     /** The lock timeout is well below the reply limit, so that the server gives up first and the connection stays open. */
     private long lockWaitMillis() {
         return Math.min(lease.margin() / MILLI, isBrief ? BRIEF_MILLIS : Long.MAX_VALUE);
-    }
-
-    public Dialect dialect() {
-        return dialect;
-    }
-
-    boolean leavesSession() {
-        return leavesSession;
     }
 
     /**
@@ -332,9 +304,7 @@ public final class Statements {
         try {
             return query(sql, reader);
         } catch (SQLException e) {
-            if (!Errors.isRefused(e)) {
-                throw e;
-            }
+            Errors.rethrowUnlessRefused(e);
             return List.of();
         }
     }

@@ -66,7 +66,7 @@ public final class TableDirectory {
     private interface Directory extends ConnectingDirectory, LeasedDirectory {}
 
     private interface Question<T> {
-        T ask(Connection connection) throws SQLException, RefusedException;
+        T ask(Connection connection) throws SQLException, RefusedException, InterruptedException;
     }
 
     /** A row of {@link TableSql#DIRECTORY}. */
@@ -214,14 +214,23 @@ public final class TableDirectory {
         }
     }
 
+    /** For questions that use {@link #beats}. */
+    private <T> T askInTurn(Question<T> question) throws InterruptedException {
+        reading.lockInterruptibly();
+        try {
+            return ask(question);
+        } finally {
+            reading.unlock();
+        }
+    }
+
     /**
      * Waits for no heartbeat. So the row of a dead node counts as connected until another node deletes it, or until this object
      * has seen it silent for 1.25 leases.
      */
     private Roster names(Namespace namespace) throws InterruptedException {
-        reading.lockInterruptibly();
-        try (KeptConnection<Connection>.Use use = kept.use(this::open)) {
-            Statements statements = on(use.connection());
+        return askInTurn(connection -> {
+            Statements statements = on(connection);
             Set<String> holders = new HashSet<>();
             Set<Key> keys = new HashSet<>();
             for (LastTerm term : claimed(statements, namespace)) {
@@ -237,11 +246,7 @@ public final class TableDirectory {
                     .map(Member::name)
                     .toList();
             return new Roster(Optional.of(connected), holders, keys);
-        } catch (SQLException e) {
-            throw unavailable(Problems.of(e, connector.where()), e);
-        } finally {
-            reading.unlock();
-        }
+        });
     }
 
     private Connection open() throws InterruptedException {
@@ -273,18 +278,13 @@ public final class TableDirectory {
         }
     }
 
-    private Statements on(Connection connection) throws SQLException {
-        try {
-            return Statements.on(connection, Lease.DEFAULT, schema, isPortable);
-        } catch (RefusedException e) {
-            throw unavailable(e.problem(), e);
-        }
+    private Statements on(Connection connection) throws SQLException, RefusedException {
+        return Statements.on(connection, Lease.DEFAULT, schema, isPortable);
     }
 
     private List<Entry> entries(Namespace namespace, ToLongFunction<Lease> timeout) throws InterruptedException {
-        reading.lockInterruptibly();
-        try (KeptConnection<Connection>.Use use = kept.use(this::open)) {
-            Statements statements = on(use.connection());
+        return askInTurn(connection -> {
+            Statements statements = on(connection);
             List<Row> rows = rows(statements, namespace);
             while (true) {
                 readBeats(statements);
@@ -307,11 +307,7 @@ public final class TableDirectory {
                 }
                 TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
             }
-        } catch (SQLException e) {
-            throw unavailable(Problems.of(e, connector.where()), e);
-        } finally {
-            reading.unlock();
-        }
+        });
     }
 
     private static LocksUnavailableException unavailable(Problem problem, Throwable cause) {
@@ -343,9 +339,7 @@ public final class TableDirectory {
         try {
             return statements.query(Sql.of(query), reader);
         } catch (SQLException e) {
-            if (!Errors.isRefused(e)) {
-                throw e;
-            }
+            Errors.rethrowUnlessRefused(e);
             Set<String> schemas = statements.dialect().hasSchemas() ? statements.schemasWithTables() : Set.of();
             throw unavailable(Problems.unreadable(e, connector.where(), schemas), e);
         }

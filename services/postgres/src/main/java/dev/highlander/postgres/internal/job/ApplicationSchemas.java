@@ -2,6 +2,7 @@ package dev.highlander.postgres.internal.job;
 
 import dev.highlander.postgres.internal.session.LedgerTable;
 import dev.highlander.postgres.internal.session.PoolRights;
+import dev.highlander.postgres.internal.session.Problems;
 import dev.highlander.postgres.internal.session.Query;
 import dev.highlander.postgres.internal.session.SideTables;
 import dev.highlander.postgres.internal.session.TableAccess;
@@ -66,9 +67,7 @@ record ApplicationSchemas(List<String> names) {
         try {
             return Query.texts(on, query, values);
         } catch (SQLException e) {
-            if (!DefaultUse.NOT_ALLOWED.equals(e.getSQLState())) {
-                throw e;
-            }
+            Problems.rethrowUnlessDenied(e);
             return List.of();
         }
     }

@@ -27,8 +27,6 @@ final class DefaultUse {
     /** For a visitor, and for a node whose settings ask for the tables. */
     static final DefaultUse ALWAYS = new DefaultUse(null, "");
 
-    static final String NOT_ALLOWED = "42501";
-
     private static final long TIMEOUT_SECONDS = 10;
     private static final long LOCK_MILLIS = 50;
     /** A limit of 100 or more was not sized for one connection per node. Present use does not count, because all nodes must agree. */
@@ -97,9 +95,7 @@ final class DefaultUse {
         try {
             return why.isPresent() && table.hasRows(on, LOCK_MILLIS) ? Optional.empty() : why;
         } catch (SQLException e) {
-            if (!NOT_ALLOWED.equals(e.getSQLState())) {
-                throw e;
-            }
+            Problems.rethrowUnlessDenied(e);
             return why; // this role can't even find the table
         }
     }
@@ -127,9 +123,7 @@ final class DefaultUse {
                                     "If the limit allows two connections for each node, turn job records on. "
                                             + howToAsk)));
         } catch (SQLException e) {
-            if (!NOT_ALLOWED.equals(e.getSQLState())) {
-                throw e;
-            }
+            Problems.rethrowUnlessDenied(e);
             return Optional.of(new Problem(
                     "PRIVILEGE",
                     "This role may not read the catalog: " + Problems.message(e),

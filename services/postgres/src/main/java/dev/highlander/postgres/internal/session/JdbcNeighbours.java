@@ -172,9 +172,7 @@ final class JdbcNeighbours {
     }
 
     private void tolerate(SQLException e) throws SQLException {
-        if (Problems.isOfConnection(e)) {
-            throw e;
-        }
+        Problems.rethrowIfOfConnection(e);
         warnOnce(Problems.tablesUnreadable(e));
     }
 

@@ -233,9 +233,7 @@ public final class LedgerAdmission {
         try {
             SideTables.complete(connection, table, settings.pool(), settings.lockMillis());
         } catch (SQLException e) {
-            if (Problems.isOfConnection(e)) {
-                throw e;
-            }
+            Problems.rethrowIfOfConnection(e);
             LOG.log(
                     System.Logger.Level.WARNING,
                     "Highlander could not create the tables beside the ledger " + table + ": " + Problems.message(e)

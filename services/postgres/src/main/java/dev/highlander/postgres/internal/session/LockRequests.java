@@ -230,9 +230,7 @@ final class LockRequests {
                     .executeQuery()
                     .close();
         } catch (SQLException e) {
-            if (Problems.isOfConnection(e)) {
-                throw e;
-            }
+            Problems.rethrowIfOfConnection(e);
             connection.warn(Problems.formerSessionStays(e));
         }
         return new Reply.Checked(true);

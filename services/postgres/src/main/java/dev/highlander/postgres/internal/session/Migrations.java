@@ -62,9 +62,7 @@ public final class Migrations {
         try {
             return Set.copyOf(Query.texts(on, TABLES, schema));
         } catch (SQLException e) {
-            if (!LedgerSchema.NOT_ALLOWED.equals(e.getSQLState())) {
-                throw e;
-            }
+            Problems.rethrowUnlessDenied(e);
             return Set.of();
         }
     }

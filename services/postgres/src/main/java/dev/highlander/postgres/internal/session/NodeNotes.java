@@ -87,9 +87,7 @@ final class NodeNotes {
             fail(e.problem());
             throw e;
         } catch (SQLException e) {
-            if (Problems.isOfConnection(e)) {
-                throw e;
-            }
+            Problems.rethrowIfOfConnection(e);
             Problem why = Problems.of(e, "this server");
             fail(why);
             throw new RefusedException(why, e);

@@ -386,6 +386,13 @@ public final class Problems {
         return !state.matches("[0-9A-Z]{5}") || state.startsWith("08") || state.startsWith("57P");
     }
 
+    /** For callers that go on after a failed statement, which is possible only while the session lasts. */
+    static void rethrowIfOfConnection(SQLException e) throws SQLException {
+        if (isOfConnection(e)) {
+            throw e;
+        }
+    }
+
     /**
      * Whether a warning is about the server's upkeep and not about the statement: the queue of notifications or the
      * transaction numbers run out. The server's routine shows this, because the message is translated.
@@ -493,5 +500,12 @@ public final class Problems {
 
     public static boolean isAtConnectionLimit(Exception e) {
         return e instanceof SQLException refusal && "53300".equals(refusal.getSQLState());
+    }
+
+    /** Returns only if {@code e} says that the role lacks a privilege. */
+    public static void rethrowUnlessDenied(SQLException e) throws SQLException {
+        if (!LedgerSchema.NOT_ALLOWED.equals(e.getSQLState())) {
+            throw e;
+        }
     }
 }

@@ -140,9 +140,7 @@ public final class ReservationMark {
         try {
             return hasRights && isCurrent() && !settles && logged == null && tables.areUnchanged(on, condition);
         } catch (SQLException e) {
-            if (Problems.isOfConnection(e)) {
-                throw e;
-            }
+            Problems.rethrowIfOfConnection(e);
             return false; // the review meets this error too
         }
     }
@@ -154,9 +152,7 @@ public final class ReservationMark {
             tables.search(on);
             followTables(on);
         } catch (SQLException e) {
-            if (Problems.isOfConnection(e)) {
-                throw e;
-            }
+            Problems.rethrowIfOfConnection(e);
             if (isDenied(e)) {
                 change(on, null);
                 logLack(Problems.of(e, "this server"));

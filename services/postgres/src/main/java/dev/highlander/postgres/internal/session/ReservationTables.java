@@ -132,9 +132,7 @@ public final class ReservationTables {
                     return texts;
                 }
             } catch (SQLException e) {
-                if (Problems.isOfConnection(e)) {
-                    throw e;
-                }
+                Problems.rethrowIfOfConnection(e);
                 search(on);
                 if (asked.equals(schemas)) {
                     throw explain(on, e);
@@ -285,9 +283,7 @@ public final class ReservationTables {
                 }
             }
         } catch (SQLException e) {
-            if (Problems.isOfConnection(e)) {
-                throw e;
-            }
+            Problems.rethrowIfOfConnection(e);
             throw explain(on, e);
         }
         for (String schema : schemas) {

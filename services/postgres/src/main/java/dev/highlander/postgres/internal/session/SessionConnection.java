@@ -49,7 +49,6 @@ public final class SessionConnection {
     private final Connector.Link link;
     private final Connection connection;
     private final PGConnection driver;
-    private final Connector.Waker waker;
     private final DatabaseEncoding text;
     private final String channel;
     private final LockRequests requests;
@@ -69,7 +68,6 @@ public final class SessionConnection {
         this.link = link;
         this.connection = link.connection();
         this.driver = connection.unwrap(PGConnection.class);
-        this.waker = link.waker();
         this.text = DatabaseEncoding.of(connection);
         this.channel = settings.channel();
         LedgerRequests ledger = access == null ? null : new LedgerRequests(this, access, timeline, runner, settings);
@@ -195,22 +193,22 @@ public final class SessionConnection {
         if (!before.isEmpty()) {
             return before;
         }
-        if (waker == Connector.Waker.NONE) {
+        if (link.waker() == Connector.Waker.NONE) {
             // Wait here, because the driver would wait without a limit for the rest of a partly received message.
             LockSupport.parkNanos(this, Math.min(nanos, BLIND_WAIT_NANOS));
             return notifications();
         }
         long millis = Math.max(1, nanos / 1_000_000);
-        waker.mayBeWoken(true);
+        link.waker().mayBeWoken(true);
         try {
             return convert(driver.getNotifications((int) Math.min(Integer.MAX_VALUE, millis)));
         } finally {
-            waker.mayBeWoken(false);
+            link.waker().mayBeWoken(false);
         }
     }
 
     void wake() {
-        waker.wake();
+        link.waker().wake();
     }
 
     /** Ends the session in an orderly way. */

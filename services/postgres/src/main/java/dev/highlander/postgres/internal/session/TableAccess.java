@@ -103,9 +103,7 @@ public record TableAccess(
      * @throws SQLException {@code e}, if it has ended the connection
      */
     public RefusedException explain(Connection connection, SQLException e, String privileges) throws SQLException {
-        if (Problems.isOfConnection(e)) {
-            throw e;
-        }
+        Problems.rethrowIfOfConnection(e);
         Problem problem = switch (e.getSQLState()) {
             case LedgerSchema.NOT_ALLOWED -> denied(privileges);
             case "55P03" -> locked(Query.texts(connection, BLOCKERS, oid));
@@ -118,9 +116,7 @@ public record TableAccess(
     /** Like the other method, with the rights that the role has now. */
     public static RefusedException explain(Connection connection, LedgerTable table, SQLException e, String privileges)
             throws SQLException {
-        if (Problems.isOfConnection(e)) {
-            throw e;
-        }
+        Problems.rethrowIfOfConnection(e);
         return of(connection, table).explain(connection, e, privileges);
     }
 

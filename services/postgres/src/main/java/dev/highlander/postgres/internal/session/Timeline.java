@@ -28,8 +28,6 @@ public enum Timeline {
     /** The SQLSTATEs of refusals that all roles get: wrong state, not supported, and no such function. */
     private static final List<String> REFUSED = List.of("55000", "0A000", "42883");
 
-    private static final String PRIVILEGE = "42501";
-
     private final String sql;
 
     Timeline(String sql) {
@@ -54,7 +52,7 @@ public enum Timeline {
                 statement.executeQuery("select " + each.sql).close();
                 return each;
             } catch (SQLException e) {
-                if (PRIVILEGE.equals(e.getSQLState())) {
+                if (LedgerSchema.NOT_ALLOWED.equals(e.getSQLState())) {
                     forbidden = e;
                 } else if (!REFUSED.contains(String.valueOf(e.getSQLState()))) {
                     throw e;
