@@ -74,11 +74,9 @@ public class HighlanderAutoConfiguration {
             ConfigurableListableBeanFactory beans,
             Environment environment,
             ObjectProvider<ApplicationDatabases> databases) {
-        return new LocksFactory(properties, beans, environment, all(databases)).open();
-    }
-
-    private static List<ApplicationDatabase> all(ObjectProvider<ApplicationDatabases> databases) {
-        return databases.stream().flatMap(each -> each.all().stream()).toList();
+        List<ApplicationDatabase> all =
+                databases.stream().flatMap(each -> each.all().stream()).toList();
+        return new LocksFactory(properties, beans, environment, all).open();
     }
 
     /** Static, because a post-processor must exist before all other beans. */
@@ -174,12 +172,10 @@ public class HighlanderAutoConfiguration {
             highlander = highlander.address(
                     LockProblems.checked("highlander.address", () -> Location.parseAddress(address)));
         }
-        highlander = highlander.candidate(Binder.get(environment)
-                .bind("highlander.candidate", Boolean.class)
-                .orElse(true));
-        if (Binder.get(environment)
-                .bind("highlander.stored-requests-only", Boolean.class)
-                .orElse(false)) {
+        Binder binder = Binder.get(environment);
+        highlander = highlander.candidate(
+                binder.bind("highlander.candidate", Boolean.class).orElse(true));
+        if (binder.bind("highlander.stored-requests-only", Boolean.class).orElse(false)) {
             highlander = highlander.storedRequestsOnly();
         }
         for (SingletonListener listener : listeners.orderedStream().toList()) {
@@ -221,11 +217,10 @@ public class HighlanderAutoConfiguration {
             ConfigurableListableBeanFactory beans,
             HighlanderProperties properties,
             Environment environment) {
-        Duration timeoutOfSpring = Binder.get(environment)
-                .bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
+        Binder binder = Binder.get(environment);
+        Duration timeoutOfSpring = binder.bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
                 .orElse(Duration.ofSeconds(30));
-        boolean hasPhase =
-                Binder.get(environment).bind("highlander.phase", Integer.class).isBound();
+        boolean hasPhase = binder.bind("highlander.phase", Integer.class).isBound();
         return new SingletonsLifecycle(
                 highlander,
                 beans,
@@ -235,9 +230,7 @@ public class HighlanderAutoConfiguration {
                 properties.phase(),
                 hasPhase ? Optional.empty() : Optional.of(runs),
                 timeoutOfSpring,
-                Binder.get(environment)
-                        .bind("highlander.jobs.anew-each-term", Boolean.class)
-                        .orElse(false),
+                binder.bind("highlander.jobs.anew-each-term", Boolean.class).orElse(false),
                 locks.guarantee().lease().orElse(Lease.DEFAULT).length());
     }
 

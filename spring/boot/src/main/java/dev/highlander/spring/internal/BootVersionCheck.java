@@ -13,8 +13,7 @@ public final class BootVersionCheck implements ApplicationContextInitializer<Con
             throw new SetupException(
                     "Highlander's starter works with Spring Boot 3.2 to 3.5 and 4, and this application has " + version
                             + ".",
-                    "Upgrade Spring Boot, or remove the starter and use Highlander as a plain Java library.",
-                    null);
+                    "Upgrade Spring Boot, or remove the starter and use Highlander as a plain Java library.");
         }
     }
 }

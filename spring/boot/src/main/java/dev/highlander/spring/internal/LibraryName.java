@@ -216,7 +216,7 @@ public enum LibraryName {
         String what =
                 "Highlander can't find " + String.join(", ", names) + " in this version of Spring, so " + effect + ".";
         if (missing.stream().anyMatch(each -> each.ifMissing == REFUSE)) {
-            throw new SetupException(what, TestedVersions.REMEDY, null);
+            throw new SetupException(what, TestedVersions.REMEDY);
         }
         System.getLogger("dev.highlander.spring").log(Level.WARNING, what + " " + TestedVersions.REMEDY);
         return false;

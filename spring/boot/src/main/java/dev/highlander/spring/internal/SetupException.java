@@ -9,6 +9,10 @@ public class SetupException extends RuntimeException {
     private final String what;
     private final String remedy;
 
+    public SetupException(String what, String remedy) {
+        this(what, remedy, null);
+    }
+
     public SetupException(String what, String remedy, @Nullable Throwable cause) {
         super(what + " " + remedy, cause);
         this.what = what;

@@ -4,7 +4,6 @@ import dev.highlander.spring.ApplicationDatabase;
 import dev.highlander.spring.internal.SetupException;
 import java.util.List;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Mistakes in the configuration of the locks, each with its remedy. No text contains a password. */
 public final class LockProblems {
@@ -15,26 +14,26 @@ public final class LockProblems {
     private LockProblems() {}
 
     static SetupException emptyUrl() {
-        return problem(
+        return new SetupException(
                 "highlander.url is empty.",
                 "Set it to the URL of the lock service, or remove it to use the application's database. If it comes from an"
                         + " environment variable, set that variable.");
     }
 
     static SetupException placeholderInUrl() {
-        return problem(
+        return new SetupException(
                 "highlander.url has a ${placeholder} without a value.",
                 "Set the property or the environment variable that it names. Write a literal $ as %24.");
     }
 
     static SetupException twoPlaces(String other) {
-        return problem(
+        return new SetupException(
                 "Both highlander.url and " + other + " name a lock service.",
                 "Remove one of them. All instances must use the same lock service.");
     }
 
     static SetupException otherKind(String provider, String kind) {
-        return problem(
+        return new SetupException(
                 "highlander.url is a URL of the lock service \"" + provider + "\", but highlander.locks is " + kind
                         + ".",
                 "Remove highlander.locks, and let highlander.url name the lock service that you want."
@@ -44,71 +43,65 @@ public final class LockProblems {
     }
 
     static SetupException noProvider(String origin, IllegalArgumentException why) {
-        return problem(
+        return new SetupException(
                 origin + " can't be used: " + why.getMessage(),
                 "Change " + origin + ", or the dependencies of the application.",
                 why);
     }
 
     static SetupException badService(String origin, String properties, IllegalArgumentException why) {
-        return problem(
+        return new SetupException(
                 "The lock service of " + origin + " can't be used: " + why.getMessage(),
                 "Correct " + properties + ".",
                 why);
     }
 
     static SetupException oldMongoDriver() {
-        return problem(
+        return new SetupException(
                 "Locks in MongoDB need version 5.4 or newer of its driver, and this application has an older one.",
-                "Upgrade to Spring Boot 3.5 or newer, or choose another lock service.",
-                null);
+                "Upgrade to Spring Boot 3.5 or newer, or choose another lock service.");
     }
 
     static SetupException noDatabase() {
-        return noLocks(
+        return new NoLockServiceException(
                 "Highlander has no lock service: the application has no SQL database.",
                 "Set spring.datasource.url to your database, or highlander.url to a lock service that all instances reach."
                         + " To use the application's MongoDB or Redis, set highlander.locks=mongodb or highlander.locks=redis. "
-                        + OR_LOCAL,
-                null);
+                        + OR_LOCAL);
     }
 
     static SetupException onlyR2dbc() {
-        return noLocks(
+        return new NoLockServiceException(
                 "Highlander has no lock service: the application reaches its database only through R2DBC, and locks need JDBC."
                         + " Spring Boot ignores spring.datasource.url in such an application.",
                 "Set highlander.url to a JDBC URL of the same database, such as jdbc:postgresql://host/database, and"
                         + " set highlander.postgres.username and .password. Another kind of database needs its JDBC driver,"
-                        + " and its log-in in the URL.",
-                null);
+                        + " and its log-in in the URL.");
     }
 
     static SetupException unknownWrapper(String dataSource, String driver) {
-        return noLocks(
+        return new NoLockServiceException(
                 "Highlander can't tell where the data source \"" + dataSource
                         + "\" leads, because it does not know its driver \"" + driver + "\".",
                 "Set highlander.url to the URL of the database without that driver, with its log-in. Or set"
-                        + " highlander.locks=jdbc to keep the locks in tables, through that driver.",
-                null);
+                        + " highlander.locks=jdbc to keep the locks in tables, through that driver.");
     }
 
     static SetupException ledgerWithoutPostgres(String dataSource, ApplicationDatabase database) {
-        return noLocks(
+        return new NoLockServiceException(
                 "highlander.postgres.ledger is true, but the data source \"" + dataSource + "\" (" + database
                         + ") does not lead to a Postgres. The ledger (Highlander's own tables) needs Postgres.",
-                "Remove highlander.postgres.ledger, or set highlander.postgres.url to a Postgres that all instances reach.",
-                null);
+                "Remove highlander.postgres.ledger, or set highlander.postgres.url to a Postgres that all instances reach.");
     }
 
     static SetupException notPostgres(ApplicationDatabase database) {
-        return noLocks(
+        return new NoLockServiceException(
                 "Highlander has no lock service: the application's database (" + database + ") is not a Postgres.",
-                "Set highlander.postgres.url to a Postgres that all instances reach. " + OR_LOCAL,
-                null);
+                "Set highlander.postgres.url to a Postgres that all instances reach. " + OR_LOCAL);
     }
 
     static SetupException notPostgres(String dataSource, IllegalArgumentException why) {
-        return noLocks(
+        return new NoLockServiceException(
                 "Highlander has no lock service: the data source \"" + dataSource + "\" does not lead to a Postgres. "
                         + why.getMessage(),
                 "Set highlander.locks=jdbc to keep the locks in tables there, or highlander.postgres.url to a Postgres that"
@@ -117,7 +110,7 @@ public final class LockProblems {
     }
 
     static SetupException inMemory(String dataSource, Throwable cause) {
-        return noLocks(
+        return new NoLockServiceException(
                 "The data source \"" + dataSource
                         + "\" is in the memory of this process, so its locks do not exclude other instances.",
                 "Set highlander.locks=jdbc if this is the only instance. Otherwise set spring.datasource.url to a database"
@@ -127,42 +120,40 @@ public final class LockProblems {
     }
 
     static SetupException inFile(String dataSource) {
-        return noLocks(
+        return new NoLockServiceException(
                 "Highlander has no lock service: the data source \"" + dataSource + "\" is a file on this machine.",
                 "Set highlander.locks=local to use lock files, which also cover one machine and do not block your transactions."
-                        + " For instances on several machines, set highlander.url to a lock service that all of them reach.",
-                null);
+                        + " For instances on several machines, set highlander.url to a lock service that all of them reach.");
     }
 
     static SetupException noDataSource() {
-        return problem(
+        return new SetupException(
                 "highlander.locks=jdbc needs a data source, and the application has none.",
                 "Set spring.datasource.url, or define a bean of the type DataSource.");
     }
 
     static SetupException missingTables() {
-        return problem(
+        return new SetupException(
                 "highlander.locks=jdbc needs the dependency dev.highlander:highlander-jdbc, which is missing.",
                 "Add that dependency, which highlander-spring-boot-starter has unless it is excluded.");
     }
 
     static SetupException severalDatabases(List<String> names) {
-        return noLocks(
+        return new NoLockServiceException(
                 "Highlander does not know in which database to keep its locks: there are " + names.size() + " ("
                         + String.join(", ", names) + ").",
                 "Set highlander.postgres.data-source to the name of one of the data source beans, make one of them"
-                        + " @Primary, or set highlander.postgres.url. All instances need the same one.",
-                null);
+                        + " @Primary, or set highlander.postgres.url. All instances need the same one.");
     }
 
     static SetupException schemaWithoutLedger() {
-        return problem(
+        return new SetupException(
                 "highlander.postgres.ledger-schema is set, but the ledger is off.",
                 "Set highlander.postgres.ledger=true on all instances, or remove the schema.");
     }
 
     static SetupException noSuchDataSource(String name, List<String> names) {
-        return problem(
+        return new SetupException(
                 "highlander.postgres.data-source names \"" + name
                         + "\", and there is no data source bean of that name.",
                 names.isEmpty()
@@ -171,16 +162,15 @@ public final class LockProblems {
     }
 
     static SetupException hiddenSettings(String name, String type) {
-        return noLocks(
+        return new NoLockServiceException(
                 "The data source \"" + name + "\", a " + type
                         + ", does not expose its connection settings, and Highlander needs a connection of its own, outside of any pool.",
                 "If it leads to a Postgres, set highlander.postgres.url, username and password to those of the data source."
-                        + " For any other database, set highlander.locks=jdbc.",
-                null);
+                        + " For any other database, set highlander.locks=jdbc.");
     }
 
     static SetupException badPostgres(String origin, boolean isOurs, IllegalArgumentException why) {
-        return problem(
+        return new SetupException(
                 "Highlander can't keep its locks in the Postgres of " + origin + ": " + why.getMessage(),
                 isOurs
                         ? "Correct " + origin + ", or the other properties under highlander.postgres."
@@ -189,7 +179,7 @@ public final class LockProblems {
     }
 
     static SetupException missingPostgres() {
-        return problem(
+        return new SetupException(
                 "Locks on Postgres need the dependency dev.highlander:highlander-postgres, which is missing.",
                 "Add that dependency, which highlander-spring-boot-starter has unless it is excluded.");
     }
@@ -204,26 +194,14 @@ public final class LockProblems {
     }
 
     static SetupException badValue(String property, RuntimeException why) {
-        return problem(property + " can't be used: " + why.getMessage(), "Change " + property + ".", why);
+        return new SetupException(property + " can't be used: " + why.getMessage(), "Change " + property + ".", why);
     }
 
     public static SetupException badLease(IllegalArgumentException why) {
-        return problem(
+        return new SetupException(
                 "No singleton can run with these settings: " + why.getMessage(),
                 "Raise highlander.lease on all instances. In a cluster without that property, choose a slower highlander.cluster.detection. Or set highlander.when-stuck=report if every singleton is sure to end when it is"
                         + " interrupted.",
                 why);
-    }
-
-    private static SetupException noLocks(String what, String remedy, @Nullable Throwable cause) {
-        return new NoLockServiceException(what, remedy, cause);
-    }
-
-    private static SetupException problem(String what, String remedy) {
-        return problem(what, remedy, null);
-    }
-
-    private static SetupException problem(String what, String remedy, @Nullable Throwable cause) {
-        return new SetupException(what, remedy, cause);
     }
 }

@@ -6,7 +6,7 @@ import java.lang.System.Logger.Level;
 /** A setting with which a handover could lose a message or overlap its handler. {@code why} is a clause, and {@code remedy} a sentence. */
 record UnprotectedReason(String why, String remedy) {
     SetupException refusal(String origin) {
-        return new SetupException(description(origin), remedy, null);
+        return new SetupException(description(origin), remedy);
     }
 
     void warn(String origin) {

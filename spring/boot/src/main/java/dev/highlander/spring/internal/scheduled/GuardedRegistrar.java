@@ -97,7 +97,6 @@ final class GuardedRegistrar extends ScheduledTaskRegistrar {
                 "The bean \"" + singletons.get(singleton) + "\" is a @ClusterSingleton, and " + what
                         + ". Spring would run that task on every instance.",
                 "To run the task on one instance, inject Highlander and call highlander.schedule(name, schedule, task) instead. To"
-                        + " run it on every instance, move it to a bean without @ClusterSingleton.",
-                null);
+                        + " run it on every instance, move it to a bean without @ClusterSingleton.");
     }
 }

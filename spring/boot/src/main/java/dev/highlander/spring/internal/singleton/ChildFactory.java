@@ -82,7 +82,7 @@ final class ChildFactory {
         try {
             if (annotation == null) {
                 ChildSpec spec = (ChildSpec) bean;
-                return new SingletonBean(Key.of(spec.id()), withGracesOfRole(spec), origin, name, highlander, null);
+                return new SingletonBean(Key.of(spec.id()), withGracesOfRole(spec), origin, name, highlander);
             }
             Key key = values.key(annotation.value(), origin);
             attributes.check(origin, annotation, bean instanceof ChildSpec ? Work.CHILD_SPEC : Work.BEAN);
@@ -246,7 +246,7 @@ final class ChildFactory {
     private SingletonBean ofLoop(ClusterSingleton annotation, Key key, ChildSpec loop, String origin, String name) {
         Highlander here = highlanderFor(annotation);
         Highlander watching = loop.restart() == Restart.ALWAYS ? here.listener(firstReturn(origin)) : here;
-        return new SingletonBean(key, loop, origin, name, watching, null);
+        return new SingletonBean(key, loop, origin, name, watching);
     }
 
     /** Warns when a loop first returns, because {@link LoopCalls} can't see every call. It uses the logger that reports the restart. */
@@ -347,7 +347,8 @@ final class ChildFactory {
                     name,
                     highlanderFor(annotation),
                     new SingletonBean.Scheduled(
-                            jobs, values.duration(annotation.grace()).isPresent())));
+                            jobs, values.duration(annotation.grace()).isPresent()),
+                    null));
         } catch (IllegalArgumentException | IllegalStateException e) {
             throw SingletonProblems.badSingleton(origin, e);
         }
@@ -427,7 +428,7 @@ final class ChildFactory {
     }
 
     private SingletonBean singleton(ClusterSingleton annotation, Key key, ChildSpec child, String origin, String bean) {
-        return new SingletonBean(key, child, origin, bean, highlanderFor(annotation), null);
+        return new SingletonBean(key, child, origin, bean, highlanderFor(annotation));
     }
 
     /** Keeps each setting of a {@link HighlanderCustomizer} that the annotation leaves out. */

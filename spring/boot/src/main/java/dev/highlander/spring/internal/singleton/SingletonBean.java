@@ -32,14 +32,8 @@ record SingletonBean(
         Highlander highlander,
         @Nullable Scheduled scheduled,
         @Nullable LifecycleWatch watch) {
-    SingletonBean(
-            Key key,
-            ChildSpec child,
-            String origin,
-            String bean,
-            Highlander highlander,
-            @Nullable Scheduled scheduled) {
-        this(key, child, origin, bean, highlander, scheduled, null);
+    SingletonBean(Key key, ChildSpec child, String origin, String bean, Highlander highlander) {
+        this(key, child, origin, bean, highlander, null, null);
     }
 
     SingletonBean watchedBy(LifecycleWatch next) {
@@ -67,7 +61,7 @@ record SingletonBean(
         try {
             Shutdown shutdown = termination().map(Shutdown::grace).orElse(child.shutdown());
             return new SingletonBean(
-                    key, scheduled.jobs().child().shutdown(shutdown), origin, bean, highlander, scheduled);
+                    key, scheduled.jobs().child().shutdown(shutdown), origin, bean, highlander, scheduled, null);
         } catch (BeansException e) {
             throw SingletonProblems.unknownScheduler(origin, e);
         }

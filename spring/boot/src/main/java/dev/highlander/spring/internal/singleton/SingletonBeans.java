@@ -48,13 +48,9 @@ final class SingletonBeans {
     /** {@code names} are those of all beans with {@link ClusterSingleton}, even if their schedules are off. */
     record Found(List<SingletonBean> singletons, List<RefreshedSchedule> refreshed, Set<String> names) {}
 
-    private SingletonBeans(
-            ConfigurableListableBeanFactory beans,
-            Highlander highlander,
-            Duration timeoutOfSpring,
-            boolean anewEachTerm) {
+    private SingletonBeans(ConfigurableListableBeanFactory beans, ChildFactory children) {
         this.beans = beans;
-        this.children = new ChildFactory(beans, highlander, timeoutOfSpring, anewEachTerm);
+        this.children = children;
     }
 
     /**
@@ -68,7 +64,8 @@ final class SingletonBeans {
             Highlander highlander,
             Duration timeoutOfSpring,
             boolean anewEachTerm) {
-        SingletonBeans search = new SingletonBeans(beans, highlander, timeoutOfSpring, anewEachTerm);
+        SingletonBeans search =
+                new SingletonBeans(beans, new ChildFactory(beans, highlander, timeoutOfSpring, anewEachTerm));
         List<SingletonAnnotations> all = new ArrayList<>();
         SingletonAnnotations.all(beans).forEach(bean -> {
             all.add(bean);

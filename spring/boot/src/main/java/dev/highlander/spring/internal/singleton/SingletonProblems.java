@@ -3,14 +3,13 @@ package dev.highlander.spring.internal.singleton;
 import dev.highlander.spring.internal.SetupException;
 import dev.highlander.supervisor.Restart;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Mistakes in the definition of a singleton, each with its remedy. */
 final class SingletonProblems {
     private SingletonProblems() {}
 
     static SetupException duplicateKey(String key, String first, String second) {
-        return problem(
+        return new SetupException(
                 "Two singletons have the key \"" + key + "\": " + first + " and " + second
                         + ". They would exclude each other, so one of them would never run.",
                 "Give each a key of its own. If they are @Scheduled methods that must take turns, move them into one bean, and put"
@@ -18,21 +17,21 @@ final class SingletonProblems {
     }
 
     static SetupException disagreeAboutKey(String origin, String attribute, List<String> values) {
-        return problem(
+        return new SetupException(
                 origin + " has one key, but different values of " + attribute + ": \""
                         + String.join("\" and \"", values) + "\".",
                 "Write the same " + attribute + " on each of these methods, because it applies to the whole key.");
     }
 
     static SetupException refreshedKey(String origin, String before, String after) {
-        return problem(
+        return new SetupException(
                 origin + " would change its key from \"" + before + "\" to \"" + after
                         + "\", and run beside an instance that still has the old key.",
                 "Restore the key, or stop all instances before you change it.");
     }
 
     static SetupException expressionInKey(String origin, String key) {
-        return problem(
+        return new SetupException(
                 origin + " has the key \"" + key
                         + "\", with an expression that is not at the start of the key. Highlander 0.2.0 takes that"
                         + " expression as text, so evaluating it would give another key, and a rolling deployment would run two copies.",
@@ -42,21 +41,21 @@ final class SingletonProblems {
     }
 
     static SetupException placeholderInKey(String origin, String key) {
-        return problem(
+        return new SetupException(
                 origin + " has the key \"" + key + "\", which has a placeholder without a value.",
                 "Set that property, or give it a default, as in ${region:eu}. If instances already run with this key, stop them"
                         + " first, or keep their key by writing \\${ instead of ${.");
     }
 
     static SetupException nothingToRun(String origin, String type) {
-        return problem(
+        return new SetupException(
                 origin + " is a @ClusterSingleton, and its type, " + type + ", has nothing to run.",
                 "Put @ClusterSingleton on the method to run, or implement Runnable, Task, TermTask or Lifecycle, or give a"
                         + " ChildSpec. For a schedule that is known only at run time, call highlander.schedule(name, schedule, task).");
     }
 
     static SetupException startsByItself(String origin) {
-        return problem(
+        return new SetupException(
                 origin
                         + " is a @ClusterSingleton and a SmartLifecycle that starts by itself, so Spring would start it on"
                         + " every instance.",
@@ -64,39 +63,39 @@ final class SingletonProblems {
     }
 
     static SetupException startedWithItsUser(String origin, String user) {
-        return problem(
+        return new SetupException(
                 origin + " is a @ClusterSingleton, but Spring also starts it on every instance, because the bean \""
                         + user + "\" starts by itself and depends on it.",
                 "Let it implement SmartLifecycle and return false from isAutoStartup(). Highlander then starts it on one instance.");
     }
 
     static SetupException sharesListener(String origin) {
-        return problem(
+        return new SetupException(
                 origin + " is a @ClusterSingleton, but it shares the listener of its class with other handlers.",
                 "Move the listener annotation from the class to one method, and put @ClusterSingleton on that.");
     }
 
     static SetupException termInListener(String origin) {
-        return problem(
+        return new SetupException(
                 origin + " is a listener, so its library supplies the parameters, and it can't take a Term.",
                 "Remove that parameter, and call Highlander.find(key).flatMap(Singleton::term).");
     }
 
     static SetupException runsOnlyOnce(String origin) {
-        return problem(
+        return new SetupException(
                 origin
                         + " is a @ClusterSingleton, but a Debezium engine goes on after an interrupt, and can't be started again.",
                 "Build an engine for each term in a ChildSpec.component, as \"Debezium\" in docs/reference/listeners.md shows.");
     }
 
     static SetupException badParameters(String origin) {
-        return problem(
+        return new SetupException(
                 origin + " is a @ClusterSingleton with parameters that Highlander can't supply.",
                 "Give it no parameters, or a single dev.highlander.Term. A @Scheduled method may take a dev.highlander.job.Run instead.");
     }
 
     static SetupException notLockedByShedLock(String origin) {
-        return problem(
+        return new SetupException(
                 origin
                         + " has @SchedulerLock, but ShedLock's mode PROXY_SCHEDULER can't lock a @ClusterSingleton. Instances that use only ShedLock would run it at the same time.",
                 "Set interceptMode = PROXY_METHOD in @EnableSchedulerLock, or remove @SchedulerLock if all instances run"
@@ -104,7 +103,7 @@ final class SingletonProblems {
     }
 
     static SetupException returnsAtOnce(String origin, String why) {
-        return problem(
+        return new SetupException(
                 origin + " is a @ClusterSingleton, but it " + why
                         + ", so it returns while its work still runs. Highlander"
                         + " could not stop that work when the key is lost, and would start a second copy while the first still runs.",
@@ -112,7 +111,7 @@ final class SingletonProblems {
     }
 
     static SetupException suspends(String origin) {
-        return problem(
+        return new SetupException(
                 origin
                         + " is a @ClusterSingleton, but it is a suspend function, so it returns while its work still runs."
                         + " Highlander could not stop that work when the key is lost.",
@@ -121,27 +120,27 @@ final class SingletonProblems {
     }
 
     static SetupException lostSchedule(String origin, String method) {
-        return problem(
+        return new SetupException(
                 origin + " is a @ClusterSingleton without a schedule: " + method
                         + "() overrides a @Scheduled method, and Spring does not pass that annotation on to an override.",
                 "Repeat @Scheduled on the override. For a loop, use a method of another name.");
     }
 
     static SetupException calledBySpring(String origin, String method, String why, String remedy) {
-        return problem(
+        return new SetupException(
                 origin + " is a @ClusterSingleton, but Spring also calls " + method + "() on every instance, because "
                         + why + ".",
                 remedy);
     }
 
     static SetupException loopInSchedule(String origin, String caller, Restart restart) {
-        return problem(
+        return new SetupException(
                 calledLoop(origin, "the @Scheduled method " + caller, restart),
                 "Put @ClusterSingleton only on the method that has @Scheduled. If the loop is intended, remove the call.");
     }
 
     static SetupException loopAtStart(String origin, String caller, Restart restart) {
-        return problem(
+        return new SetupException(
                 calledLoop(origin, "the start-up method " + caller, restart),
                 "@ClusterSingleton belongs on a @Scheduled method or an endless loop. For work at the start, remove the call and add"
                         + " @Scheduled(initialDelay = 0), which runs it once in each term. Or keep a lock such as ShedLock's, as \"Locks outside of schedules\" in docs/coming-from.md shows.");
@@ -154,13 +153,13 @@ final class SingletonProblems {
     }
 
     static SetupException notOneBean(String origin) {
-        return problem(
+        return new SetupException(
                 origin + " is a @ClusterSingleton, but its scope creates a new bean for each use.",
                 "Make the bean a singleton of its application context, which is the default scope.");
     }
 
     static SetupException inOtherContext(String origin) {
-        return problem(
+        return new SetupException(
                 origin
                         + " uses @ClusterSingleton in a parent or child context without Highlander. There, Spring runs"
                         + " its @Scheduled methods on every instance, and nothing starts its other singletons.",
@@ -168,14 +167,14 @@ final class SingletonProblems {
     }
 
     static SetupException notThroughProxy(String origin, IllegalStateException why) {
-        return problem(
+        return new SetupException(
                 origin + " can't be called through the proxy of its bean: " + why.getMessage(),
                 "Don't make it private or final, and use a class-based proxy (proxyTargetClass) instead of an interface proxy.",
                 why);
     }
 
     static SetupException overruled(String origin) {
-        return problem(
+        return new SetupException(
                 origin
                         + " is a ChildSpec, and its @ClusterSingleton has a restart, a grace, an outageGrace or an expectProgress, which must be set on the ChildSpec instead.",
                 "Use the ChildSpec's restart(…), shutdown(…), outageGrace(…) and expectProgress(…), and leave the key in the"
@@ -183,7 +182,7 @@ final class SingletonProblems {
     }
 
     static SetupException runsBesides(String origin, String scheduled) {
-        return problem(
+        return new SetupException(
                 origin + " is a @ClusterSingleton that is itself runnable, and also has @Scheduled methods, such as "
                         + scheduled + "(). One key can't cover both.",
                 "Move the @Scheduled methods to a bean of their own. There, @ClusterSingleton on the class runs them on one"
@@ -191,21 +190,21 @@ final class SingletonProblems {
     }
 
     static SetupException otherProcessor(String origin, String type) {
-        return problem(
+        return new SetupException(
                 origin + " has @Scheduled, and the application has its own processor for @Scheduled, " + type
                         + ", which would run it on every instance.",
                 "Remove that bean and use @EnableScheduling.");
     }
 
     static SetupException unknownScheduler(String origin, RuntimeException why) {
-        return problem(
+        return new SetupException(
                 origin + " has @Scheduled with a scheduler that Spring can't provide: " + why.getMessage(),
                 "Correct the attribute scheduler, or define a TaskScheduler bean of that name.",
                 why);
     }
 
     static SetupException notABean(Class<?> type) {
-        return problem(
+        return new SetupException(
                 "An object of " + type.getName()
                         + " is a @ClusterSingleton, or has one, but it is not a bean of the context."
                         + " Highlander never runs it, and if Quartz or other code calls it, that call runs unguarded on every instance.",
@@ -216,17 +215,9 @@ final class SingletonProblems {
 
     static SetupException badSingleton(String origin, RuntimeException why) {
         String reason = String.valueOf(why.getMessage());
-        return problem(
+        return new SetupException(
                 origin + " can't be run: " + reason + (reason.matches("(?s).*[.?]") ? "" : "."),
                 "Correct the attributes of @ClusterSingleton, or the ChildSpec.",
                 why);
-    }
-
-    private static SetupException problem(String what, String remedy) {
-        return problem(what, remedy, null);
-    }
-
-    private static SetupException problem(String what, String remedy, @Nullable Throwable cause) {
-        return new SetupException(what, remedy, cause);
     }
 }
