@@ -21,6 +21,7 @@ import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
@@ -154,9 +155,11 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
 
     /** Kills the child. Its hooks still run if it was never asked to end. */
     void kill(StopReason why) {
+        Set<WorkKind> stuck = tree.stuckKinds();
+        Set<WorkKind> left = isOnlyStuckLeft && !stuck.isEmpty() ? stuck : Set.of(WorkKind.of(spec, service));
         // A kill would abort the connections that a component's start has opened.
-        if (!isComponent() && !(isOnlyStuckLeft && tree.areOnlyComponentsStuck())) {
-            term.kill(service == null);
+        if (!isComponent() && !left.equals(Set.of(WorkKind.COMPONENT))) {
+            term.kill(left.contains(WorkKind.LOOP));
         }
         List<Consumer<StopReason>> hooks = term.takeHooks(why);
         if (!hooks.isEmpty()) {

@@ -8,6 +8,7 @@ import dev.highlander.internal.request.Trouble;
 import dev.highlander.internal.request.Trouble.Kind;
 import dev.highlander.internal.supervisor.StopFailedException;
 import dev.highlander.internal.supervisor.TreeListener;
+import dev.highlander.internal.supervisor.WorkKind;
 import dev.highlander.internal.supervisor.WorkProbe;
 import dev.highlander.supervisor.ChildSpec;
 import java.time.Duration;
@@ -37,7 +38,7 @@ final class TreeWatch implements TreeListener {
     private final Set<WorkProbe> probes = ConcurrentHashMap.newKeySet();
 
     @GuardedBy("this")
-    private final Map<String, Boolean> isComponentByStuckPath = new LinkedHashMap<>();
+    private final Map<String, WorkKind> kindByStuckPath = new LinkedHashMap<>();
 
     @GuardedBy("this")
     private final Map<String, StopFailedException> failedStops = new LinkedHashMap<>();
@@ -98,8 +99,8 @@ final class TreeWatch implements TreeListener {
     }
 
     @Override
-    public synchronized void stuck(String path, boolean isComponent) {
-        isComponentByStuckPath.put(path, isComponent);
+    public synchronized void stuck(String path, WorkKind kind) {
+        kindByStuckPath.put(path, kind);
     }
 
     @Override
@@ -110,7 +111,7 @@ final class TreeWatch implements TreeListener {
     @Override
     public synchronized void ended(String path) {
         startingSince.remove(path);
-        isComponentByStuckPath.remove(path);
+        kindByStuckPath.remove(path);
         failedStops.remove(path);
         forgetOldFailures();
     }
@@ -121,8 +122,8 @@ final class TreeWatch implements TreeListener {
         }
     }
 
-    synchronized boolean areOnlyComponentsStuck() {
-        return !isComponentByStuckPath.isEmpty() && !isComponentByStuckPath.containsValue(false);
+    synchronized Set<WorkKind> stuckKinds() {
+        return Set.copyOf(kindByStuckPath.values());
     }
 
     synchronized Optional<StopFailedException> stopFailure() {
@@ -134,10 +135,10 @@ final class TreeWatch implements TreeListener {
         if (!failedStops.isEmpty()) {
             return stopFailure().map(Throwable::getMessage);
         }
-        if (isComponentByStuckPath.isEmpty()) {
+        if (kindByStuckPath.isEmpty()) {
             return Optional.empty();
         }
-        String names = isComponentByStuckPath.keySet().stream().limit(MAX_NAMES).collect(Collectors.joining(", "));
+        String names = kindByStuckPath.keySet().stream().limit(MAX_NAMES).collect(Collectors.joining(", "));
         return Optional.of(ChildUnderTerm.describeSlowStop(names));
     }
 

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
+import dev.highlander.State;
+import dev.highlander.Term;
 import dev.highlander.TermTask;
 import dev.highlander.WhenStuck;
 import dev.highlander.embedded.PostgresServer;
@@ -13,6 +15,7 @@ import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Shutdown;
+import dev.highlander.supervisor.Supervisor;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.testkit.FakeLocks.FakeHold;
 import dev.highlander.time.Time;
@@ -33,8 +36,10 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 import org.postgresql.ds.PGSimpleDataSource;
+import org.postgresql.jdbc.PgConnection;
 
 /** An abort only closes the socket. Unless the statement is cancelled too, Postgres goes on with it beside the next term. */
 @Execution(ExecutionMode.CONCURRENT)
@@ -49,6 +54,7 @@ class StatementCancellationTest {
     private final String sleep = "select pg_sleep(600) as \"" + name + "\"";
     private final CompletableFuture<SQLException> failure = new CompletableFuture<>();
     private Singleton singleton;
+    private boolean isInTree;
 
     private enum End {
         LOST,
@@ -119,8 +125,10 @@ class StatementCancellationTest {
         await().atMost(TIMEOUT).until(hold::isReleased);
     }
 
-    @Test
-    void so_does_a_loop_that_waits_for_notifications() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void so_does_a_loop_that_waits_for_notifications(boolean isInTree) {
+        this.isInTree = isInTree;
         FakeHold hold = start(term -> {
             try (Connection connection = database(new PGSimpleDataSource()).getConnection()) {
                 PGConnection driver = connection.unwrap(PGConnection.class);
@@ -133,6 +141,36 @@ class StatementCancellationTest {
         singleton.stepDown(Duration.ofMinutes(5));
 
         await().atMost(TIMEOUT).until(hold::isReleased);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_killed_service_keeps_a_connection_that_it_has_unwrapped(boolean isInTree) {
+        this.isInTree = isInTree;
+        CompletableFuture<Term> term = new CompletableFuture<>();
+        CompletableFuture<PgConnection> driver = new CompletableFuture<>();
+        CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
+        ChildSpec service = ChildSpec.service("accounts", () -> {
+                    term.complete(Term.current().orElseThrow());
+                    driver.complete(
+                            database(new PGSimpleDataSource()).getConnection().unwrap(PgConnection.class));
+                    return mayEnd::join;
+                })
+                .shutdown(Shutdown.grace(Duration.ofMillis(100)));
+        grant(service);
+        try {
+            await().atMost(TIMEOUT).until(() -> singleton.state() == State.RUNNING);
+
+            singleton.stepDown(Duration.ofMinutes(5));
+
+            await().atMost(TIMEOUT).until(term.join()::isKilled);
+            await().during(Duration.ofMillis(1500))
+                    .atMost(TIMEOUT)
+                    .failFast("the connection is aborted", driver.join()::isClosed)
+                    .until(() -> !driver.join().isClosed());
+        } finally {
+            mayEnd.complete(true);
+        }
     }
 
     private DataSource database(PGSimpleDataSource source) {
@@ -149,17 +187,21 @@ class StatementCancellationTest {
     }
 
     private FakeHold start(TermTask task) {
-        Highlander highlander = Highlander.with(locks).whenStuck(WhenStuck.REPORT);
-        ChildSpec child = highlander.task("accounts", term -> {
+        ChildSpec child = ChildSpec.task("accounts", () -> {
             if (count("*") == 0 && !failure.isDone()) { // not again after a restart
-                task.run(term);
+                task.run(Term.current().orElseThrow());
             }
         });
-        singleton = highlander.start(KEY, child.shutdown(Shutdown.grace(Duration.ofSeconds(1))));
-        await().atMost(TIMEOUT).until(() -> locks.waiting(KEY) == 1);
-        FakeHold hold = locks.grant(KEY);
+        FakeHold hold = grant(child.shutdown(Shutdown.grace(Duration.ofSeconds(1))));
         await().atMost(TIMEOUT).until(() -> count("*") == 1);
         return hold;
+    }
+
+    private FakeHold grant(ChildSpec child) {
+        Highlander highlander = Highlander.with(locks).whenStuck(WhenStuck.REPORT);
+        singleton = highlander.start(KEY, isInTree ? ChildSpec.tree("tree", Supervisor.oneForOne(child)) : child);
+        await().atMost(TIMEOUT).until(() -> locks.waiting(KEY) == 1);
+        return locks.grant(KEY);
     }
 
     private void assertCancelled() throws Exception {
