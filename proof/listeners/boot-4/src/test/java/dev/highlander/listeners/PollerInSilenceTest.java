@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -42,13 +43,18 @@ import org.springframework.integration.dsl.IntegrationFlow;
 import org.springframework.integration.dsl.IntegrationFlowBuilder;
 import org.springframework.integration.dsl.PollerSpec;
 import org.springframework.integration.dsl.Pollers;
+import org.springframework.integration.file.FileHeaders;
 import org.springframework.integration.file.dsl.Files;
 import org.springframework.integration.file.filters.FileSystemPersistentAcceptOnceFileListFilter;
 import org.springframework.integration.metadata.SimpleMetadataStore;
+import org.springframework.integration.sftp.dsl.Sftp;
+import org.springframework.integration.sftp.session.SftpRemoteFileTemplate;
 import org.springframework.integration.transaction.DefaultTransactionSynchronizationFactory;
 import org.springframework.integration.transaction.ExpressionEvaluatingTransactionSynchronizationProcessor;
 import org.springframework.integration.transaction.PseudoTransactionManager;
+import org.springframework.jdbc.CannotGetJdbcConnectionException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.SubscribableChannel;
 import org.springframework.messaging.support.GenericMessage;
@@ -110,6 +116,27 @@ class PollerInSilenceTest {
         SilentDatabase.loseKeyUntilReleased(instance, hold);
 
         soon().until(() -> store.get(key) == null);
+    }
+
+    /** The rollback may have removed the mark already, so a late removal would remove that of the next holder. */
+    @Test
+    void the_filter_of_a_transactional_poll_does_not_wait_for_a_silent_store() {
+        start(StoreInTransaction.class).handler.holds = 3;
+
+        SilentDatabase.loseKeyUntilReleased(instance, database.grantUntilSilence(instance));
+
+        assertThat(instance.context.getBean(StoreInTransaction.class).removal)
+                .failsWithin(Duration.ofSeconds(30))
+                .withThrowableOfType(ExecutionException.class)
+                .withCauseInstanceOf(CannotGetJdbcConnectionException.class);
+    }
+
+    @Test
+    void a_streaming_source_offers_the_file_in_hand_again() throws IOException {
+        try (SftpServer sftp = new SftpServer(folder)) {
+            database.assertIsOutlived(start(Streaming.class, "port=" + sftp.port()));
+            instance.context.close();
+        }
     }
 
     @Test
@@ -291,6 +318,42 @@ class PollerInSilenceTest {
                     Files.inboundAdapter(folder).filter(new FileSystemPersistentAcceptOnceFileListFilter(store, ""));
             return IntegrationFlow.from(files, adapter -> adapter.poller(once().maxMessagesPerPoll(-1)))
                     .handle(message -> handler.handle(((File) message.getPayload()).getName()))
+                    .get();
+        }
+    }
+
+    static class StoreInTransaction {
+        final CompletableFuture<String> removal = new CompletableFuture<>();
+
+        @Bean
+        @ClusterSingleton("orders")
+        IntegrationFlow orders(@Value("${folder}") File folder, Handler handler, HikariDataSource pool) {
+            SimpleMetadataStore store = new SimpleMetadataStore() {
+                @Override
+                public String remove(String key) {
+                    return removal.completeAsync(
+                                    () -> new JdbcTemplate(pool).queryForObject("select 'mark'", String.class),
+                                    Runnable::run)
+                            .join();
+                }
+            };
+            var files =
+                    Files.inboundAdapter(folder).filter(new FileSystemPersistentAcceptOnceFileListFilter(store, ""));
+            PollerSpec poller = once().maxMessagesPerPoll(-1).transactional(new DataSourceTransactionManager(pool));
+            return IntegrationFlow.from(files, adapter -> adapter.poller(poller))
+                    .handle(message -> handler.handle(((File) message.getPayload()).getName()))
+                    .get();
+        }
+    }
+
+    static class Streaming {
+        @Bean
+        @ClusterSingleton("orders")
+        IntegrationFlow orders(@Value("${port}") int port, Handler handler) {
+            var streams = Sftp.inboundStreamingAdapter(new SftpRemoteFileTemplate(SftpServer.sessions(port)))
+                    .remoteDirectory("/");
+            return IntegrationFlow.from(streams, adapter -> adapter.poller(Pollers.fixedDelay(20)))
+                    .handle(message -> handler.handle(message.getHeaders().get(FileHeaders.REMOTE_FILE, String.class)))
                     .get();
         }
     }

@@ -90,7 +90,12 @@ public enum LibraryName {
     STREAMS(WARN, "integration.file.remote.AbstractRemoteFileStreamingMessageSource"),
     STREAMS_QUEUE(STREAMS, "toBeReceived"),
     STREAMS_FILTER(STREAMS, "filter"),
+    STREAMS_TEMPLATE(STREAMS, "getRemoteFileTemplate()"),
+    STREAMS_DESCRIBE(STREAMS, "asFileInfoList()"),
+    REMOTE_TEMPLATE(WARN, "integration.file.remote.RemoteFileTemplate"),
+    REMOTE_TEMPLATE_LIST(REMOTE_TEMPLATE, "list()"),
     REMOTE_FILE(WARN, "integration.file.remote.FileInfo"),
+    REMOTE_FILE_NAME(REMOTE_FILE, "getFilename()"),
     REMOTE_FILE_ENTRY(REMOTE_FILE, "getFileInfo()"),
 
     FILTER(WARN, "integration.file.filters.FileListFilter"),

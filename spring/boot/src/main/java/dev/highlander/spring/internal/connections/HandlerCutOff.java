@@ -4,6 +4,7 @@ import dev.highlander.Term;
 import dev.highlander.internal.singleton.CutOff;
 import dev.highlander.lock.Subscription;
 import java.lang.System.Logger.Level;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -86,6 +87,12 @@ public final class HandlerCutOff {
             threads.remove(connections);
             OF_THREAD.remove();
         };
+    }
+
+    /** Refuses the current thread all connections after {@code nanos}, for the rest of its life. */
+    public void limitConnections(long nanos) {
+        long end = System.nanoTime() + nanos;
+        OF_THREAD.set(new HandlerConnections(Objects.requireNonNull(term), () -> System.nanoTime() - end > 0, true));
     }
 
     static @Nullable HandlerConnections ofCurrentThread() {

@@ -26,12 +26,16 @@ import static dev.highlander.spring.internal.LibraryName.RECEIVER_DELETES;
 import static dev.highlander.spring.internal.LibraryName.RECEIVER_FETCH_SIZE;
 import static dev.highlander.spring.internal.LibraryName.RECEIVER_URL;
 import static dev.highlander.spring.internal.LibraryName.REMOTE_FILE_ENTRY;
+import static dev.highlander.spring.internal.LibraryName.REMOTE_FILE_NAME;
+import static dev.highlander.spring.internal.LibraryName.REMOTE_TEMPLATE_LIST;
 import static dev.highlander.spring.internal.LibraryName.SCANNER_FILTER;
 import static dev.highlander.spring.internal.LibraryName.SIMPLE_STORE;
 import static dev.highlander.spring.internal.LibraryName.SOURCE_ADAPTER;
 import static dev.highlander.spring.internal.LibraryName.STREAMS;
+import static dev.highlander.spring.internal.LibraryName.STREAMS_DESCRIBE;
 import static dev.highlander.spring.internal.LibraryName.STREAMS_FILTER;
 import static dev.highlander.spring.internal.LibraryName.STREAMS_QUEUE;
+import static dev.highlander.spring.internal.LibraryName.STREAMS_TEMPLATE;
 import static dev.highlander.spring.internal.LibraryName.SYNCHRONIZER_FILTER;
 import static dev.highlander.spring.internal.LibraryName.SYNCHRONIZER_LISTS;
 import static dev.highlander.spring.internal.PrivateFields.call;
@@ -43,6 +47,7 @@ import dev.highlander.spring.internal.PrivateFields;
 import java.io.File;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
@@ -244,8 +249,20 @@ interface FetchingSource {
 
     /** FTP or SFTP without a local folder. Most filters see a file only when it is sent, so nothing else is taken. */
     record Streams(Object source) implements FetchingSource {
-        private FileFilters filters() {
+        FileFilters filters() {
             return FileFilters.of(source, STREAMS_FILTER);
+        }
+
+        /** Asks the server for the entry by which the filters know a file, because its message has only the name. */
+        Stream<Object> entryOf(Map<String, Object> headers) {
+            Object template = requireNonNull(call(source, STREAMS_TEMPLATE));
+            Object folder = requireNonNull(headers.get("file_remoteDirectory"));
+            Object[] entries = (Object[]) call(template, REMOTE_TEMPLATE_LIST, folder);
+            return ((List<?>) requireNonNull(call(source, STREAMS_DESCRIBE, Arrays.asList(entries))))
+                    .stream()
+                            .filter(file ->
+                                    Objects.equals(call(file, REMOTE_FILE_NAME), headers.get("file_remoteFile")))
+                            .map(file -> call(file, REMOTE_FILE_ENTRY));
         }
 
         /** Without a persistent filter, the next holder may handle the same files meanwhile. */

@@ -62,6 +62,12 @@ record FileFilters(List<Object> all) {
         return removeFrom(FileFilters::isInMemory, file) || remembersInStore() || !remembers();
     }
 
+    /** Unlike {@link #forget}, this asks no filter of the application, which could claim the file anew after a rollback. */
+    void reset(Object file) {
+        removeFrom(FileFilters::isInMemory, file);
+        removeFrom(filter -> !isInMemory(filter), file);
+    }
+
     private boolean removeFrom(Predicate<Object> filters, Object file) {
         boolean isRemoved = false;
         for (Object filter : resettable()) {

@@ -30,6 +30,9 @@ final class PollCutOff {
     /** These reject a message whose flow fails, before any advice sees that failure. */
     private static final Set<String> POLLED_BROKERS = Set.of("amqp:message-source", "kafka:message-source");
 
+    /** A rollback may remove a file's mark too, so a later reset of the filter could remove the mark of the next holder. */
+    private static final long RESET_NANOS = 3_000_000_000L;
+
     private final HandlerGate polls;
 
     /** These wait for the first term, because a channel may not exist before. */
@@ -160,32 +163,43 @@ final class PollCutOff {
         @Override
         public void afterSendCompletion(
                 Message<?> message, MessageChannel channel, boolean isSent, @Nullable Exception failure) {
-            if (sender != null && isCurrentPollCutOff() && message.getPayload() instanceof File file) {
-                FetchingSource.of(sender)
-                        .flatMap(FetchingSource::localFolder)
-                        .ifPresent(folder -> giveBack(file, folder.filters()));
+            FetchingSource source = sender != null && isCurrentPollCutOff()
+                    ? FetchingSource.of(sender).orElse(null)
+                    : null;
+            if (source instanceof FetchingSource.Streams streams) {
+                Object name = message.getHeaders().get("file_remoteFile");
+                giveBack(name, streams.filters(), true, () -> streams.entryOf(message.getHeaders()));
+            } else if (source != null && message.getPayload() instanceof File file) {
+                source.localFolder()
+                        .map(FetchingSource.Folder::filters)
+                        .ifPresent(
+                                filters -> giveBack(file, filters, filters.remembersInStore(), () -> Stream.of(file)));
             }
         }
     }
 
-    /** The error flow can't reset the filter any more. A store may be the silent database, so the poll does not wait for it. */
-    private void giveBack(File file, FileFilters filters) {
-        if (filters.mayBlock()) {
-            Daemons.thread(key + "-handover", () -> forget(file, filters)).start();
-        } else {
-            forget(file, filters);
-        }
-    }
-
-    private void forget(File file, FileFilters filters) {
-        try {
-            filters.forget(file);
-        } catch (RuntimeException e) {
-            Receiver.LOG.log(
-                    Level.ERROR,
-                    "The filter of " + key + " may still count the unhandled file " + file
-                            + " as seen. If so, remove it from that filter.",
-                    e);
+    /** The error flow can't reset the filter any more. A store or a server may be silent, so the poll does not wait for it. */
+    private void giveBack(
+            @Nullable Object name, FileFilters filters, boolean mayBlock, Supplier<Stream<Object>> entry) {
+        boolean mayRollBack = mayBlock && TransactionSynchronizationManager.isActualTransactionActive();
+        Runnable reset = () -> {
+            try {
+                if (mayRollBack) {
+                    present.limitConnections(RESET_NANOS);
+                }
+                entry.get().forEach(filters::reset);
+            } catch (RuntimeException e) {
+                Receiver.LOG.log(
+                        Level.ERROR,
+                        "The filter of " + key + " may still count the file " + name
+                                + " as seen. If no instance handles it, remove it from that filter.",
+                        e);
+            }
+        };
+        if (!mayBlock) {
+            reset.run();
+        } else if (filters.remembers()) {
+            Daemons.thread(key + "-handover", reset).start();
         }
     }
 }
