@@ -159,7 +159,7 @@ public final class JobLog {
                 status.running()
                         .map(run ->
                                 "is overdue, because its run of " + run.began().orElse(run.tick()) + " on " + run.node()
-                                        + " has not ended. Check on that node whether it hangs.")
+                                        + " has not ended. Check whether that node is down or cut off, or the run hangs.")
                         .orElseGet(
                                 () -> "is overdue: the run that was due at "
                                         + status.next().map(Instant::toString).orElse("")
