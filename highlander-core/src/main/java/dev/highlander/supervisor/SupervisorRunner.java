@@ -396,9 +396,9 @@ final class SupervisorRunner implements Child, WorkProbe {
         /** A nested supervisor reports its own children, which may just be using their outage graces. */
         void reportStuck() {
             if (!(child instanceof SupervisorRunner)) {
-                WorkKind kind = WorkKind.of(spec, child);
-                scope.listener().stuck(path, kind);
-                if (kind == WorkKind.COMPONENT || spec.type() == ChildType.SUPERVISOR) {
+                boolean isComponent = WorkKind.of(spec, child) == WorkKind.COMPONENT;
+                scope.listener().stuck(path, isComponent);
+                if (isComponent || spec.type() == ChildType.SUPERVISOR) {
                     log.slowStop(spec.id());
                 } else {
                     log.stuck(spec.id());

@@ -157,9 +157,9 @@ public final class JobLog {
         warn(
                 job,
                 status.running()
-                        .map(run ->
-                                "is overdue, because its run of " + run.began().orElse(run.tick()) + " on " + run.node()
-                                        + " has not ended. Check whether that node is down or cut off, or the run hangs.")
+                        .map(run -> "is overdue, because its run of "
+                                + run.began().orElse(run.tick()) + " on " + run.node()
+                                + " has not ended. Check whether that node is down or cut off, or the run hangs.")
                         .orElseGet(
                                 () -> "is overdue: the run that was due at "
                                         + status.next().map(Instant::toString).orElse("")

@@ -35,8 +35,8 @@ public final class ParallelItems {
     private static final String REFUSED =
             "The executor of Term.forEach takes no item, because it is full or shut down. Give it more threads or a longer queue, and shut it down only after the singleton.";
 
-    /** The executor for which the current thread is a worker. */
-    private static final ThreadLocal<@Nullable Executor> WORKS_FOR = new ThreadLocal<>();
+    /** The call for which the current thread is a worker. */
+    private static final ThreadLocal<@Nullable ParallelItems> WORKS_FOR = new ThreadLocal<>();
 
     private enum Step {
         READ,
@@ -46,6 +46,7 @@ public final class ParallelItems {
     }
 
     private final Thread caller = Thread.currentThread();
+    private final Thread origin = originOfCurrentThread();
     private final Time time = Time.system();
     private final Term term;
     private final Executor executor;
@@ -95,10 +96,17 @@ public final class ParallelItems {
         this.lend = lend;
     }
 
+    /** In an item, the thread that has made the outermost call. Elsewhere, the current thread. */
+    public static Thread originOfCurrentThread() {
+        ParallelItems call = WORKS_FOR.get();
+        return call != null ? call.origin : Thread.currentThread();
+    }
+
     public <T, E extends Exception> void run(Iterator<? extends T> items, ItemTask<? super T, E> task)
             throws E, InterruptedException {
         // The outer call may occupy every thread of the executor, and so a nested one would wait for ever.
-        Executor target = executor.equals(WORKS_FOR.get()) ? Runnable::run : executor;
+        ParallelItems outer = WORKS_FOR.get();
+        Executor target = outer != null && executor.equals(outer.executor) ? Runnable::run : executor;
         boolean hasMore = true;
         for (Step step = Step.WAIT; step != Step.END; ) {
             try {
@@ -201,9 +209,9 @@ public final class ParallelItems {
         if (first == null) {
             return;
         }
-        Executor outer = WORKS_FOR.get();
+        ParallelItems outer = WORKS_FOR.get();
         try (var loan = lend.apply(term)) {
-            WORKS_FOR.set(executor);
+            WORKS_FOR.set(this);
             for (Task item = first; item != null; item = takeOrLeave()) {
                 item.run();
             }

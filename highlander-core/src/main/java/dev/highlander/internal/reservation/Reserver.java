@@ -3,6 +3,7 @@ package dev.highlander.internal.reservation;
 import dev.highlander.lock.Subscription;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -16,9 +17,9 @@ public interface Reserver {
     interface Source {
         Reserver reserver();
 
-        /** Whether the work was killed and is a loop, or a tree that may have one. */
-        default boolean isKilledLoop() {
-            return false;
+        /** Returns a test of whether the current thread works for a loop that has been killed. Any thread may run that test. */
+        default BooleanSupplier killOfCurrentLoop() {
+            return () -> false;
         }
     }
 

@@ -21,7 +21,6 @@ import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
@@ -155,11 +154,9 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
 
     /** Kills the child. Its hooks still run if it was never asked to end. */
     void kill(StopReason why) {
-        Set<WorkKind> stuck = tree.stuckKinds();
-        Set<WorkKind> left = isOnlyStuckLeft && !stuck.isEmpty() ? stuck : Set.of(WorkKind.of(spec, service));
         // A kill would abort the connections that a component's start has opened.
-        if (!isComponent() && !left.equals(Set.of(WorkKind.COMPONENT))) {
-            term.kill(left.contains(WorkKind.LOOP));
+        if (!isComponent() && !(isOnlyStuckLeft && tree.areOnlyComponentsStuck())) {
+            term.kill();
         }
         List<Consumer<StopReason>> hooks = term.takeHooks(why);
         if (!hooks.isEmpty()) {
@@ -194,7 +191,7 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
 
     static String describeSlowStop(String id) {
         return "The stop of " + id
-                + " has not ended within its grace. If it hangs, take a thread dump and restart this process.";
+                + " has not ended within its grace. If it hangs, take a thread dump of its node, and restart that node.";
     }
 
     Optional<String> lackOfCarrier() {

@@ -2,10 +2,12 @@ package dev.highlander.internal.singleton;
 
 import dev.highlander.Term;
 import dev.highlander.internal.job.InterruptibleTerm;
+import dev.highlander.internal.job.ParallelItems;
 import dev.highlander.internal.job.RunTerm;
 import dev.highlander.internal.location.LocationMessage;
 import dev.highlander.internal.reservation.ReservedHold;
 import dev.highlander.internal.reservation.Reserver;
+import dev.highlander.internal.supervisor.TaskChild;
 import dev.highlander.internal.supervisor.WorkProbe;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +45,6 @@ final class HeldTerm implements InterruptibleTerm, Reserver.Source {
     private boolean hasWarned;
     private volatile boolean over;
     private volatile boolean killed;
-    private volatile boolean isLoop;
     private volatile @Nullable URI address;
     private volatile @Nullable String ending;
     private volatile Runnable whenPublished = () -> {};
@@ -140,12 +142,12 @@ final class HeldTerm implements InterruptibleTerm, Reserver.Source {
     }
 
     @Override
-    public boolean isKilledLoop() {
-        return killed && isLoop;
+    public BooleanSupplier killOfCurrentLoop() {
+        Thread loop = ParallelItems.originOfCurrentThread();
+        return () -> TaskChild.isKilled(loop);
     }
 
-    void kill(boolean isLoop) {
-        this.isLoop = isLoop;
+    void kill() {
         killed = true;
     }
 

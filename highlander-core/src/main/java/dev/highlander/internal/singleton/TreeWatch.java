@@ -8,7 +8,6 @@ import dev.highlander.internal.request.Trouble;
 import dev.highlander.internal.request.Trouble.Kind;
 import dev.highlander.internal.supervisor.StopFailedException;
 import dev.highlander.internal.supervisor.TreeListener;
-import dev.highlander.internal.supervisor.WorkKind;
 import dev.highlander.internal.supervisor.WorkProbe;
 import dev.highlander.supervisor.ChildSpec;
 import java.time.Duration;
@@ -38,7 +37,7 @@ final class TreeWatch implements TreeListener {
     private final Set<WorkProbe> probes = ConcurrentHashMap.newKeySet();
 
     @GuardedBy("this")
-    private final Map<String, WorkKind> kindByStuckPath = new LinkedHashMap<>();
+    private final Map<String, Boolean> isComponentByStuckPath = new LinkedHashMap<>();
 
     @GuardedBy("this")
     private final Map<String, StopFailedException> failedStops = new LinkedHashMap<>();
@@ -99,8 +98,8 @@ final class TreeWatch implements TreeListener {
     }
 
     @Override
-    public synchronized void stuck(String path, WorkKind kind) {
-        kindByStuckPath.put(path, kind);
+    public synchronized void stuck(String path, boolean isComponent) {
+        isComponentByStuckPath.put(path, isComponent);
     }
 
     @Override
@@ -111,7 +110,7 @@ final class TreeWatch implements TreeListener {
     @Override
     public synchronized void ended(String path) {
         startingSince.remove(path);
-        kindByStuckPath.remove(path);
+        isComponentByStuckPath.remove(path);
         failedStops.remove(path);
         forgetOldFailures();
     }
@@ -122,8 +121,8 @@ final class TreeWatch implements TreeListener {
         }
     }
 
-    synchronized Set<WorkKind> stuckKinds() {
-        return Set.copyOf(kindByStuckPath.values());
+    synchronized boolean areOnlyComponentsStuck() {
+        return !isComponentByStuckPath.isEmpty() && !isComponentByStuckPath.containsValue(false);
     }
 
     synchronized Optional<StopFailedException> stopFailure() {
@@ -135,10 +134,10 @@ final class TreeWatch implements TreeListener {
         if (!failedStops.isEmpty()) {
             return stopFailure().map(Throwable::getMessage);
         }
-        if (kindByStuckPath.isEmpty()) {
+        if (isComponentByStuckPath.isEmpty()) {
             return Optional.empty();
         }
-        String names = kindByStuckPath.keySet().stream().limit(MAX_NAMES).collect(Collectors.joining(", "));
+        String names = isComponentByStuckPath.keySet().stream().limit(MAX_NAMES).collect(Collectors.joining(", "));
         return Optional.of(ChildUnderTerm.describeSlowStop(names));
     }
 

@@ -5,13 +5,17 @@ import dev.highlander.supervisor.ChildRun;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.StopReason;
 import dev.highlander.supervisor.Task;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a task on a thread of its own, and interrupts that thread to stop it. */
-final class TaskChild implements Child {
+public final class TaskChild implements Child {
+    private static final Set<Thread> KILLED = ConcurrentHashMap.newKeySet();
+
     private final CompletableFuture<Exit> ended = new CompletableFuture<>();
     private final @Nullable TreeScope scope = TreeScope.current();
     private final Thread thread;
@@ -31,6 +35,11 @@ final class TaskChild implements Child {
             throw t;
         }
         return child;
+    }
+
+    /** Whether {@code thread} still runs a task whose grace is over. In a tree, that is so before the whole tree is killed. */
+    public static boolean isKilled(Thread thread) {
+        return KILLED.contains(thread);
     }
 
     private Exit outcome(Task task) {
@@ -54,12 +63,18 @@ final class TaskChild implements Child {
 
     @Override
     public void stop(StopReason why, long killBy) {
-        kill(why);
+        interrupt();
     }
 
     /** A thread can't be killed. It is interrupted once more, in case the task swallowed the first interrupt. */
     @Override
     public void kill(StopReason why) {
+        KILLED.add(thread);
+        var unused = ended.thenRun(() -> KILLED.remove(thread));
+        interrupt();
+    }
+
+    private void interrupt() {
         asked = true;
         try {
             if (scope != null) {

@@ -27,7 +27,7 @@ public interface TreeListener {
 
     default void failed(String path, Throwable cause) {}
 
-    default void stuck(String path, WorkKind kind) {}
+    default void stuck(String path, boolean isComponent) {}
 
     default void stopFailed(String path, StopFailedException failure) {}
 

@@ -28,6 +28,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,9 +106,11 @@ final class TermConnection {
     private final Connection proxy;
     private final Term term;
     private final Reserver reserver;
+    private final BooleanSupplier isLoopKilled;
     private final boolean detached;
     private final Set<Call> calls = ConcurrentHashMap.newKeySet();
-    private final AtomicBoolean killSeen = new AtomicBoolean();
+    private final AtomicBoolean termKillSeen = new AtomicBoolean();
+    private final AtomicBoolean loopKillSeen = new AtomicBoolean();
     private final List<Subscription> watches = new CopyOnWriteArrayList<>();
 
     /** Completes when the server has ended the statement, or when the cancel has timed out. */
@@ -139,6 +142,7 @@ final class TermConnection {
         this.connection = connection;
         this.term = term;
         this.reserver = Reserver.of(term);
+        this.isLoopKilled = term instanceof Reserver.Source source ? source.killOfCurrentLoop() : () -> false;
         this.detached = detached;
         this.proxy = JdbcProxy.of(this, connection);
     }
@@ -282,7 +286,7 @@ final class TermConnection {
         String why = isCutByOutage
                 ? "its call got no answer during an outage of the database. The run under the key " + term.key()
                         + " goes on, and may take a new connection."
-                : term.isKilled()
+                : isKilled()
                         ? "the work under the key " + term.key() + " was stopped."
                         : "this node no longer holds the key " + term.key()
                                 + ", and another node may start the same work.";
@@ -302,6 +306,10 @@ final class TermConnection {
         }
     }
 
+    private boolean isKilled() {
+        return term.isKilled() || isLoopKilled.getAsBoolean();
+    }
+
     private void cutIfTermEnded() {
         Duration remaining = term.remaining();
         if (remaining.isZero() && !term.isHeld()) {
@@ -311,12 +319,11 @@ final class TermConnection {
                     System.currentTimeMillis() + reserver.withinLease(remaining).toMillis();
         }
         // A kill cuts only if a call is in progress. The child still has its key, so it may clean up.
-        if (!term.isKilled() || killSeen.getAndSet(true)) {
-            return;
-        }
-        if (!calls.isEmpty()) {
+        boolean isLoopJustKilled = isLoopKilled.getAsBoolean() && !loopKillSeen.getAndSet(true);
+        boolean isJustKilled = term.isKilled() ? !termKillSeen.getAndSet(true) : isLoopJustKilled;
+        if (isJustKilled && !calls.isEmpty()) {
             cut();
-        } else if (hasHandedOutDriverObject && term instanceof Reserver.Source source && source.isKilledLoop()) {
+        } else if (isLoopJustKilled && hasHandedOutDriverObject) {
             var unused = WATCH.schedule(this::cut, UNSEEN_CALL_MILLIS, MILLISECONDS);
         }
     }
@@ -429,7 +436,7 @@ final class TermConnection {
                         isCutByOutage
                                 ? "The database is back, but a call under the key " + term.key()
                                         + " still has no answer: aborting its connection, because that server may be gone."
-                                : (term.isKilled()
+                                : (isKilled()
                                                 ? "The time for the work under the key "
                                                 : "This node's ownership of the key ")
                                         + term.key()
