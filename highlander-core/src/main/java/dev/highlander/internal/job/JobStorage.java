@@ -343,7 +343,7 @@ public final class JobStorage {
     }
 
     public static String question(String id, Stamp known) {
-        return MessageCodec.message(ASK, id, Long.toString(known.token()), Long.toString(known.version()), known.id());
+        return MessageCodec.message(ASK, id, known.token(), known.version(), known.id());
     }
 
     boolean send(List<String> texts) {

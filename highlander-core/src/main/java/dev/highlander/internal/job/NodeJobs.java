@@ -266,16 +266,14 @@ public final class NodeJobs {
                         .ifPresent(record ->
                                 withId(record.id()).forEach(job -> job.hear(SharedRecord.of(job.id(), text), record))));
             } else if (text.startsWith(JobStorage.ASK + " ")) {
-                agenda.execute(() -> MessageCodec.read(text, this::answers).forEach(storage::send));
+                agenda.execute(() ->
+                        MessageCodec.read(text, JobStorage.ASK, this::answers).forEach(storage::send));
             } else if (text.startsWith("job-")) {
                 requests.hear(nodes, text);
             }
         }
 
-        private @Nullable List<String> answers(String[] words) {
-            if (!words[0].equals(JobStorage.ASK)) {
-                return null;
-            }
+        private List<String> answers(String[] words) {
             Stamp known = new Stamp(Long.parseLong(words[2]), Long.parseLong(words[3]), words[4]);
             return withId(words[1]).stream()
                     .flatMap(job -> job.told().stream())

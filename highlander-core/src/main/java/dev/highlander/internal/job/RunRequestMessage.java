@@ -199,7 +199,7 @@ public sealed interface RunRequestMessage {
     static String write(RunRequestMessage message) {
         if (message instanceof Find find) {
             return find.key
-                    .map(key -> MessageCodec.message("job-find", find.call, key.toString()))
+                    .map(key -> MessageCodec.message("job-find", find.call, key))
                     .orElseGet(() -> MessageCodec.message("job-list", find.call));
         }
         if (message instanceof Offer offer) {
@@ -207,9 +207,9 @@ public sealed interface RunRequestMessage {
                             "job-offer",
                             offer.call,
                             offer.ticket.handler,
-                            Long.toString(offer.ticket.issued),
+                            offer.ticket.issued,
                             offer.node,
-                            offer.key.toString(),
+                            offer.key,
                             offer.job,
                             offer.here ? "here" : "away",
                             word(offer.kept))
@@ -225,7 +225,7 @@ public sealed interface RunRequestMessage {
         }
         if (message instanceof Answer answer) {
             return MessageCodec.message(
-                    "job-answer", answer.call, answer.key.toString(), answer.job, word(answer.decision), answer.detail);
+                    "job-answer", answer.call, answer.key, answer.job, word(answer.decision), answer.detail);
         }
         if (message instanceof Trouble trouble) {
             return MessageCodec.message("job-trouble", trouble.call, trouble.node, trouble.why);
@@ -238,8 +238,8 @@ public sealed interface RunRequestMessage {
                 first,
                 order.call(),
                 order.ticket().handler,
-                Long.toString(order.ticket().issued),
-                order.key().toString(),
+                order.ticket().issued,
+                order.key(),
                 order.job(),
                 word(order.proof()),
                 order.asker());

@@ -59,16 +59,16 @@ public sealed interface LocationMessage {
 
     private static String write(LocationMessage message) {
         if (message instanceof Who who) {
-            return MessageCodec.message("who", who.key.toString());
+            return MessageCodec.message("who", who.key);
         }
         if (message instanceof Gone gone) {
-            return MessageCodec.message("gone", gone.senderId, gone.key.toString());
+            return MessageCodec.message("gone", gone.senderId, gone.key);
         }
         At at = (At) message;
         return MessageCodec.message(
                 "at",
                 at.senderId,
-                at.where.key().toString(),
+                at.where.key(),
                 at.where.isRunning() ? "running" : "held",
                 at.where.token().isPresent() ? Long.toString(at.where.token().getAsLong()) : "-",
                 at.where

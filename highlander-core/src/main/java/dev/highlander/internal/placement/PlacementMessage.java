@@ -48,8 +48,7 @@ public sealed interface PlacementMessage {
 
     private static String write(PlacementMessage message) {
         if (message instanceof Has has) {
-            return MessageCodec.message(
-                    "has", has.id, has.node, Integer.toString(has.singletons), has.asks ? "ask" : "tell");
+            return MessageCodec.message("has", has.id, has.node, has.singletons, has.asks ? "ask" : "tell");
         }
         if (message instanceof Takes takes) {
             return MessageCodec.message("takes", takes.id, takes.first ? "first" : "more", packed(takes.keys));

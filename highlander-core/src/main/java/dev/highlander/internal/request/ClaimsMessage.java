@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A node's list of the singletons that stand by or have trouble, in the format of {@link MessageCodec}. A lock service does not know a
@@ -75,8 +74,7 @@ public record ClaimsMessage(String id, String node, boolean isWhole, List<Claim>
                         .thenComparing(claim -> claim.share == Share.WAITS))
                 .toList();
         long grave = listed.stream().filter(Claim::isGrave).count();
-        StringBuilder end =
-                new StringBuilder(grave == 0 ? "" : ";" + MessageCodec.message(GRAVE, Long.toString(grave)));
+        StringBuilder end = new StringBuilder(grave == 0 ? "" : ";" + MessageCodec.message(GRAVE, grave));
         for (Problem problem : problems) {
             String whole = MessageCodec.message(PROBLEM, problem.code(), problem.what(), problem.remedy());
             String brief = MessageCodec.message(PROBLEM, problem.code(), "It has a problem.", "Read its log.");
@@ -94,9 +92,9 @@ public record ClaimsMessage(String id, String node, boolean isWhole, List<Claim>
             String mark = claim.isStarting ? (starting.isEmpty() ? ";" + STARTING : "") + " " + i : "";
             String code = claim.code.isEmpty() ? "" : (codes.isEmpty() ? ";" + CODES : "") + " " + claim.code;
             String text = MessageCodec.fitted(claim.trouble);
-            String note = claim.isNote() ? ";" + MessageCodec.message(NOTE, Integer.toString(i), text) : "";
-            String next = MessageCodec.message(
-                    "", claim.key.toString(), MessageCodec.word(claim.share), claim.isNote() ? "" : text);
+            String note = claim.isNote() ? ";" + MessageCodec.message(NOTE, i, text) : "";
+            String next =
+                    MessageCodec.message("", claim.key, MessageCodec.word(claim.share), claim.isNote() ? "" : text);
             room -= next.length() + mark.length() + code.length() + note.length();
             if (room < 0) {
                 return MessageCodec.message(ANSWER, id, node, "part") + words + end + starting + codes + notes;
@@ -113,39 +111,34 @@ public record ClaimsMessage(String id, String node, boolean isWhole, List<Claim>
     public static List<ClaimsMessage> in(List<String> texts) {
         Map<String, ClaimsMessage> latest = new TreeMap<>();
         for (String text : texts) {
-            List<Integer> grave =
-                    MessageCodec.read(text, words -> words[0].equals(GRAVE) ? Integer.valueOf(words[1]) : null);
-            List<Problem> problems = MessageCodec.read(
-                    text, words -> words[0].equals(PROBLEM) ? new Problem(words[1], words[2], words[3]) : null);
+            int grave = MessageCodec.readFirst(text, GRAVE, words -> Integer.valueOf(words[1]))
+                    .orElse(0);
+            List<Problem> problems =
+                    MessageCodec.read(text, PROBLEM, words -> new Problem(words[1], words[2], words[3]));
             List<String> starting = wordsAfter(STARTING, text);
             List<String> codes = wordsAfter(CODES, text);
             Map<String, String> notes = new TreeMap<>();
-            MessageCodec.read(text, words -> words[0].equals(NOTE) ? Map.entry(words[1], words[2]) : null)
+            MessageCodec.read(text, NOTE, words -> Map.entry(words[1], words[2]))
                     .forEach(note -> notes.put(note.getKey(), note.getValue()));
-            MessageCodec.read(
-                            text,
-                            words -> parse(words, grave.isEmpty() ? 0 : grave.get(0), starting, codes, notes, problems))
+            MessageCodec.read(text, ANSWER, words -> parse(words, grave, starting, codes, notes, problems))
                     .forEach(list -> latest.put(list.id, list));
         }
         return List.copyOf(latest.values());
     }
 
     private static List<String> wordsAfter(String name, String text) {
-        return MessageCodec.read(text, words -> words[0].equals(name) ? List.of(words) : null).stream()
+        return MessageCodec.read(text, name, words -> List.of(words)).stream()
                 .flatMap(words -> words.stream().skip(1))
                 .toList();
     }
 
-    private static @Nullable ClaimsMessage parse(
+    private static ClaimsMessage parse(
             String[] words,
             int grave,
             List<String> starting,
             List<String> codes,
             Map<String, String> notes,
             List<Problem> problems) {
-        if (!words[0].equals(ANSWER)) {
-            return null;
-        }
         List<Claim> claims = new ArrayList<>();
         for (int i = 4; i < words.length; i += 3) {
             Share share = MessageCodec.constant(Share.class, words[i + 1]);

@@ -75,11 +75,11 @@ public sealed interface MoveMessage {
 
     private static String write(MoveMessage message) {
         if (message instanceof Contenders contenders) {
-            return MessageCodec.message("contenders", contenders.key.toString());
+            return MessageCodec.message("contenders", contenders.key);
         }
         if (message instanceof Contends contends) {
-            String said = MessageCodec.message(
-                    "contends", contends.id, contends.key.toString(), word(contends.share), contends.node);
+            String said =
+                    MessageCodec.message("contends", contends.id, contends.key, word(contends.share), contends.node);
             String full = MessageCodec.message(said, contends.refuses ? "refuses" : "obeys", contends.hindrance);
             if (contends.follows) {
                 return MessageCodec.message(full, "follows");
@@ -87,18 +87,14 @@ public sealed interface MoveMessage {
             return contends.hindrance.isEmpty() && !contends.refuses ? said : full;
         }
         if (message instanceof Had had) {
-            return MessageCodec.message("had", had.key.toString(), Long.toString(had.token), word(had.share));
+            return MessageCodec.message("had", had.key, had.token, word(had.share));
         }
         if (message instanceof Awaits awaits) {
             return MessageCodec.message("awaits", awaits.about, awaits.node, awaits.jobs);
         }
         Leave leave = (Leave) message;
         String said = MessageCodec.message(
-                "leave",
-                leave.id,
-                leave.key.toString(),
-                Long.toString(TimeUnit.NANOSECONDS.toMillis(leave.nanos)),
-                leave.asker);
+                "leave", leave.id, leave.key, TimeUnit.NANOSECONDS.toMillis(leave.nanos), leave.asker);
         return leave.target.isEmpty() ? said : MessageCodec.message(said, leave.target);
     }
 

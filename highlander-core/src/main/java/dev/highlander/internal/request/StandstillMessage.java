@@ -132,17 +132,17 @@ public sealed interface StandstillMessage {
 
     static String write(StandstillMessage message) {
         if (message instanceof Begin begin) {
-            return MessageCodec.message("standstill", words(begin.what));
+            return write("standstill", begin.what);
         }
         if (message instanceof End end) {
             return MessageCodec.message(
-                    "go", word(end.subject.kind), end.subject.name, Long.toString(end.at.toEpochMilli()), end.asker);
+                    "go", word(end.subject.kind), end.subject.name, end.at.toEpochMilli(), end.asker);
         }
         if (message instanceof Obeys obeys) {
             return MessageCodec.message("obeys", obeys.id, obeys.about, obeys.busy ? "busy" : "idle", obeys.node);
         }
         if (message instanceof Present present) {
-            return MessageCodec.message("stands", words(present.what));
+            return write("stands", present.what);
         }
         if (message instanceof Roll roll) {
             return roll.subject
@@ -150,28 +150,24 @@ public sealed interface StandstillMessage {
                     .orElseGet(() -> MessageCodec.message("roll", roll.call, "all"));
         }
         if (message instanceof Here here) {
-            List<String> words = new ArrayList<>(List.of(
-                    here.call, here.id, here.node, here.machine, Long.toString(here.version), word(here.stand)));
-            words.addAll(List.of(here.trouble, Integer.toString(here.drains.size())));
+            List<Object> words = new ArrayList<>(
+                    List.of(here.call, here.id, here.node, here.machine, here.version, word(here.stand)));
+            words.addAll(List.of(here.trouble, here.drains.size()));
             words.addAll(here.drains);
             if (here.copiesPauses) {
                 words.addAll(List.of(here.hindrance, "copies"));
             } else if (!here.hindrance.isEmpty()) {
                 words.add(here.hindrance);
             }
-            return MessageCodec.message("here", words.toArray(String[]::new));
+            return MessageCodec.message("here", words.toArray());
         }
         return MessageCodec.message("standstills");
     }
 
-    private static String[] words(Standstill what) {
-        return new String[] {
-            word(what.kind()),
-            what.name(),
-            Long.toString(what.since().toEpochMilli()),
-            what.lasting() ? "lasting" : "passing",
-            what.asker()
-        };
+    private static String write(String first, Standstill what) {
+        String lasting = what.lasting() ? "lasting" : "passing";
+        return MessageCodec.message(
+                first, word(what.kind()), what.name(), what.since().toEpochMilli(), lasting, what.asker());
     }
 
     /** Reads the messages of a text. Ignores other kinds, including those of later versions. */

@@ -51,7 +51,7 @@ public record WorkReport(String id, String node, boolean isWhole, Map<String, Du
     /** Returns the latest report of each sender, because {@code texts} may also have its answer to an earlier question. */
     public static List<WorkReport> in(List<String> texts) {
         Map<String, WorkReport> latest = new HashMap<>();
-        MessageCodec.read(String.join(";", texts), words -> words[0].equals(REPORT) ? parse(words) : null)
+        MessageCodec.read(String.join(";", texts), REPORT, WorkReport::parse)
                 .forEach(report -> latest.put(report.id, report));
         return List.copyOf(latest.values());
     }

@@ -91,8 +91,7 @@ public record Reservation(
 
     /** Empty if the text is another kind of record, or damaged. */
     public static Optional<Reservation> parse(String text) {
-        return MessageCodec.read(text, words -> words[0].equals(WORD) ? of(words) : null).stream()
-                .findFirst();
+        return MessageCodec.readFirst(text, WORD, Reservation::of);
     }
 
     private static Reservation of(String[] words) {
@@ -122,16 +121,7 @@ public record Reservation(
 
     public String text() {
         String text = MessageCodec.message(
-                WORD,
-                key.toString(),
-                Long.toString(token),
-                node,
-                Long.toString(length.toMillis()),
-                within,
-                Boolean.toString(hasLock),
-                Long.toString(writtenAt),
-                Long.toString(version),
-                write);
+                WORD, key, token, node, length.toMillis(), within, hasLock, writtenAt, version, write);
         return fingerprint.isEmpty() ? text : MessageCodec.message(text, fingerprint);
     }
 

@@ -52,19 +52,19 @@ public record ReservationReport(
     private String message() {
         return MessageCodec.message(
                 REPORT,
-                key.toString(),
+                key,
                 node,
                 MessageCodec.word(kind),
                 MessageCodec.fitted(detail),
-                Long.toString(remaining.toMillis()),
-                Long.toString(token),
-                Long.toString(since.toEpochMilli()));
+                remaining.toMillis(),
+                token,
+                since.toEpochMilli());
     }
 
     /** Returns the latest report on each hold in {@code texts}. */
     public static List<ReservationReport> in(List<String> texts) {
         Map<List<?>, ReservationReport> latest = new LinkedHashMap<>();
-        MessageCodec.read(String.join(";", texts), words -> words[0].equals(REPORT) ? parse(words) : null)
+        MessageCodec.read(String.join(";", texts), REPORT, ReservationReport::parse)
                 .forEach(each -> latest.put(List.of(each.key, each.node, each.token), each));
         return List.copyOf(latest.values());
     }
@@ -82,7 +82,6 @@ public record ReservationReport(
 
     /** Returns the nodes whose answers in {@code texts} show that they know reservations. */
     public static Set<String> sendersIn(List<String> texts) {
-        return Set.copyOf(
-                MessageCodec.read(String.join(";", texts), words -> words[0].equals(KNOWN) ? words[1] : null));
+        return Set.copyOf(MessageCodec.read(String.join(";", texts), KNOWN, words -> words[1]));
     }
 }

@@ -20,12 +20,11 @@ public record UnreservedWarning(String node, UnreservedReason why, String detail
     }
 
     public static List<UnreservedWarning> in(List<String> texts) {
-        return MessageCodec.read(
-                String.join(";", texts),
-                words -> words[0].equals(WORD)
-                        ? new UnreservedWarning(
-                                words[1], MessageCodec.constant(UnreservedReason.class, words[2]), words[3])
-                        : null);
+        return MessageCodec.read(String.join(";", texts), WORD, UnreservedWarning::parse);
+    }
+
+    private static UnreservedWarning parse(String[] words) {
+        return new UnreservedWarning(words[1], MessageCodec.constant(UnreservedReason.class, words[2]), words[3]);
     }
 
     /** The cause, and what to do about it. */

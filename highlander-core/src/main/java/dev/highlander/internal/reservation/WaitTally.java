@@ -27,8 +27,7 @@ public record WaitTally(String hash, Duration stood, long first, long last, long
 
     /** Empty if there is no record, or a damaged one. */
     public static Optional<WaitTally> parse(String text) {
-        return MessageCodec.read(text, words -> words[0].equals(WORD) ? of(words) : null).stream()
-                .findFirst();
+        return MessageCodec.readFirst(text, WORD, WaitTally::of);
     }
 
     private static WaitTally of(String[] words) {
@@ -41,12 +40,6 @@ public record WaitTally(String hash, Duration stood, long first, long last, long
     }
 
     public String text() {
-        return MessageCodec.message(
-                WORD,
-                hash,
-                Long.toString(stood.toMillis()),
-                Long.toString(first),
-                Long.toString(last),
-                Long.toString(previous));
+        return MessageCodec.message(WORD, hash, stood.toMillis(), first, last, previous);
     }
 }

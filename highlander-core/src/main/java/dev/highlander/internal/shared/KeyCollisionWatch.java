@@ -82,7 +82,7 @@ public final class KeyCollisionWatch {
 
     /** The nodes that have given that answer. */
     public static Stream<String> idleIn(List<String> texts) {
-        return MessageCodec.read(String.join(";", texts), words -> words[0].equals(IDLE) ? words[1] : null).stream();
+        return MessageCodec.read(String.join(";", texts), IDLE, words -> words[1]).stream();
     }
 
     /** Counts {@code key} until the returned claim is withdrawn. Numeric keys don't count, because they exist to be shared. */

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -43,10 +44,11 @@ public final class MessageCodec {
         return line.substring(0, length);
     }
 
-    public static String message(String first, String... words) {
+    /** Writes each word as its {@code toString()}, so pass only texts, keys, numbers and booleans. */
+    public static String message(String first, Object... words) {
         List<String> encoded = new ArrayList<>(List.of(first));
-        for (String word : words) {
-            encoded.add(URLEncoder.encode(word, StandardCharsets.UTF_8));
+        for (Object word : words) {
+            encoded.add(URLEncoder.encode(word.toString(), StandardCharsets.UTF_8));
         }
         return String.join(" ", encoded);
     }
@@ -108,5 +110,16 @@ public final class MessageCodec {
             }
         }
         return messages;
+    }
+
+    /** Reads only the messages whose first word is {@code head}. */
+    public static <M> List<M> read(String text, String head, Function<String[], M> reader) {
+        Function<String[], @Nullable M> chosen = words -> words[0].equals(head) ? reader.apply(words) : null;
+        return read(text, chosen);
+    }
+
+    /** Returns the first message that begins with {@code head} and can be read. */
+    public static <M> Optional<M> readFirst(String text, String head, Function<String[], M> reader) {
+        return read(text, head, reader).stream().findFirst();
     }
 }

@@ -22,10 +22,7 @@ public record SharedRecord(String name, Stamp stamp, String content) {
     /** Reads the {@link #text()} of a record. A text without a valid stamp gets {@link Stamp#NONE}. */
     public static SharedRecord of(String name, String text) {
         List<Stamp> stamps = MessageCodec.read(
-                text,
-                words -> words[0].equals(STAMP)
-                        ? new Stamp(Long.parseLong(words[1]), Long.parseLong(words[2]), words[3])
-                        : null);
+                text, STAMP, words -> new Stamp(Long.parseLong(words[1]), Long.parseLong(words[2]), words[3]));
         int end = text.lastIndexOf(";" + STAMP + " ");
         return stamps.isEmpty() || end < 0
                 ? new SharedRecord(name, Stamp.NONE, text)
@@ -34,8 +31,7 @@ public record SharedRecord(String name, Stamp stamp, String content) {
 
     /** The content, followed by the stamp as a message that nodes of 0.2.0 ignore. */
     public String text() {
-        return content + ";"
-                + MessageCodec.message(STAMP, Long.toString(stamp.token()), Long.toString(stamp.version()), stamp.id());
+        return content + ";" + MessageCodec.message(STAMP, stamp.token(), stamp.version(), stamp.id());
     }
 
     public static long highestVersion(Collection<SharedRecord> records) {

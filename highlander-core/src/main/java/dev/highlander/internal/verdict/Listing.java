@@ -95,15 +95,15 @@ public record Listing(String node, boolean refused, List<Job> jobs, boolean noti
         text.append(noticesFail ? " " + NOTICES_FAIL : "");
         jobs.forEach(job -> text.append(';')
                 .append(MessageCodec.message(
-                        "has", job.key.toString(), job.hash, job.schedule.orElse(""), job.kind.name(), job.why))
+                        "has", job.key, job.hash, job.schedule.orElse(""), job.kind.name(), job.why))
                 .append(job.sameMachine
-                        .map(name -> MessageCodec.message("", name.toString()))
+                        .map(name -> MessageCodec.message("", name))
                         .orElse("")));
         String packed = pack(text.toString());
         String id = UUID.randomUUID().toString();
         int parts = (packed.length() + PART_LENGTH - 1) / PART_LENGTH;
         return call -> IntStream.range(0, parts)
-                .mapToObj(part -> MessageCodec.message(PART, call, id, Integer.toString(part), Integer.toString(parts))
+                .mapToObj(part -> MessageCodec.message(PART, call, id, part, parts)
                         + " "
                         + packed.substring(part * PART_LENGTH, Math.min(packed.length(), (part + 1) * PART_LENGTH)))
                 .toList();
@@ -147,23 +147,24 @@ public record Listing(String node, boolean refused, List<Job> jobs, boolean noti
     }
 
     private static Optional<Listing> parse(String text) {
-        Function<String[], @Nullable Job> job = words -> words[0].equals("has")
-                ? new Job(
-                        Key.parse(words[1]),
-                        MessageCodec.fitted(words[2]),
-                        Optional.of(MessageCodec.fitted(words[3])).filter(schedule -> !schedule.isEmpty()),
-                        Kind.valueOf(words[4]),
-                        MessageCodec.fitted(words[5]),
-                        words.length > 6 ? Optional.of(Key.parse(words[6])) : Optional.empty())
-                : null;
-        Function<String[], @Nullable Listing> head = words -> words[0].equals("agent")
-                ? new Listing(
+        return MessageCodec.readFirst(
+                text.split(";", 2)[0],
+                "agent",
+                words -> new Listing(
                         MessageCodec.fitted(words[1]),
                         words[2].equals("refused"),
-                        MessageCodec.read(text, job),
-                        words.length > 3 && words[3].equals(NOTICES_FAIL))
-                : null;
-        return MessageCodec.read(text.split(";", 2)[0], head).stream().findFirst();
+                        MessageCodec.read(text, "has", Listing::job),
+                        words.length > 3 && words[3].equals(NOTICES_FAIL)));
+    }
+
+    private static Job job(String[] words) {
+        return new Job(
+                Key.parse(words[1]),
+                MessageCodec.fitted(words[2]),
+                Optional.of(MessageCodec.fitted(words[3])).filter(schedule -> !schedule.isEmpty()),
+                Kind.valueOf(words[4]),
+                MessageCodec.fitted(words[5]),
+                words.length > 6 ? Optional.of(Key.parse(words[6])) : Optional.empty());
     }
 
     private static String pack(String text) {

@@ -32,13 +32,11 @@ public record Acknowledgement(long token, long tick, int attempt, String asker) 
     }
 
     public String text() {
-        return MessageCodec.message(
-                HEAD, Long.toString(token), Long.toString(tick), Integer.toString(attempt), MessageCodec.fitted(asker));
+        return MessageCodec.message(HEAD, token, tick, attempt, MessageCodec.fitted(asker));
     }
 
     private static Optional<Acknowledgement> parse(String text) {
-        return MessageCodec.read(text, words -> words[0].equals(HEAD) ? read(words) : null).stream()
-                .findFirst();
+        return MessageCodec.readFirst(text, HEAD, Acknowledgement::read);
     }
 
     private static Acknowledgement read(String[] words) {

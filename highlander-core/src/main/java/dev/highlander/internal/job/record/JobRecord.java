@@ -12,10 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * All that the cluster knows about one job. It is the content of a {@link SharedRecord}. Times are milliseconds of the wall clock,
@@ -135,6 +133,11 @@ public record JobRecord(
 
     public JobRecord withDue(long tick) {
         return new JobRecord(key, name, schedule, term, ending, tick, retryAt, lastSuccess, owed, history);
+    }
+
+    /** Replaces the history, and leaves {@code lastSuccess} and {@code owed} as they are. */
+    JobRecord withEntries(List<RunRecord> entries) {
+        return new JobRecord(key, name, schedule, term, ending, due, retryAt, lastSuccess, owed, entries);
     }
 
     public JobRecord withRetryAt(long time) {
@@ -295,10 +298,10 @@ public record JobRecord(
     public String content() {
         String head = MessageCodec.message(
                         HEAD,
-                        key.toString(),
+                        key,
                         name,
                         schedule,
-                        Long.toString(term),
+                        term,
                         MessageCodec.word(ending),
                         word(due),
                         word(retryAt),
@@ -321,12 +324,12 @@ public record JobRecord(
                 first,
                 word(entry.tick().toEpochMilli()),
                 word(entry.lastTick().toEpochMilli()),
-                Long.toString(entry.ticks()),
+                entry.ticks(),
                 MessageCodec.word(entry.outcome()),
-                Integer.toString(entry.attempt()),
+                entry.attempt(),
                 entry.byHand() ? "hand" : "tick",
                 entry.node(),
-                Long.toString(entry.token()),
+                entry.token(),
                 word(entry.began().map(Instant::toEpochMilli).orElse(NEVER)),
                 word(entry.ended().map(Instant::toEpochMilli).orElse(NEVER)),
                 entry.detail());
@@ -343,10 +346,9 @@ public record JobRecord(
 
     /** Reads a {@link #content()}, with or without its stamp. Empty if it is damaged, or is not the record of a job. */
     public static Optional<JobRecord> parse(String text) {
-        List<RunRecord> history = read(text, ENTRY, JobRecord::entry);
-        Optional<RunRecord> success =
-                read(text, SUCCESS, JobRecord::entry).stream().findFirst();
-        List<JobRecord> heads = read(text, HEAD, words -> {
+        List<RunRecord> history = MessageCodec.read(text, ENTRY, JobRecord::entry);
+        Optional<RunRecord> success = MessageCodec.readFirst(text, SUCCESS, JobRecord::entry);
+        return MessageCodec.readFirst(text, HEAD, words -> {
             checkName(words[2]);
             return new JobRecord(
                     Key.parse(words[1]),
@@ -361,12 +363,11 @@ public record JobRecord(
                     history,
                     words.length > 9 ? millis(words[9]) : 0);
         });
-        return heads.stream().findFirst();
     }
 
-    private static <T> List<T> read(String text, String first, Function<String[], T> reader) {
-        Function<String[], @Nullable T> chosen = words -> words[0].equals(first) ? reader.apply(words) : null;
-        return MessageCodec.read(text, chosen);
+    /** Leaves out the stored texts that are not the record of a job. */
+    public static List<JobRecord> allIn(Map<String, String> texts) {
+        return texts.values().stream().flatMap(text -> parse(text).stream()).toList();
     }
 
     private static RunRecord entry(String[] words) {

@@ -222,16 +222,16 @@ public record KeyRecords(KeyShelf shelf, Map<String, String> texts) {
     private static String format(LastTerm term) {
         return MessageCodec.message(
                 ENTRY,
-                term.key().normal().toString(),
-                Long.toString(term.token()),
+                term.key().normal(),
+                term.token(),
                 term.end().name(),
                 nodeOf(term),
-                Long.toString(term.at().orElse(Instant.EPOCH).toEpochMilli()),
-                Long.toString(term.lease().orElse(Duration.ZERO).toMillis()));
+                term.at().orElse(Instant.EPOCH).toEpochMilli(),
+                term.lease().orElse(Duration.ZERO).toMillis());
     }
 
     private static List<LastTerm> parse(String text) {
-        return MessageCodec.read(text, words -> words[0].equals(ENTRY) ? entry(words) : null);
+        return MessageCodec.read(text, ENTRY, KeyRecords::entry);
     }
 
     private static LastTerm entry(String[] words) {
