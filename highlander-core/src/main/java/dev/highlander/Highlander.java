@@ -24,6 +24,7 @@ import dev.highlander.internal.singleton.SingletonOpener;
 import dev.highlander.internal.singleton.SpecFromTerm;
 import dev.highlander.internal.singleton.StartWithTerm;
 import dev.highlander.internal.status.StatusReader;
+import dev.highlander.internal.supervisor.CopyOnChange;
 import dev.highlander.internal.supervisor.WorkKind;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.JobStatus;
@@ -143,8 +144,7 @@ public final class Highlander implements AutoCloseable {
     private final Settings settings;
     private final NodeRuntime runtime;
 
-    /** All settings. Only {@link #with(Consumer)} writes to them, before other threads see them. */
-    private static final class Settings implements Cloneable {
+    private static final class Settings extends CopyOnChange<Settings> {
         @Nullable
         WhenStuck whenStuck;
 
@@ -166,14 +166,6 @@ public final class Highlander implements AutoCloseable {
         Optional<Duration> outlast = Optional.empty();
         JvmHalt halt = JvmHalt.real();
         DoubleSupplier random = () -> ThreadLocalRandom.current().nextDouble();
-
-        Settings copy() {
-            try {
-                return (Settings) clone();
-            } catch (CloneNotSupportedException e) {
-                throw new AssertionError(e);
-            }
-        }
     }
 
     private Highlander(Locks locks, Settings settings, NodeRuntime runtime) {
@@ -223,9 +215,7 @@ public final class Highlander implements AutoCloseable {
     }
 
     private Highlander with(Consumer<Settings> change) {
-        Settings changed = settings.copy();
-        change.accept(changed);
-        return new Highlander(locks, changed, runtime);
+        return new Highlander(locks, settings.with(change), runtime);
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.highlander.job;
 
 import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.supervisor.CopyOnChange;
 import dev.highlander.supervisor.CheckReturnValue;
 import dev.highlander.time.DurationText;
 import java.time.Duration;
@@ -49,8 +50,7 @@ public final class JobSpec {
     private final JobTask task;
     private final Settings settings;
 
-    /** All settings. Only {@link #with} writes to them, before other threads see them. */
-    private static final class Settings implements Cloneable {
+    private static final class Settings extends CopyOnChange<Settings> {
         int retries;
         Duration retryPause = Duration.ofSeconds(10);
         Optional<Duration> catchUp = Optional.empty();
@@ -62,14 +62,6 @@ public final class JobSpec {
         Optional<String> formerId = Optional.empty();
         Optional<ThreadFactory> threads = Optional.empty();
         Optional<BiConsumer<Run, Throwable>> errorHandler = Optional.empty();
-
-        Settings copy() {
-            try {
-                return (Settings) clone();
-            } catch (CloneNotSupportedException e) {
-                throw new AssertionError(e);
-            }
-        }
     }
 
     private JobSpec(String name, Schedule schedule, JobTask task, Settings settings) {
@@ -95,9 +87,7 @@ public final class JobSpec {
     }
 
     private JobSpec with(Consumer<Settings> change) {
-        Settings changed = settings.copy();
-        change.accept(changed);
-        return new JobSpec(name, schedule, task, changed);
+        return new JobSpec(name, schedule, task, settings.with(change));
     }
 
     private static Duration positive(String what, @Nullable Duration length) {

@@ -1,9 +1,7 @@
 package dev.highlander.lock;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import dev.highlander.internal.crypto.Sha256;
+import java.util.HexFormat;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -102,16 +100,7 @@ public sealed interface Key {
          * of old and new versions must exclude each other.
          */
         public long hash(Namespace namespace) {
-            try {
-                MessageDigest digest = MessageDigest.getInstance("SHA-256");
-                digest.update(namespace.name().getBytes(StandardCharsets.UTF_8));
-                digest.update((byte) 0);
-                digest.update(text.getBytes(StandardCharsets.UTF_8));
-                return ByteBuffer.wrap(digest.digest()).getLong();
-            } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException(
-                        "This Java runtime has no SHA-256, although the Java specification requires it.", e);
-            }
+            return HexFormat.fromHexDigitsToLong(Sha256.of(namespace.name() + '\0' + text), 0, 2 * Long.BYTES);
         }
 
         /** Written by hand, because the generated method takes 3 ms to link, and is called before a first start. */

@@ -88,12 +88,7 @@ public final class LockServices {
 
     /** Returns the provider with the given {@linkplain LockServiceProvider#name() name}, if there is one. */
     public Optional<LockServiceProvider> named(String name) {
-        for (LockServiceProvider provider : providers) {
-            if (provider.name().equals(name)) {
-                return Optional.of(provider);
-            }
-        }
-        return Optional.empty();
+        return providers.stream().filter(each -> each.name().equals(name)).findFirst();
     }
 
     /**

@@ -29,11 +29,9 @@ public final class Visitors {
             }
         };
         Subscription subscription = locks.listen(look);
-        try {
+        try (subscription) {
             look.accept(locks.condition());
             return decided.await(LIMIT_SECONDS, TimeUnit.SECONDS) ? locks.condition() : Condition.connecting();
-        } finally {
-            subscription.close();
         }
     }
 
@@ -91,11 +89,9 @@ public final class Visitors {
         }
         BlockingQueue<Map<String, String>> told = new ArrayBlockingQueue<>(1);
         Subscription subscription = locks.notes().orElseThrow().listen(told::offer);
-        try {
+        try (subscription) {
             return Optional.of(Optional.ofNullable(told.poll(LIMIT_SECONDS, TimeUnit.SECONDS))
                     .orElseThrow(() -> unavailable(locks)));
-        } finally {
-            subscription.close();
         }
     }
 

@@ -3,6 +3,7 @@ package dev.highlander.supervisor;
 import dev.highlander.internal.supervisor.ChildThreads;
 import dev.highlander.internal.supervisor.CloseableService;
 import dev.highlander.internal.supervisor.ComponentRecipe;
+import dev.highlander.internal.supervisor.CopyOnChange;
 import dev.highlander.internal.supervisor.ServiceStart;
 import dev.highlander.internal.supervisor.TaskStart;
 import dev.highlander.internal.supervisor.WorkKind;
@@ -27,8 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class ChildSpec {
     private final Settings settings;
 
-    /** All settings. Only {@link #with} writes to them, before other threads see them. */
-    private static final class Settings implements Cloneable {
+    private static final class Settings extends CopyOnChange<Settings> {
         final String id;
         final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
         Start start;
@@ -45,14 +45,6 @@ public final class ChildSpec {
             this.id = id;
             this.start = start;
         }
-
-        Settings copy() {
-            try {
-                return (Settings) clone();
-            } catch (CloneNotSupportedException e) {
-                throw new AssertionError(e);
-            }
-        }
     }
 
     private ChildSpec(Settings settings) {
@@ -60,9 +52,7 @@ public final class ChildSpec {
     }
 
     private ChildSpec with(Consumer<Settings> change) {
-        Settings changed = settings.copy();
-        change.accept(changed);
-        return new ChildSpec(changed);
+        return new ChildSpec(settings.with(change));
     }
 
     /** A child made by a recipe of your own. It is always restarted, and has five seconds to stop. */

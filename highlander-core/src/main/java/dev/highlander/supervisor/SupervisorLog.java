@@ -23,29 +23,24 @@ final class SupervisorLog {
     }
 
     void failed(String id, Exit exit) {
-        String what = "Supervisor " + name + ": child " + id
-                + (exit.kind() == Exit.Kind.NOT_STARTED ? " could not be restarted." : " has failed.");
-        log(Level.WARNING, what, exit.cause().orElse(null));
+        String what = exit.kind() == Exit.Kind.NOT_STARTED ? " could not be restarted." : " has failed.";
+        log(Level.WARNING, child(id) + what, exit.cause().orElse(null));
     }
 
     void stoppedWith(String id, Throwable cause) {
-        log(Level.INFO, "Supervisor " + name + ": child " + id + " failed while it was being stopped.", cause);
+        log(Level.INFO, child(id) + " failed while it was being stopped.", cause);
     }
 
     void stuck(String id) {
-        String what =
-                "Supervisor " + name + ": child " + id + " has ignored its kill and may still run. It is not started"
-                        + " again before it has ended. Make it end when it is interrupted.";
+        String what = child(id) + " has ignored its kill and may still run. It is not started"
+                + " again before it has ended. Make it end when it is interrupted.";
         log(Level.ERROR, what, null);
     }
 
     /** For a child that no interrupt reaches. */
     void slowStop(String id) {
-        log(
-                Level.ERROR,
-                "Supervisor " + name + ": child " + id
-                        + " has not stopped in time and may still run. It is not started again before it has ended.",
-                null);
+        String what = " has not stopped in time and may still run. It is not started again before it has ended.";
+        log(Level.ERROR, child(id) + what, null);
     }
 
     /** The message of {@code why} names the child, and says what follows. */
@@ -77,6 +72,10 @@ final class SupervisorLog {
         if (present != null) {
             present.execute(present::close);
         }
+    }
+
+    private String child(String id) {
+        return "Supervisor " + name + ": child " + id;
     }
 
     private void log(Level level, String what, @Nullable Throwable cause) {

@@ -1,5 +1,6 @@
 package dev.highlander.supervisor;
 
+import dev.highlander.internal.supervisor.CopyOnChange;
 import dev.highlander.internal.supervisor.StartPermit;
 import dev.highlander.supervisor.ChildState.Traits;
 import dev.highlander.supervisor.SupervisorMachine.Policy;
@@ -26,8 +27,7 @@ public final class SupervisorSpec {
 
     private final Settings settings;
 
-    /** All settings. Only {@link #with} writes to them, before other threads see them. */
-    private static final class Settings implements Cloneable {
+    private static final class Settings extends CopyOnChange<Settings> {
         final Strategy strategy;
         final List<ChildSpec> children;
         int maxRestarts = 3;
@@ -46,14 +46,6 @@ public final class SupervisorSpec {
             this.strategy = strategy;
             this.children = children;
         }
-
-        Settings copy() {
-            try {
-                return (Settings) clone();
-            } catch (CloneNotSupportedException e) {
-                throw new AssertionError(e);
-            }
-        }
     }
 
     private SupervisorSpec(Settings settings) {
@@ -61,9 +53,7 @@ public final class SupervisorSpec {
     }
 
     private SupervisorSpec with(Consumer<Settings> change) {
-        Settings changed = settings.copy();
-        change.accept(changed);
-        return new SupervisorSpec(changed);
+        return new SupervisorSpec(settings.with(change));
     }
 
     static SupervisorSpec of(Strategy strategy, ChildSpec... children) {

@@ -16,36 +16,24 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** The access of a node, which uses the parts of its {@link Locks}. */
-public final class NodeAccess implements Access {
+public record NodeAccess(Locks locks, KeyDirectory keys, Subscription keeping) implements Access {
     /** How long a node's answer may take, unless the lock service knows better. */
     private static final Duration ANSWER_TIME = Duration.ofSeconds(5);
-
-    private final Locks locks;
-    private final KeyDirectory keys;
-    private final Subscription keeping;
-
-    private NodeAccess(Locks locks, boolean keeps) {
-        this.locks = locks;
-        this.keys =
-                locks.keyDirectory().orElse(() -> Visitors.keyDirectory(locks).read());
-        this.keeping = keeps && keys instanceof ConnectingDirectory directory ? directory.keepConnection() : () -> {};
-    }
 
     /** Waits for the node's first attempt to connect, because the first node creates the tables, and a peer has to open its port. */
     public static Access of(Locks locks) throws InterruptedException {
         Visitors.firstCondition(locks);
-        return new NodeAccess(locks, false);
+        KeyDirectory keys =
+                locks.keyDirectory().orElse(() -> Visitors.keyDirectory(locks).read());
+        return new NodeAccess(locks, keys, () -> {});
     }
 
     /** Like {@link #of}, for many readings. It keeps the directory's connection, which counts against the limit of a role. */
     public static Access lasting(Locks locks) throws InterruptedException {
-        Visitors.firstCondition(locks);
-        return new NodeAccess(locks, true);
-    }
-
-    @Override
-    public KeyDirectory keys() {
-        return keys;
+        Access brief = of(locks);
+        return brief.keys() instanceof ConnectingDirectory keys
+                ? new NodeAccess(locks, keys, keys.keepConnection())
+                : brief;
     }
 
     @Override

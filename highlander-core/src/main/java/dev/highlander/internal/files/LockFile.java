@@ -22,6 +22,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -454,12 +455,7 @@ public final class LockFile {
         }
 
         private static boolean isBlank(byte[] bytes) {
-            for (byte b : bytes) {
-                if (b != 0) {
-                    return false;
-                }
-            }
-            return true;
+            return Arrays.equals(bytes, new byte[bytes.length]);
         }
     }
 }

@@ -28,9 +28,7 @@ final class GoneJobs {
     void warnBeside(OpenJob job, JobRecords store) {
         if (time.nanos() >= freshUntil) {
             try {
-                others = store.readAll().values().stream()
-                        .flatMap(text -> JobRecord.parse(text).stream())
-                        .toList();
+                others = JobRecord.allIn(store.readAll());
             } catch (LocksUnavailableException e) { // the job itself needs only its own record
                 JobLog.warn(
                         job.label(), "is new, and Highlander can't check whether it was renamed. " + e.getMessage());

@@ -56,16 +56,7 @@ public final class LifelineCaller {
         void problem(Optional<Problem> present);
     }
 
-    private static final class Call {
-        private final long number;
-        private final SocketChannel channel;
-        private final ByteBuffer answer = ByteBuffer.allocate(LifelineProof.ANSWER);
-
-        Call(long number, SocketChannel channel) {
-            this.number = number;
-            this.channel = channel;
-        }
-    }
+    private record Call(long number, SocketChannel channel, ByteBuffer answer) {}
 
     private final String node;
     private final Time time;
@@ -248,7 +239,7 @@ public final class LifelineCaller {
         try {
             channel = SocketChannel.open();
             channel.configureBlocking(false);
-            Call call = new Call(dial.connection(), channel);
+            Call call = new Call(dial.connection(), channel, ByteBuffer.allocate(LifelineProof.ANSWER));
             calls.put(call.number, call);
             boolean at = channel.connect(LifelineProof.socket(dial.to()));
             channel.register(selector, at ? SelectionKey.OP_READ : SelectionKey.OP_CONNECT, call);
@@ -310,8 +301,8 @@ public final class LifelineCaller {
             if (count < 0) {
                 end(call, true);
             } else if (!call.answer.hasRemaining()) {
-                byte[] answer = call.answer.array().clone();
-                call.answer.clear();
+                byte[] answer = new byte[LifelineProof.ANSWER];
+                call.answer.get(0, answer).clear();
                 if (!LifelineProof.isNudge(answer)) {
                     on(new Event.Answered(call.number, answer));
                 } else if (!certificates.repeatsNudges(call.number)) {

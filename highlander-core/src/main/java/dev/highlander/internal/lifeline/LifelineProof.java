@@ -64,12 +64,8 @@ public final class LifelineProof {
 
     /** Whether a challenge can begin with the first {@code length} of these bytes. */
     static boolean canBegin(byte[] bytes, int length) {
-        for (int i = 0; i < Math.min(length, GREETING.length); i++) {
-            if (bytes[i] != GREETING[i]) {
-                return false;
-            }
-        }
-        return true;
+        int compared = Math.min(length, GREETING.length);
+        return Arrays.equals(bytes, 0, compared, GREETING, 0, compared);
     }
 
     /** Computes the answer of {@code process} to a whole challenge, on a connection from {@code from} to {@code at}. */

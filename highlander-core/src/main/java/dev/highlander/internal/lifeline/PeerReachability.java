@@ -24,14 +24,7 @@ final class PeerReachability {
     private static final String REMEDY =
             "Open that port between the nodes, or set listen to an address that they reach directly.";
 
-    private static final class Silence {
-        private long reportAt;
-        private boolean reported;
-
-        Silence(long reportAt) {
-            this.reportAt = reportAt;
-        }
-    }
+    private record Silence(long reportAt, boolean reported) {}
 
     private record Complaint(String address, long until) {}
 
@@ -57,10 +50,9 @@ final class PeerReachability {
                     messages.add(message(REACHED, peer));
                 }
             } else {
-                Silence silence = silent.computeIfAbsent(peer, first -> new Silence(now + timeout));
+                Silence silence = silent.computeIfAbsent(peer, first -> new Silence(now + timeout, false));
                 if (now >= silence.reportAt) {
-                    silence.reportAt = now + timeout;
-                    silence.reported = true;
+                    silent.put(peer, new Silence(now + timeout, true));
                     messages.add(message(UNREACHED, peer));
                 }
             }

@@ -150,7 +150,7 @@ public final class LocationRunner {
         private final Map<Key, Locatable> holders = new HashMap<>();
 
         private @Nullable Agenda telling; // created for the first local locator
-        private Agenda.@Nullable Timer timer;
+        private Agenda.Timer timer = () -> {};
         private Subscription conditions = () -> {};
 
         void begin() {
@@ -199,10 +199,7 @@ public final class LocationRunner {
         }
 
         private void watch() {
-            if (timer != null) {
-                timer.cancel();
-                timer = null;
-            }
+            timer.cancel();
             if (machine.wakeAt() != Long.MAX_VALUE) {
                 timer = agenda.at(machine.wakeAt(), () -> on(new Event.Wake()));
             }

@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a {@link PlacementMachine} while there are singletons.
@@ -46,7 +45,7 @@ public final class PlacementRunner {
     private final Subscription messages;
 
     private final Queue<PlacementMessage> heard = new ConcurrentLinkedQueue<>();
-    private Agenda.@Nullable Timer timer;
+    private Agenda.Timer timer = () -> {};
     private long lookAt = Long.MAX_VALUE;
     private boolean looksNext;
     /**
@@ -108,10 +107,7 @@ public final class PlacementRunner {
     private void lookBy(long at) {
         assert decisions.isCurrent() : WrongThread.record();
         if (at < lookAt) {
-            Agenda.Timer before = timer;
-            if (before != null) {
-                before.cancel();
-            }
+            timer.cancel();
             lookAt = at;
             timer = decisions.at(at, this::look);
         }

@@ -6,10 +6,10 @@ import dev.highlander.internal.request.StandstillMessage.Subject;
 import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Tells an asker which runs hold up its request: at once in its log, and in the receipt if they outlast its timeout. */
@@ -66,27 +66,16 @@ final class AwaitedRuns {
         }
         String message = receipt.message() + " This cancels the move or step-down that waited on " + runs.node()
                 + " for " + runs.jobs() + ".";
-        return new Receipt(
-                receipt.outcome(),
-                message,
-                receipt.warnings(),
-                receipt.nodes(),
-                receipt.busy(),
-                receipt.silent(),
-                receipt.lasting());
+        return reworded(receipt, message, receipt.warnings());
     }
 
     Receipt namedIn(Receipt receipt) {
-        return receipt.outcome() != Receipt.Outcome.LATE
-                ? receipt
-                : new Receipt(
-                        receipt.outcome(),
-                        receipt.message(),
-                        Stream.concat(sentenceByNode.values().stream(), receipt.warnings().stream())
-                                .toList(),
-                        receipt.nodes(),
-                        receipt.busy(),
-                        receipt.silent(),
-                        receipt.lasting());
+        List<String> warnings = new ArrayList<>(sentenceByNode.values());
+        warnings.addAll(receipt.warnings());
+        return receipt.outcome() == Receipt.Outcome.LATE ? reworded(receipt, receipt.message(), warnings) : receipt;
+    }
+
+    private static Receipt reworded(Receipt old, String message, List<String> warnings) {
+        return new Receipt(old.outcome(), message, warnings, old.nodes(), old.busy(), old.silent(), old.lasting());
     }
 }

@@ -148,19 +148,20 @@ public record RequestFindings(
     /** The node that has the request's key, by its own word or else by that of the lock service. */
     public Optional<String> holder() {
         return Stream.concat(
-                        contenders().filter(each -> each.share() == Share.HAS).map(Contends::node),
+                        contenders(Key.parse(request.name()))
+                                .filter(each -> each.share() == Share.HAS)
+                                .map(Contends::node),
                         snapshot.holders(subject()).stream())
                 .findFirst();
     }
 
     /** Says, after a blank, why a node that claims the request's key does not take it; or nothing. */
     public String hindrance() {
-        return Sentences.hindrance(contenders());
+        return Sentences.hindrance(contenders(Key.parse(request.name())));
     }
 
-    private Stream<Contends> contenders() {
-        Key key = Key.parse(request.name()).normal();
-        return answers.contenders().stream().filter(each -> each.key().equals(key));
+    private Stream<Contends> contenders(Key key) {
+        return answers.contenders().stream().filter(each -> each.key().equals(key.normal()));
     }
 
     /** The nodes whose answer to the request is worth a longer wait. */
@@ -189,12 +190,10 @@ public record RequestFindings(
     /** The keys of a node that is to be drained, for which no other node waits. */
     List<String> orphans() {
         return keysToLeave(request, snapshot).stream()
-                .filter(key -> answers.contenders().stream()
-                        .noneMatch(each -> each.key().equals(key.normal())
-                                && each.share() == Share.WAITS
-                                && !NodeNames.isCalled(each.node(), request.name())))
-                .filter(key -> answers.contenders().stream()
-                        .noneMatch(each -> each.follows() && each.key().equals(key.normal())))
+                .filter(key -> contenders(key)
+                        .noneMatch(each ->
+                                each.share() == Share.WAITS && !NodeNames.isCalled(each.node(), request.name())))
+                .filter(key -> contenders(key).noneMatch(Contends::follows))
                 .map(Key::toString)
                 .toList();
     }

@@ -183,11 +183,9 @@ public record Requester(
 
     /** The lock service does not list a node whose run goes on without its lock. */
     private boolean hasReserved(String node, Key key) throws InterruptedException {
-        return keyRecords().orElse(List.of()).stream()
-                .flatMap(text -> Reservation.parse(text).stream())
-                .anyMatch(record -> !record.isFree()
-                        && record.key().equals(key.normal())
-                        && record.node().equals(node));
+        return Reservation.openIn(keyRecords().orElse(List.of())).stream()
+                .anyMatch(record ->
+                        record.key().equals(key.normal()) && record.node().equals(node));
     }
 
     /** Asks who is there, stores the request, and then tells the nodes. The asker may die after any of these steps. */
@@ -315,7 +313,7 @@ public record Requester(
             throws InterruptedException {
         Queue<String> heard = new ConcurrentLinkedQueue<>();
         Subscription subscription = nodes.listen(heard::add);
-        try {
+        try (subscription) {
             List<String> awaited = key.stream()
                     .flatMap(each -> snapshot.holders(new Subject(Standstill.Kind.KEY, each.toString())).stream())
                     .toList();
@@ -330,8 +328,6 @@ public record Requester(
                 throw new LocksUnavailableException(Sentences.CUT_OFF, null);
             }
             return new Poll(List.copyOf(heard), snapshot.livingNodes(answers, self), answers);
-        } finally {
-            subscription.close();
         }
     }
 
@@ -403,7 +399,7 @@ public record Requester(
             throws InterruptedException {
         BlockingQueue<String> heard = new LinkedBlockingQueue<>();
         Subscription subscription = nodes.listen(heard::add);
-        try {
+        try (subscription) {
             List<String> texts = new ArrayList<>();
             while (true) {
                 heard.drainTo(texts); // or a slow asker would judge by old texts
@@ -419,8 +415,6 @@ public record Requester(
                 Optional.ofNullable(heard.poll(machine.wakeAt() - Time.system().nanos(), TimeUnit.NANOSECONDS))
                         .ifPresent(texts::add);
             }
-        } finally {
-            subscription.close();
         }
     }
 

@@ -32,9 +32,8 @@ final class ReservedRuns {
      */
     synchronized List<Reservation> of(
             Subject subject, Collection<String> texts, Collection<String> answering, long now) {
-        List<Reservation> open = texts.stream()
-                .flatMap(text -> Reservation.parse(text).stream())
-                .filter(record -> !record.isFree() && concerns(record, subject) && !answering.contains(record.node()))
+        List<Reservation> open = Reservation.openIn(texts).stream()
+                .filter(record -> concerns(record, subject) && !answering.contains(record.node()))
                 .toList();
         sightings.values().removeIf(seen -> concerns(seen.record, subject) && !open.contains(seen.record));
         return open.stream()
@@ -43,12 +42,8 @@ final class ReservedRuns {
     }
 
     private Sighting sighting(Reservation record, long now) {
-        Sighting seen = sightings.get(record.key());
-        if (seen == null || !seen.record.equals(record)) {
-            seen = new Sighting(record, now);
-            sightings.put(record.key(), seen);
-        }
-        return seen;
+        return sightings.merge(
+                record.key(), new Sighting(record, now), (seen, next) -> seen.record.equals(record) ? seen : next);
     }
 
     /** Includes a settle, because the node may have had its lock until the record was first read. */

@@ -354,13 +354,9 @@ public final class StandstillRunner {
             Map<String, String> records = ids.isEmpty()
                     ? Map.of()
                     : ReservationShelf.of(locks).orElseThrow().read(ids);
-            return !reservedRuns
-                    .of(
-                            subject,
-                            records.values(),
-                            List.of(locks.node().name()),
-                            locks.time().nanos())
-                    .isEmpty();
+            List<String> answering = List.of(locks.node().name());
+            long now = locks.time().nanos();
+            return !reservedRuns.of(subject, records.values(), answering, now).isEmpty();
         } catch (LocksUnavailableException e) {
             return true;
         }

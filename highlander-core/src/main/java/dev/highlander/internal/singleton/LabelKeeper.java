@@ -39,7 +39,7 @@ final class LabelKeeper {
     private boolean removing;
     private boolean removed;
     private long pauseNanos = FIRST_PAUSE_NANOS;
-    private Agenda.@Nullable Timer next;
+    private Agenda.Timer next = () -> {};
     private @Nullable Runnable waiting;
     private volatile @Nullable Problem problem;
 
@@ -109,9 +109,7 @@ final class LabelKeeper {
     void cancel() {
         assert decisions.isCurrent() : WrongThread.record();
         attempts++;
-        if (next != null) {
-            next.cancel();
-        }
+        next.cancel();
     }
 
     private void attempt() {

@@ -61,10 +61,13 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
 
     @Override
     public Optional<JobStatus> job(String name) {
+        return openJob(name).map(OpenJob::status);
+    }
+
+    private Optional<OpenJob> openJob(String name) {
         return runner.jobs().stream()
                 .filter(job -> job.spec().name().equals(name))
-                .findFirst()
-                .map(OpenJob::status);
+                .findFirst();
     }
 
     /** See {@link OpenJob#keyRecords}, which all jobs of a node share. */
@@ -83,10 +86,7 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
                             last.at(),
                             last.cause().orElseThrow()));
         }
-        return runner.jobs().stream()
-                .filter(each -> each.spec().name().equals(job))
-                .findFirst()
-                .flatMap(OpenJob::lastTrace);
+        return openJob(job).flatMap(OpenJob::lastTrace);
     }
 
     @Override

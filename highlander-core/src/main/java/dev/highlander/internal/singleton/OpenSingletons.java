@@ -70,25 +70,24 @@ public final class OpenSingletons {
         }
     }
 
-    static Optional<SingletonRunner> runnerOf(Term term) {
-        List<OpenSingleton> open;
+    private static List<OpenSingleton> all() {
         synchronized (OPEN) {
-            open = List.copyOf(OPEN.keySet());
+            return List.copyOf(OPEN.keySet());
         }
-        return open.stream()
+    }
+
+    static Optional<SingletonRunner> runnerOf(Term term) {
+        return all().stream()
                 .map(OpenSingleton::runner)
                 .filter(runner -> runner.term().filter(term::equals).isPresent())
                 .findFirst();
     }
 
     public static Optional<Singleton> find(Key key) {
-        List<Singleton> open;
-        synchronized (OPEN) {
-            open = OPEN.keySet().stream()
-                    .filter(singleton -> singleton.key().normal().equals(key.normal()))
-                    .map(Singleton.class::cast)
-                    .toList();
-        }
+        List<Singleton> open = all().stream()
+                .filter(singleton -> singleton.key().normal().equals(key.normal()))
+                .map(Singleton.class::cast)
+                .toList();
         return open.stream()
                 .filter(singleton -> singleton.state().hasChild())
                 .findFirst()

@@ -14,16 +14,10 @@ import org.jspecify.annotations.Nullable;
  * are daemon threads with the child's context class loader. Agendas run none of the child's code, so they come from the
  * wrapped clock.
  */
-public final class ChildThreads implements Time {
-    private final Time time;
-    private final @Nullable ThreadFactory factory;
-    private final @Nullable ClassLoader loader;
-
-    private ChildThreads(Time time, @Nullable ThreadFactory factory, @Nullable ClassLoader loader) {
-        this.time = time;
-        this.factory = factory;
-        this.loader = loader;
-    }
+public record ChildThreads(
+        Time time,
+        @Nullable ThreadFactory factory,
+        @Nullable ClassLoader loader) implements Time {
 
     /** Returns the clock of a child. A child without a factory of its own uses the factory of its tree. */
     public static Time of(Time time, @Nullable ThreadFactory factory, @Nullable ClassLoader loader) {

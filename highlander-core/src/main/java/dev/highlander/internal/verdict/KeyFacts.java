@@ -2,6 +2,7 @@ package dev.highlander.internal.verdict;
 
 import dev.highlander.Standstill;
 import dev.highlander.internal.access.LastTerm;
+import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.request.History;
 import dev.highlander.internal.request.ClaimsMessage;
 import dev.highlander.internal.request.MoveMessage.Share;
@@ -14,7 +15,6 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory.Entry;
 import dev.highlander.lock.KeyDirectory.State;
 import dev.highlander.spi.TermHistory.Recorded;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -111,19 +111,8 @@ final class KeyFacts {
         file = Optional.of(job);
         Optional<String> schedule = job.versions().get(0).schedule();
         if (jobs.isEmpty() && schedule.isPresent()) { // a job has no record until an agent has held its key
-            Optional<Instant> none = Optional.empty();
-            jobs.add(new JobStatus(
-                    key,
-                    job.key(),
-                    schedule.get(),
-                    none,
-                    none,
-                    none,
-                    false,
-                    false,
-                    Optional.empty(),
-                    List.of(),
-                    Map.of()));
+            JobRecord blank = JobRecord.blank(key, job.key()).by(0, JobRecord.Ending.OPEN, schedule.get());
+            jobs.add(blank.status(0, 0, false, Optional.empty(), Map.of()));
         }
     }
 
@@ -137,11 +126,11 @@ final class KeyFacts {
 
     /** Whether a holder has begun its term. A silent one may be listed without its token. */
     boolean hasTerm() {
-        return entries.stream()
-                .anyMatch(entry -> entry.state() == State.SILENT
-                        || entry.holder()
-                                .filter(holder -> holder.token().isPresent())
-                                .isPresent());
+        return entries.stream().anyMatch(entry -> entry.state() == State.SILENT || hasToken(entry));
+    }
+
+    static boolean hasToken(Entry entry) {
+        return entry.holder().filter(holder -> holder.token().isPresent()).isPresent();
     }
 
     List<JobFiles.Trouble> troubles() {

@@ -85,8 +85,7 @@ final class KeyRules {
         KeyState started = facts.isStarting() ? KeyState.HELD : isIdle ? KeyState.IDLE : KeyState.RUNNING;
         String node = entry.holder().map(Holder::node).orElse("");
         // Tables and lock files never say that a child runs, but their holders have a token only when they may start.
-        boolean hasToken =
-                entry.holder().filter(holder -> holder.token().isPresent()).isPresent();
+        boolean hasToken = KeyFacts.hasToken(entry);
         KeyState held = hasToken || (facts.isAtWork() && !reservation.holdsUpStart()) ? started : KeyState.HELD;
         return switch (entry.state()) {
             case RUNNING -> started;

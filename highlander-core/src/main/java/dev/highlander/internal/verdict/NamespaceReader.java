@@ -150,10 +150,7 @@ public final class NamespaceReader {
     private Optional<Duration> lease(List<Entry> keys) throws InterruptedException {
         boolean isCalm = nodes.silent().isEmpty()
                 && keys.stream()
-                        .allMatch(entry -> entry.state() != KeyDirectory.State.SILENT
-                                && entry.holder()
-                                        .filter(holder -> holder.token().isPresent())
-                                        .isPresent());
+                        .allMatch(entry -> entry.state() != KeyDirectory.State.SILENT && KeyFacts.hasToken(entry));
         try {
             return !isCalm && access.keys() instanceof LeasedDirectory directory
                     ? directory.leases().stream().max(Comparator.naturalOrder())

@@ -122,9 +122,7 @@ public record Reading(
 
     /** A drain may name the machine of a node. */
     public Optional<Standstill> drainOf(String node) {
-        return drains().filter(
-                        drain -> drain.name().equals(node) || drain.name().equals(NodeNames.machineOf(node)))
-                .findFirst();
+        return drains().filter(drain -> NodeNames.isCalled(node, drain.name())).findFirst();
     }
 
     Stream<Standstill> drains() {

@@ -95,17 +95,7 @@ public final class CommandRuns {
             } else {
                 history = record.with(skip).history();
             }
-            return new JobRecord(
-                    record.key(),
-                    record.name(),
-                    record.schedule(),
-                    record.term(),
-                    record.ending(),
-                    record.due(),
-                    record.retryAt(),
-                    record.lastSuccess(),
-                    record.owed(),
-                    history);
+            return record.withEntries(history);
         });
     }
 

@@ -29,9 +29,7 @@ public final class Acknowledge {
     private static Receipt carryOut(Request request, JobRecords store, String asker) {
         KeyRecords records = KeyRecords.require(store, "An acknowledgement");
         Key key = Key.parse(request.name());
-        List<JobRecord> all = store.readAll().values().stream()
-                .flatMap(text -> JobRecord.parse(text).stream())
-                .toList();
+        List<JobRecord> all = JobRecord.allIn(store.readAll());
         List<JobRecord> ofKey = all.stream()
                 .filter(job -> RunRequestHandler.isSame(job.key(), key))
                 .toList();

@@ -79,8 +79,7 @@ public final class Forget {
 
     private Receipt carryOut(Optional<String> name) throws InterruptedException {
         Map<String, String> texts = access.withJobRecords(Forget::readAll);
-        List<JobRecord> ofKey = texts.values().stream()
-                .flatMap(text -> JobRecord.parse(text).stream())
+        List<JobRecord> ofKey = JobRecord.allIn(texts).stream()
                 .filter(record -> RunRequestHandler.isSame(record.key(), key))
                 .toList();
         List<JobRecord> named = ofKey.stream()

@@ -63,29 +63,26 @@ final class KnownJobs {
 
     /** The ids of the jobs whose retry comes before their next tick, and is not overdue. */
     Set<String> pendingRetries(long now) {
-        return byId.values().stream()
-                .map(Known::record)
-                .filter(record -> record.retryAt() < record.due() && record.retryAt() > now - SLACK_MILLIS)
-                .map(JobRecord::id)
-                .collect(Collectors.toSet());
+        return idsOf(record -> record.retryAt() < record.due() && record.retryAt() > now - SLACK_MILLIS);
     }
 
     Set<String> endedByPause() {
-        return byId.values().stream()
-                .map(Known::record)
-                .filter(record -> record.ending() == JobRecord.Ending.PAUSED)
-                .map(JobRecord::id)
-                .collect(Collectors.toSet());
+        return idsOf(record -> record.ending() == JobRecord.Ending.PAUSED);
     }
 
     /** The ids of the scheduled jobs that no node has offered, among the keys that the nodes were asked about. */
     Set<String> unoffered(Predicate<Key> wasAsked) {
+        return idsOf(record -> CommandRuns.isScheduled(record)
+                && wasAsked.test(record.key().normal())
+                && !offered.contains(record.id())
+                && !own.containsKey(record.id()));
+    }
+
+    private Set<String> idsOf(Predicate<JobRecord> isMeant) {
         return byId.values().stream()
                 .map(Known::record)
-                .filter(record -> CommandRuns.isScheduled(record)
-                        && wasAsked.test(record.key().normal()))
+                .filter(isMeant)
                 .map(JobRecord::id)
-                .filter(id -> !offered.contains(id) && !own.containsKey(id))
                 .collect(Collectors.toSet());
     }
 

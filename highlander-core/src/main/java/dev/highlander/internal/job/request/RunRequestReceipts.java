@@ -77,14 +77,8 @@ final class RunRequestReceipts {
                 + (isWithdrawn
                         ? "The request is withdrawn, so " + job + " will not be " + done + "."
                         : job + " may have been " + done + ", or may be within half a minute. Check the history.");
-        return new Receipt(
-                isWithdrawn ? Outcome.NOT_DONE : Outcome.LATE,
-                message,
-                List.of(),
-                List.of(),
-                List.of(),
-                List.of(node),
-                false);
+        Outcome outcome = isWithdrawn ? Outcome.NOT_DONE : Outcome.LATE;
+        return new Receipt(outcome, message, List.of(), List.of(), List.of(), List.of(node), false);
     }
 
     static Receipt tooOldToStop(String job, String node) {
