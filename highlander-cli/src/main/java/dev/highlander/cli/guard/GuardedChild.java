@@ -232,7 +232,7 @@ final class GuardedChild implements Child, SignalForwarder.Target {
     @Override
     public void stop(StopReason why, long killBy) {
         if (onLoss.killsAtOnce(why)) {
-            killNow();
+            kill();
             return;
         }
         if (stopping.isDone() && killBy < this.killBy) {
@@ -272,12 +272,7 @@ final class GuardedChild implements Child, SignalForwarder.Target {
                             : "its grace of " + DurationText.of(Duration.ofNanos(graceNanos)))
                     + ": killing it");
         }
-        killNow();
-    }
-
-    private void killNow() {
-        stopping.complete(null);
-        killAll();
+        kill();
     }
 
     /**
@@ -299,7 +294,8 @@ final class GuardedChild implements Child, SignalForwarder.Target {
 
     @Override
     public void kill() {
-        killNow();
+        stopping.complete(null);
+        killAll();
     }
 
     boolean hasKilledBackground() {

@@ -76,11 +76,7 @@ final class MarkedProcesses {
 
     /** Empty if the process is gone. */
     private static String markOf(Path process) {
-        try {
-            return limitOfLocks(read(process.resolve("limits")));
-        } catch (IOException e) {
-            return "";
-        }
+        return limitOfLocks(readOrEmpty(process.resolve("limits")));
     }
 
     /** Reads the soft limit of file locks from the text of {@code /proc/PID/limits}. */
@@ -137,12 +133,12 @@ final class MarkedProcesses {
     /** Empty if the process is gone, or belongs to another user. */
     private static String environment(Path process) {
         try {
-            String environment = environmentOf(process);
+            String environment = readOrEmpty(process.resolve("environ"));
             if (!environment.isEmpty() || !isWithoutMainThread(fields(process))) {
                 return environment;
             }
             try (Stream<Path> threads = Files.list(process.resolve("task"))) {
-                return threads.map(MarkedProcesses::environmentOf)
+                return threads.map(thread -> readOrEmpty(thread.resolve("environ")))
                         .filter(one -> !one.isEmpty())
                         .findFirst()
                         .orElse("");
@@ -152,9 +148,9 @@ final class MarkedProcesses {
         }
     }
 
-    private static String environmentOf(Path thread) {
+    private static String readOrEmpty(Path file) {
         try {
-            return read(thread.resolve("environ"));
+            return read(file);
         } catch (IOException e) {
             return "";
         }

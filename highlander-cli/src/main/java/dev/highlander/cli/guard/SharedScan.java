@@ -1,7 +1,6 @@
 package dev.highlander.cli.guard;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
@@ -26,14 +25,11 @@ final class SharedScan {
 
     /** The processes with this cookie or this mark, by a search that began after this call. An empty mark matches nothing. */
     List<ProcessHandle> of(String cookie, String mark) throws IOException {
-        List<ProcessHandle> found = new ArrayList<>();
-        for (MarkedProcesses.Carrier each : after(begun.get())) {
-            if (each.cookies().contains(cookie)
-                    || (!mark.isEmpty() && each.mark().equals(mark))) {
-                found.add(each.process());
-            }
-        }
-        return found;
+        return after(begun.get()).stream()
+                .filter(each -> each.cookies().contains(cookie)
+                        || (!mark.isEmpty() && each.mark().equals(mark)))
+                .map(MarkedProcesses.Carrier::process)
+                .toList();
     }
 
     private List<MarkedProcesses.Carrier> after(long search) throws IOException {

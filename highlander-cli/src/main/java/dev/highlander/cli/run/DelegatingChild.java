@@ -36,13 +36,18 @@ abstract class DelegatingChild implements Child {
         return command.stuck();
     }
 
+    /** Called before a stop or a kill is passed on to the command. */
+    abstract void beforeStop(StopReason why);
+
     @Override
-    public void stop(StopReason why, long killBy) {
+    public final void stop(StopReason why, long killBy) {
+        beforeStop(why);
         command.stop(why, killBy);
     }
 
     @Override
     public void kill(StopReason why) {
+        beforeStop(why);
         command.kill(why);
     }
 

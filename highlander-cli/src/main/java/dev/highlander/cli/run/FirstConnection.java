@@ -59,20 +59,14 @@ public final class FirstConnection {
     /** {@code mayPass} is whether the lock service says that the problem may end by itself. */
     void condition(Condition condition, boolean mayPass) {
         condition.problem().ifPresent(problem -> last = problem);
-        if (!isLate
-                && !limit.isZero()
-                && condition.problem().map(Problem::code).orElse("").equals(FILE_DENIED)) {
+        String code = condition.problem().map(Problem::code).orElse("");
+        if (!isLate && !limit.isZero() && code.equals(FILE_DENIED)) {
             shutOut.complete(new GivenUp(ExitStatus.REFUSED, ""));
         }
         if (condition.isReached()) {
             decided.complete(Optional.empty());
         } else if (condition.phase() == Phase.REFUSED && !limit.isZero() && !mayPass) {
-            int status = condition
-                            .problem()
-                            .filter(problem -> problem.code().equals(NO_ADDRESS))
-                            .isPresent()
-                    ? ExitStatus.SYSTEM
-                    : ExitStatus.REFUSED;
+            int status = code.equals(NO_ADDRESS) ? ExitStatus.SYSTEM : ExitStatus.REFUSED;
             decided.complete(Optional.of(new GivenUp(status, "")));
         }
     }

@@ -66,14 +66,7 @@ final class FollowedChild extends DelegatingChild {
     }
 
     @Override
-    public void stop(StopReason why, long killBy) {
-        asked(why);
-        super.stop(why, killBy);
-    }
-
-    @Override
     public void kill(StopReason why) {
-        asked(why);
         super.kill(why);
         command.ended()
                 .thenRunAsync(
@@ -81,7 +74,8 @@ final class FollowedChild extends DelegatingChild {
                         CompletableFuture.delayedExecutor(SECONDS_AFTER_KILL, TimeUnit.SECONDS));
     }
 
-    private void asked(StopReason why) {
+    @Override
+    void beforeStop(StopReason why) {
         asked = why;
         if (why == StopReason.LOST || why == StopReason.CONFLICT) {
             timeIsUp.complete(null); // another node may start the command soon

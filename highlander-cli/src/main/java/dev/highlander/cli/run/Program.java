@@ -205,18 +205,12 @@ public final class Program {
     }
 
     private static FailedException notFound(String name) {
-        if (new File(name).isFile()) {
-            return new FailedException(
-                    ExitStatus.NOT_FOUND,
-                    "The command " + PrintableText.of(name)
-                            + " is not on the PATH. For the file in this directory, write ." + File.separator
-                            + PrintableText.of(name) + ".");
-        }
-        return new FailedException(
-                ExitStatus.NOT_FOUND,
-                "The command " + PrintableText.of(name)
-                        + " is not found. Give a program of the PATH or a path to one; for a shell's own"
-                        + " commands give " + (ON_WINDOWS ? "cmd /c ..." : "sh -c '...'."));
+        String shown = PrintableText.of(name);
+        String why = new File(name).isFile()
+                ? "is not on the PATH. For the file in this directory, write ." + File.separator + shown + "."
+                : "is not found. Give a program of the PATH or a path to one; for a shell's own commands give "
+                        + (ON_WINDOWS ? "cmd /c ..." : "sh -c '...'.");
+        return new FailedException(ExitStatus.NOT_FOUND, "The command " + shown + " " + why);
     }
 
     private static FailedException notExecutable(String name) {

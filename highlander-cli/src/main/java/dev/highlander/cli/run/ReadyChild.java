@@ -81,14 +81,7 @@ final class ReadyChild extends DelegatingChild {
     }
 
     @Override
-    public void stop(StopReason why, long killBy) {
+    void beforeStop(StopReason why) {
         ready.complete(false);
-        super.stop(why, killBy);
-    }
-
-    @Override
-    public void kill(StopReason why) {
-        ready.complete(false);
-        super.kill(why);
     }
 }

@@ -1,7 +1,6 @@
 package dev.highlander.cli.run;
 
 import dev.highlander.cli.input.PrintableText;
-import java.util.Optional;
 
 /** The sign that a command is ready. */
 sealed interface ReadyWhen {
@@ -62,16 +61,12 @@ sealed interface ReadyWhen {
     private static Port port(String rest) {
         int colon = rest.lastIndexOf(':');
         String host = colon < 0 ? "" : rest.substring(0, colon);
-        return number(rest.substring(colon + 1))
-                .map(number -> new Port(host.replaceAll("^\\[|\\]$", ""), number))
-                .orElseThrow(() -> new IllegalArgumentException("\"" + PrintableText.of(rest)
-                        + "\" has no port from 1 to 65535. Write port:8080 or port:HOST:8080."));
-    }
-
-    private static Optional<Integer> number(String digits) {
-        return Optional.of(digits)
-                .filter(text -> text.matches("[0-9]{1,5}"))
-                .map(Integer::valueOf)
-                .filter(number -> number >= 1 && number <= 65535);
+        String digits = rest.substring(colon + 1);
+        int number = digits.matches("[0-9]{1,5}") ? Integer.parseInt(digits) : 0;
+        if (number < 1 || number > 65535) {
+            throw new IllegalArgumentException("\"" + PrintableText.of(rest)
+                    + "\" has no port from 1 to 65535. Write port:8080 or port:HOST:8080.");
+        }
+        return new Port(host.replaceAll("^\\[|\\]$", ""), number);
     }
 }

@@ -170,9 +170,7 @@ public final class Run {
         account.settlesBy(started::settling);
         account.begin();
         new ConnectionWatch(narrator, options.manager, () -> gaveUp).follow(locks, firstConnection);
-        if (options.job.isGiven()) {
-            options.job.longestWait(locks).ifPresent(time -> ifFree.watch(locks, key, started, time));
-        }
+        options.job.longestWait(locks).ifPresent(time -> ifFree.watch(locks, key, started, time));
         return started;
     }
 

@@ -64,14 +64,7 @@ final class TimedChild extends DelegatingChild {
     }
 
     @Override
-    public void stop(StopReason why, long killBy) {
+    void beforeStop(StopReason why) {
         late.complete(false);
-        super.stop(why, killBy);
-    }
-
-    @Override
-    public void kill(StopReason why) {
-        late.complete(false);
-        super.kill(why);
     }
 }
