@@ -241,7 +241,7 @@ final class Cli {
         }
         List<String> more;
         try {
-            settings = Settings.find(given, environment, config, this::warn);
+            settings = Settings.find(given, environment, config, text -> printToStderr("WARN", text));
             more = settings.arguments();
         } catch (FailedException e) {
             throw new ParameterException(given.commandSpec().commandLine(), String.valueOf(e.getMessage()), e);
@@ -269,10 +269,6 @@ final class Cli {
         if (options instanceof Logging logging) {
             format = logging.format();
         }
-    }
-
-    private void warn(String text) {
-        printToStderr("WARN", text);
     }
 
     private void printToStderr(String level, String text) {

@@ -8,20 +8,12 @@ import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
+/** Prints the script for shells. {@code commands} supplies the parser with all subcommands and their options. */
 @Command(
         name = "completion",
         header = "Prints the completion script for bash and zsh.",
         footer = "  . <(highlander completion)     (in ~/.bashrc or ~/.zshrc)")
-final class CompletionCommand implements Callable<Integer> {
-    private final PrintStream out;
-    private final Supplier<CommandLine> commands;
-
-    /** {@code commands} supplies the parser with all subcommands and their options. */
-    CompletionCommand(PrintStream out, Supplier<CommandLine> commands) {
-        this.out = out;
-        this.commands = commands;
-    }
-
+record CompletionCommand(PrintStream out, Supplier<CommandLine> commands) implements Callable<Integer> {
     @Override
     public Integer call() {
         String script = AutoComplete.bash("highlander", commands.get());

@@ -16,7 +16,6 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 @Command(
         name = "history",
@@ -44,17 +43,7 @@ import picocli.CommandLine.Parameters;
             "  highlander history --limit 1000 --json",
             "  highlander history backup --succeeded-within 26h",
         })
-final class HistoryCommand extends LockServiceCommand {
-    @Parameters(arity = "0..1", paramLabel = "KEY", description = "Show this key only.")
-    private @Nullable Key key;
-
-    @Option(
-            names = "--key",
-            paramLabel = "KEY",
-            order = 1,
-            description = "The key, as an alternative to the KEY argument.")
-    private @Nullable Key keyOfOption;
-
+final class HistoryCommand extends KeyFilterCommand {
     @Option(names = "--job", paramLabel = "NAME", order = 2, description = "Show only jobs with this name.")
     private @Nullable Key job;
 
@@ -79,7 +68,6 @@ final class HistoryCommand extends LockServiceCommand {
 
     @Override
     public Integer call() {
-        key = key == null ? keyOfOption : key;
         if (limit < 1) {
             throw FailedException.usage("--limit " + limit + " would show nothing. Give 1 or more.");
         }
@@ -89,8 +77,8 @@ final class HistoryCommand extends LockServiceCommand {
 
     private History read(LockServiceClient client) {
         History all = client.history();
-        History history = all.only(Optional.ofNullable(key), Optional.ofNullable(job));
-        suggestion = all.similar(Optional.ofNullable(key), Optional.ofNullable(job));
+        History history = all.only(key(), Optional.ofNullable(job));
+        suggestion = all.similar(key(), Optional.ofNullable(job));
         history.gaps().forEach(gap -> printToStderr("WARN", "The history of jobs is incomplete. " + gap));
         return history;
     }
@@ -134,7 +122,7 @@ final class HistoryCommand extends LockServiceCommand {
     }
 
     private List<HistoryText.Row> terms(Ledger ledger) {
-        return ledger.history(Optional.ofNullable(key), limit, gap -> printToStderr("WARN", gap));
+        return ledger.history(key(), limit, gap -> printToStderr("WARN", gap));
     }
 
     private void print(Optional<List<HistoryText.Row>> terms, List<JobStatus> jobs, List<String> gaps) {
@@ -167,7 +155,8 @@ final class HistoryCommand extends LockServiceCommand {
     }
 
     private String noJob(LockServiceClient client) {
-        return "No job" + (job == null ? "" : " called " + job) + (key == null ? "" : " with the key " + key)
-                + " is known in the namespace " + where.namespace().name() + "." + suggestion + " Asked: " + client;
+        return "No job" + (job == null ? "" : " called " + job)
+                + key().map(key -> " with the key " + key).orElse("") + " is known in the namespace "
+                + where.namespace().name() + "." + suggestion + " Asked: " + client;
     }
 }

@@ -7,17 +7,9 @@ import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
+/** Prints the manual page. {@code commands} supplies the parser with all subcommands and their options. */
 @Command(name = "man", header = "Prints the manual page.", footer = "  highlander man | man -l -")
-final class ManCommand implements Callable<Integer> {
-    private final PrintStream out;
-    private final Supplier<CommandLine> commands;
-
-    /** {@code commands} supplies the parser with all subcommands and their options. */
-    ManCommand(PrintStream out, Supplier<CommandLine> commands) {
-        this.out = out;
-        this.commands = commands;
-    }
-
+record ManCommand(PrintStream out, Supplier<CommandLine> commands) implements Callable<Integer> {
     @Override
     public Integer call() {
         out.print(ManPage.of(commands.get().getCommandSpec()));

@@ -35,26 +35,20 @@ final class ManPage {
         macro("SH", "SYNOPSIS");
         List<CommandSpec> commands = root.subcommands().values().stream()
                 .map(CommandLine::getCommandSpec)
-                .distinct()
-                .filter(command -> !command.usageMessage().hidden())
                 .toList();
         commands.stream().flatMap(command -> Stream.of(synopsis(command))).forEach(form -> {
             line(oneLine(form));
             page.append(".br\n");
         });
-        if (usage.description().length > 0) {
-            macro("SH", "DESCRIPTION");
-            paragraphs(usage.description());
-        }
+        macro("SH", "DESCRIPTION");
+        paragraphs(usage.description());
         macro("SH", "OPTIONS");
         options(root);
         commands.forEach(this::command);
         macro("SH", "ENVIRONMENT");
         environment();
         macro("SH", "EXAMPLES");
-        literal(List.of(usage.footer()).stream()
-                .filter(text -> text.startsWith("  "))
-                .toList());
+        literal(Stream.of(usage.footer()).filter(text -> text.startsWith("  ")).toList());
     }
 
     private void command(CommandSpec command) {

@@ -182,28 +182,18 @@ final class SchemaCommand extends Settings.Aware implements Callable<Integer> {
         return commands.toString();
     }
 
-    /** A file of options may have these for other commands. */
     private void refuse(String when, String... options) {
-        for (String option : options) {
-            if (settings.origin(option) == Origin.COMMAND_LINE) {
-                throw FailedException.usage("--" + option + " has no meaning " + when + ". Leave it out.");
-            }
-        }
+        settings.refuseOnCommandLine(List.of(options), "has no meaning " + when + ". Leave it out.");
     }
 
     /** All namespaces share the same tables, because the id of a key includes its namespace. */
     private String tables(String name) {
-        if (settings.origin("job-records") == Origin.COMMAND_LINE) {
-            throw FailedException.usage(
-                    "--job-records is not needed with --database, because its tables already hold the records of jobs."
-                            + " Leave it out.");
-        }
-        for (String option : List.of("namespace", "schema", "grant-to")) {
-            if (settings.origin(option) == Origin.COMMAND_LINE) {
-                throw FailedException.usage("--" + option
-                        + " applies to the Postgres ledger, so it can't be used with --database. Give one of them.");
-            }
-        }
+        settings.refuseOnCommandLine(
+                List.of("job-records"),
+                "is not needed with --database, because its tables already hold the records of jobs. Leave it out.");
+        settings.refuseOnCommandLine(
+                List.of("namespace", "schema", "grant-to"),
+                "applies to the Postgres ledger, so it can't be used with --database. Give one of them.");
         try {
             return jobOutput ? JdbcSchema.jobOutput(name) : JdbcSchema.sql(name, lease == null ? Lease.DEFAULT : lease);
         } catch (IllegalArgumentException e) {

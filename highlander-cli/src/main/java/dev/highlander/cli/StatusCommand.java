@@ -10,7 +10,6 @@ import dev.highlander.cli.report.StatusSource.StatusView;
 import dev.highlander.cli.report.StatusText;
 import dev.highlander.cli.report.StatusViews;
 import dev.highlander.cli.report.StatusWatch;
-import dev.highlander.lock.Key;
 import dev.highlander.spi.Access;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,7 +18,6 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 @Command(
         name = "status",
@@ -53,18 +51,8 @@ import picocli.CommandLine.Parameters;
             "  highlander status --watch --interval 5s",
             "  highlander status --locks 'cluster://orders?peers=10.0.0.5:7800' --secret-file orders.secret",
         })
-final class StatusCommand extends LockServiceCommand {
+final class StatusCommand extends KeyFilterCommand {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
-
-    @Parameters(arity = "0..1", paramLabel = "KEY", description = "Show this key only.")
-    private @Nullable Key key;
-
-    @Option(
-            names = "--key",
-            paramLabel = "KEY",
-            order = 1,
-            description = "The key, as an alternative to the KEY argument.")
-    private @Nullable Key keyOfOption;
 
     @Option(names = "--json", order = 20, description = "Write JSON instead of a table.")
     private boolean json;
@@ -90,7 +78,6 @@ final class StatusCommand extends LockServiceCommand {
 
     @Override
     public Integer call() throws InterruptedException {
-        key = key == null ? keyOfOption : key;
         if (check && watch) {
             throw FailedException.usage("--check ends with a verdict, but --watch never ends. Give only one of them.");
         }
@@ -126,13 +113,13 @@ final class StatusCommand extends LockServiceCommand {
                 case UNKNOWN -> ExitStatus.UNAVAILABLE;
             };
         }
-        return key != null && rows.stream().noneMatch(row -> row.node().isPresent())
+        return key().isPresent() && rows.stream().noneMatch(row -> row.node().isPresent())
                 ? ExitStatus.NOT_HELD
                 : ExitStatus.OK;
     }
 
     private StatusViews looks(Access access) {
-        return new StatusViews(() -> LockServiceClient.reading(access, watch), Optional.ofNullable(key));
+        return new StatusViews(() -> LockServiceClient.reading(access, watch), key());
     }
 
     /** One reading can't show how long a takeover has lasted, so a check reads on until the takeover has ended or is late. */
@@ -147,7 +134,7 @@ final class StatusCommand extends LockServiceCommand {
     }
 
     private String nobody() {
-        return "no node holds " + (key == null ? "a key" : "the key " + key) + " in the namespace "
+        return "no node holds " + key().map(key -> "the key " + key).orElse("a key") + " in the namespace "
                 + where.namespace().name();
     }
 

@@ -58,14 +58,11 @@ public final class Passwords {
         try {
             PosixFileAttributes attributes = Files.readAttributes(file, PosixFileAttributes.class);
             return attributes.isRegularFile()
-                    && attributes.permissions().stream().anyMatch(p -> !isOwners(p));
+                    && attributes.permissions().stream()
+                            .anyMatch(each -> !each.name().startsWith("OWNER_"));
         } catch (IOException | UnsupportedOperationException e) {
             return false; // The file is missing, or this system has no POSIX permissions.
         }
-    }
-
-    private static boolean isOwners(PosixFilePermission permission) {
-        return permission.name().startsWith("OWNER_");
     }
 
     /**

@@ -136,7 +136,7 @@ public final class Settings {
                         + " is in quotes, which would become part of it. Remove them; docker's --env-file, for example,"
                         + " keeps quotes.");
             }
-            add(new Setting(option, value, Origin.ENVIRONMENT, variable));
+            found.put(name(option), new Setting(option, value, Origin.ENVIRONMENT, variable));
         }
     }
 
@@ -169,16 +169,9 @@ public final class Settings {
         String name = name(option);
         String value = file == null ? null : file.values().getProperty(name);
         if (file != null && value != null && !onCommandLine.contains(name) && !found.containsKey(name)) {
-            add(new Setting(
-                    option,
-                    value,
-                    Origin.FILE,
-                    name + " in " + PrintableText.of(file.path().toString())));
+            String line = name + " in " + PrintableText.of(file.path().toString());
+            found.put(name, new Setting(option, value, Origin.FILE, line));
         }
-    }
-
-    private void add(Setting setting) {
-        found.put(name(setting.option), setting);
     }
 
     /** Warns only of variables that resemble an option, because other tools use the same prefix. */
@@ -258,6 +251,15 @@ public final class Settings {
     /** Whether the option {@code name} comes from a source with higher precedence than the option {@code other}. */
     public boolean outranks(String name, String other) {
         return origin(name).compareTo(origin(other)) < 0;
+    }
+
+    /** Refuses these options on the command line. Variables and the file may have them for other commands. */
+    public void refuseOnCommandLine(List<String> names, String why) {
+        for (String name : names) {
+            if (onCommandLine.contains(name)) {
+                throw FailedException.usage("--" + name + " " + why);
+            }
+        }
     }
 
     /** Refuses two given options that exclude each other, unless one outranks the other. */

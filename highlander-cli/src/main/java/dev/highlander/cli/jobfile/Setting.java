@@ -33,10 +33,8 @@ final class Setting<T> {
 
     static final Map<String, Setting<?>> BY_NAME = new LinkedHashMap<>();
 
-    static final Setting<List<String>> COMMAND =
-            new Setting<>("command", Scope.ALL, (given, errors) -> Values.command(given));
-    static final Setting<List<String>> SHELL =
-            new Setting<>("shell", Scope.ALL, (given, errors) -> Values.shell(given));
+    static final Setting<List<String>> COMMAND = pair("command", Scope.ALL, Values::command);
+    static final Setting<List<String>> SHELL = pair("shell", Scope.ALL, Values::shell);
     static final Setting<Boolean> ENABLED = text("enabled", Scope.ALL, Values::flag);
     static final Setting<String> USER = text("user", Scope.ALL, Values::user);
     static final Setting<Map<String, String>> ENVIRONMENT =
@@ -44,10 +42,8 @@ final class Setting<T> {
     static final Setting<Path> ENVIRONMENT_FILE = text("environment-file", Scope.ALL, Values::path);
     static final Setting<Path> WORKING_DIRECTORY = text("working-directory", Scope.ALL, Values::path);
     static final Setting<Boolean> KEEP_OUTPUT = text("keep-output", Scope.ALL, Values::flag);
-    static final Setting<List<String>> PREFERRED_NODES =
-            new Setting<>("preferred-nodes", Scope.ALL, (given, errors) -> Values.nodes(given));
-    static final Setting<List<String>> AVOIDED_NODES =
-            new Setting<>("avoided-nodes", Scope.ALL, (given, errors) -> Values.nodes(given));
+    static final Setting<List<String>> PREFERRED_NODES = pair("preferred-nodes", Scope.ALL, Values::nodes);
+    static final Setting<List<String>> AVOIDED_NODES = pair("avoided-nodes", Scope.ALL, Values::nodes);
     static final Setting<Boolean> ON_LOSS = text("on-loss", Scope.ALL, GuardOptions::killsOnLoss);
 
     static final Setting<String> SCHEDULE = text("schedule", Scope.SCHEDULED, Values::schedule);
@@ -63,11 +59,9 @@ final class Setting<T> {
     static final Setting<Boolean> BACKGROUND = text("background", Scope.SCHEDULED, Values::keepsBackground);
     static final Setting<Boolean> STARTED_BY_ANYBODY = text("started-by-anybody", Scope.SCHEDULED, Values::flag);
     static final Setting<URI> PING = text("ping", Scope.SCHEDULED, Values::ping);
-    static final Setting<List<String>> MAIL_TO =
-            new Setting<>("mail-to", Scope.SCHEDULED, (given, errors) -> Values.recipients(given));
+    static final Setting<List<String>> MAIL_TO = pair("mail-to", Scope.SCHEDULED, Values::recipients);
     static final Setting<Boolean> MAIL_ON = text("mail-on", Scope.SCHEDULED, Values::mailsOnlyFailures);
-    static final Setting<String> ON_FAILURE =
-            new Setting<>("on-failure", Scope.SCHEDULED, (given, errors) -> Values.script(given));
+    static final Setting<String> ON_FAILURE = pair("on-failure", Scope.SCHEDULED, Values::script);
 
     static final Setting<URI> ADDRESS = text("address", Scope.DAEMON, Location::parseAddress);
     static final Setting<String> GRACE = child("grace", Scope.ALL);
@@ -93,15 +87,16 @@ final class Setting<T> {
         BY_NAME.put(name, this);
     }
 
+    private static <T> Setting<T> pair(String name, Scope scope, Function<Yaml.Pair, T> reader) {
+        return new Setting<>(name, scope, (given, errors) -> reader.apply(given));
+    }
+
     private static <T> Setting<T> text(String name, Scope scope, Function<String, T> reader) {
-        return new Setting<>(
-                name,
-                scope,
-                (given, errors) -> reader.apply(Values.text(given).text().strip()));
+        return pair(name, scope, given -> reader.apply(Values.text(given).text().strip()));
     }
 
     private static Setting<String> child(String name, Scope scope) {
-        return new Setting<>(name, scope, (given, errors) -> {
+        return pair(name, scope, given -> {
             boolean isScript = name.equals("on-change") || name.equals("ready-when");
             String text =
                     isScript ? Values.script(given) : Values.text(given).text().strip();

@@ -53,12 +53,9 @@ public final class PageOptions extends Settings.Aware {
 
     /** Refuses these options on the command line of an agent that has no port. A shared configuration file may have them. */
     public void refuseUnused() {
-        for (String option : List.of("token-file", "control", "allow-host")) {
-            if (settings.origin(option) == Settings.Origin.COMMAND_LINE) {
-                throw FailedException.usage(
-                        "--" + option + " applies to the page, which needs --http. Give both or neither.");
-            }
-        }
+        settings.refuseOnCommandLine(
+                List.of("token-file", "control", "allow-host"),
+                "applies to the page, which needs --http. Give both or neither.");
     }
 
     /** Checks the options, and reads the token. Throws {@link FailedException} if one is wrong. */

@@ -348,11 +348,10 @@ public final class LockServiceOptions extends Settings.Aware {
                         + " applies only to SQL tables. Give their URL in --locks, or leave it out.");
             }
         }
-        for (String option : is("cluster") ? List.<String>of() : ClusterOptions.ABOUT_IT) {
-            if (settings.origin(option) == Origin.COMMAND_LINE) {
-                throw FailedException.usage(settings.shown(option)
-                        + " applies only to a peer cluster. Give --locks cluster://NAME too, or leave it out.");
-            }
+        if (!is("cluster")) {
+            settings.refuseOnCommandLine(
+                    ClusterOptions.ABOUT_IT,
+                    "applies only to a peer cluster. Give --locks cluster://NAME too, or leave it out.");
         }
     }
 

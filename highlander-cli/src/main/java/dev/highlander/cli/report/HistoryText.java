@@ -1,14 +1,14 @@
 package dev.highlander.cli.report;
 
+import static dev.highlander.cli.report.StatusText.UNKNOWN;
+import static dev.highlander.cli.report.StatusText.time;
+
 import dev.highlander.internal.singleton.Endings;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Namespace;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -16,7 +16,6 @@ import java.util.OptionalInt;
 public final class HistoryText {
     private static final List<String> HEADER =
             List.of("KEY", "TOKEN", "NODE", "STARTED", "ENDED", "OUTCOME", "STATUS", "REASON", "ADDRESS");
-    private static final String UNKNOWN = "-";
 
     private HistoryText() {}
 
@@ -41,7 +40,8 @@ public final class HistoryText {
     /** The terms come first, because scripts may count lines. They are absent without a ledger. */
     public static String tables(Optional<List<Row>> terms, List<JobStatus> jobs, int limit) {
         List<String> tables = new ArrayList<>();
-        terms.ifPresent(rows -> tables.add(table(rows)));
+        terms.ifPresent(
+                rows -> tables.add(StatusText.aligned(HEADER, rows.stream().map(HistoryText::cells))));
         if (!jobs.isEmpty()) {
             tables.add(JobsText.summary(jobs) + JobsText.remarks(jobs));
         }
@@ -51,20 +51,17 @@ public final class HistoryText {
         return String.join("\n\n", tables);
     }
 
-    private static String table(List<Row> rows) {
-        List<List<String>> lines = new ArrayList<>();
-        lines.add(HEADER);
-        rows.forEach(row -> lines.add(List.of(
+    private static List<String> cells(Row row) {
+        return List.of(
                 row.key(),
                 Long.toString(row.token()),
                 row.node(),
-                seconds(row.started()),
-                row.ended().map(HistoryText::seconds).orElse(UNKNOWN),
+                time(Optional.of(row.started())),
+                time(row.ended()),
                 outcome(row),
                 row.status().isPresent() ? Integer.toString(row.status().getAsInt()) : UNKNOWN,
                 row.reason().orElse(UNKNOWN),
-                row.address().orElse(UNKNOWN))));
-        return StatusText.aligned(lines);
+                row.address().orElse(UNKNOWN));
     }
 
     /** The ledger calls a term clean if its child had stopped in time. People would read that as a success. */
@@ -76,16 +73,8 @@ public final class HistoryText {
         return ending.equals(Endings.SKIPPED) ? "skipped" : row.outcome();
     }
 
-    private static String seconds(Instant at) {
-        return at.truncatedTo(ChronoUnit.SECONDS).toString();
-    }
-
     public static String json(Namespace namespace, List<Row> rows, List<JobStatus> jobs, List<String> gaps, int limit) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("namespace", namespace.name());
-        fields.put("terms", rows);
-        fields.put("jobs", JobsText.json(jobs, limit));
-        fields.put("gaps", gaps);
-        return Json.pretty(fields);
+        record Answer(String namespace, List<Row> terms, List<JobsText.Job> jobs, List<String> gaps) {}
+        return Json.pretty(new Answer(namespace.name(), rows, JobsText.json(jobs, limit), gaps));
     }
 }

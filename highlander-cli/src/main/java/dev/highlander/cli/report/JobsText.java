@@ -1,5 +1,8 @@
 package dev.highlander.cli.report;
 
+import static dev.highlander.cli.report.StatusText.UNKNOWN;
+import static dev.highlander.cli.report.StatusText.time;
+
 import dev.highlander.cli.input.PrintableText;
 import dev.highlander.internal.job.record.FailedRuns;
 import dev.highlander.internal.request.Sentences;
@@ -8,7 +11,6 @@ import dev.highlander.job.RunRecord;
 import dev.highlander.time.DurationText;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -24,7 +26,6 @@ import java.util.stream.Stream;
 public final class JobsText {
     private static final List<String> JOBS = List.of("JOB", "LATEST", "OUTCOME", "SUCCEEDED", "NEXT", "SCHEDULE");
     private static final List<String> RUNS = List.of("JOB", "TICK", "OUTCOME", "NODE", "BEGAN", "TOOK", "DETAIL");
-    private static final String UNKNOWN = "-";
 
     private JobsText() {}
 
@@ -60,7 +61,7 @@ public final class JobsText {
 
     /** A table with a row for each job, and below it a line for the jobs that are not stored. */
     static String summary(List<JobStatus> jobs) {
-        List<List<String>> lines = new ArrayList<>(List.of(JOBS));
+        List<List<String>> lines = new ArrayList<>();
         for (JobStatus job : jobs) {
             Optional<RunRecord> latest = latest(job);
             lines.add(List.of(
@@ -75,7 +76,7 @@ public final class JobsText {
                 jobs.stream().filter(job -> !job.stored()).map(JobStatus::label).toList();
         String remark = "\nThese jobs have no stored record, so a restart of all nodes can lose a run: "
                 + PrintableText.escaped(Sentences.list(unstored)) + ".";
-        return StatusText.aligned(lines) + (unstored.isEmpty() ? "" : remark);
+        return StatusText.aligned(JOBS, lines.stream()) + (unstored.isEmpty() ? "" : remark);
     }
 
     /** Returns a line for each thing that the records say besides their runs. Jobs with the same remark share a line. */
@@ -131,7 +132,7 @@ public final class JobsText {
                 .sorted(Comparator.comparing(Row::time).reversed())
                 .limit(limit)
                 .map(Row::cells);
-        return StatusText.aligned(Stream.concat(Stream.of(RUNS), rows).toList());
+        return StatusText.aligned(RUNS, rows);
     }
 
     private static List<String> cells(JobStatus job, RunRecord run) {
@@ -196,9 +197,5 @@ public final class JobsText {
 
     private static String outcome(RunRecord run) {
         return run.outcome().name().toLowerCase(Locale.ROOT);
-    }
-
-    private static String time(Optional<Instant> at) {
-        return at.map(each -> each.truncatedTo(ChronoUnit.SECONDS).toString()).orElse(UNKNOWN);
     }
 }

@@ -9,12 +9,12 @@ import dev.highlander.internal.verdict.Concern;
 import dev.highlander.lock.Namespace;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -22,15 +22,12 @@ import java.util.stream.Stream;
 /** Formats the state of all keys as a table or as JSON. */
 public final class StatusText {
     private static final List<String> HEADER = List.of("KEY", "STATE", "NODE", "SINCE", "TOKEN", "ADDRESS", "WAITING");
-    private static final String UNKNOWN = "-";
+    static final String UNKNOWN = "-";
 
     private StatusText() {}
 
     public static String table(List<Row> rows) {
-        List<List<String>> lines = new ArrayList<>();
-        lines.add(HEADER);
-        rows.forEach(row -> lines.add(cells(row)));
-        return aligned(lines);
+        return aligned(HEADER, rows.stream().map(StatusText::cells));
     }
 
     /** The tables of keys and jobs, the standstills, and the concerns. The gravest come last, where a terminal leaves them in view. */
@@ -59,12 +56,12 @@ public final class StatusText {
         return Character.toUpperCase(text.charAt(0)) + text.substring(1) + ".";
     }
 
-    /** Lines with the same number of cells, as a table. */
-    static String aligned(List<List<String>> cells) {
-        List<List<String>> lines = cells.stream()
+    /** A table. Each row has as many cells as the header. */
+    static String aligned(List<String> header, Stream<List<String>> rows) {
+        List<List<String>> lines = Stream.concat(Stream.of(header), rows)
                 .map(line -> line.stream().map(PrintableText::escaped).toList())
                 .toList();
-        int[] widths = IntStream.range(0, lines.get(0).size())
+        int[] widths = IntStream.range(0, header.size())
                 .map(column -> lines.stream()
                         .mapToInt(line -> line.get(column).length())
                         .max()
@@ -73,14 +70,16 @@ public final class StatusText {
         return lines.stream().map(line -> aligned(line, widths)).collect(Collectors.joining("\n"));
     }
 
+    static String time(Optional<Instant> at) {
+        return at.map(each -> each.truncatedTo(ChronoUnit.SECONDS).toString()).orElse(UNKNOWN);
+    }
+
     private static List<String> cells(Row row) {
         return List.of(
                 row.key(),
                 row.state(),
                 row.node().orElse(UNKNOWN),
-                row.since()
-                        .map(since -> since.truncatedTo(ChronoUnit.SECONDS).toString())
-                        .orElse(UNKNOWN),
+                time(row.since()),
                 row.token().isPresent() ? Long.toString(row.token().getAsLong()) : UNKNOWN,
                 row.address().orElse(UNKNOWN),
                 row.waiting()

@@ -97,15 +97,15 @@ final class WorkTimes {
     }
 
     List<String> lines() {
-        List<List<String>> table =
-                new ArrayList<>(List.of(List.of("", "loop or command", "component", "run of a job")));
+        List<List<String>> table = new ArrayList<>();
         for (Row row : rows()) {
             List<String> cells = new ArrayList<>(List.of(row.title));
             columns.forEach(work ->
                     cells.add(row.time.apply(work).map(Explanation::atMost).orElse("-")));
             table.add(cells);
         }
-        return (StatusText.aligned(table) + """
+        List<String> header = List.of("", "loop or command", "component", "run of a job");
+        return (StatusText.aligned(header, table.stream()) + """
 
         Allow at least the termination period in terminationGracePeriodSeconds or TimeoutStopSec, and 90 s for an agent.
         --grace, --takeover-within and --stop-within apply only to the first column. The others have the default graces of Java.
