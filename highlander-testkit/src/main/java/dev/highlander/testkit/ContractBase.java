@@ -119,9 +119,5 @@ abstract class ContractBase {
             claim.withdraw();
             mayGoOn.countDown();
         }
-
-        private void await(CountDownLatch latch) {
-            ContractBase.this.await(latch);
-        }
     }
 }

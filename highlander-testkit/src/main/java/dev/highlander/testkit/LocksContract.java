@@ -378,7 +378,7 @@ public abstract class LocksContract extends ExclusionContract {
 
     @Override
     final Recorder claim(Locks locks, Key key) {
-        Recorder recorder = Recorder.claim(locks, key, patience());
+        Recorder recorder = new Recorder(locks, key, patience());
         claims.add(recorder);
         return recorder;
     }

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinPool;
@@ -49,8 +48,7 @@ final class OneNode {
     void close() {
         List<Throwable> failures = new ArrayList<>();
         List<Closing> closing =
-                highlander.singletons().stream().map(Closing::new).toList();
-        closing.forEach(Closing::begin);
+                highlander.singletons().stream().map(Closing::begin).toList();
         if (!closing.stream().map(each -> each.awaitEnd(timeout)).reduce(true, Boolean::logicalAnd)) {
             time.advance(PAST_EVERY_GRACE); // so that the children are killed, and reported as stuck
         }
@@ -101,7 +99,6 @@ final class OneNode {
         Thread[] found = new Thread[threads.activeCount() + 64];
         int count = threads.enumerate(found);
         return Arrays.stream(found, 0, count)
-                .filter(Objects::nonNull)
                 .filter(Thread::isAlive)
                 .filter(thread -> !isOfTheCommonPool(thread))
                 .toList();
@@ -113,27 +110,13 @@ final class OneNode {
     }
 
     /** Closes one singleton on a thread of its own, because closing waits for the child. */
-    private static final class Closing {
-        private final Singleton singleton;
-        private final CompletableFuture<Void> done = new CompletableFuture<>();
-
-        Closing(Singleton singleton) {
-            this.singleton = singleton;
-        }
-
-        void begin() {
-            Thread closer = new Thread(
-                    () -> {
-                        try {
-                            singleton.close();
-                            done.complete(null);
-                        } catch (Throwable t) {
-                            done.completeExceptionally(t);
-                        }
-                    },
-                    "closer of " + singleton.key());
-            closer.setDaemon(true);
-            closer.start();
+    private record Closing(Singleton singleton, CompletableFuture<Void> done) {
+        static Closing begin(Singleton singleton) {
+            return new Closing(singleton, CompletableFuture.runAsync(singleton::close, work -> {
+                Thread closer = new Thread(work, "closer of " + singleton.key());
+                closer.setDaemon(true);
+                closer.start();
+            }));
         }
 
         boolean awaitEnd(Duration timeout) {

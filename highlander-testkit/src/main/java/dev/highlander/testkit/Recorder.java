@@ -24,24 +24,17 @@ final class Recorder implements Claimant {
     private @Nullable RuntimeException tokenBeforeStartable;
 
     private final List<Hold> holds = new ArrayList<>();
-    private @Nullable Claim claim;
+    private final Claim claim;
     private volatile boolean givesBack;
 
-    private Recorder(Duration timeout) {
-        this.timeout = timeout;
-    }
-
     /** Claims {@code key}. Each later wait lasts at most {@code timeout}. */
-    static Recorder claim(Locks locks, Key key, Duration timeout) {
-        Recorder recorder = new Recorder(timeout);
-        recorder.claim = locks.claim(key, recorder);
-        return recorder;
+    Recorder(Locks locks, Key key, Duration timeout) {
+        this.timeout = timeout;
+        this.claim = locks.claim(key, this);
     }
 
     void withdraw() {
-        if (claim != null) {
-            claim.withdraw();
-        }
+        claim.withdraw();
     }
 
     /** Withdraws the claim, and releases all holds that were granted. */
