@@ -9,15 +9,7 @@ import org.springframework.boot.actuate.info.Info;
 import org.springframework.boot.actuate.info.InfoContributor;
 
 /** Tells the info endpoint which singletons run on this instance, and which are on standby. */
-public final class HighlanderInfo implements InfoContributor {
-    private final Locks locks;
-    private final Highlander highlander;
-
-    public HighlanderInfo(Locks locks, Highlander highlander) {
-        this.locks = locks;
-        this.highlander = highlander;
-    }
-
+public record HighlanderInfo(Locks locks, Highlander highlander) implements InfoContributor {
     @Override
     public void contribute(Info.Builder builder) {
         Map<String, Object> details = new LinkedHashMap<>();

@@ -12,14 +12,8 @@ import org.springframework.web.server.WebFilterChain;
 import reactor.core.publisher.Mono;
 
 /** Sends Spring Security's CSRF token in a header of the page, because an endpoint on WebFlux can't see its request. */
-public final class ReactiveCsrfHeader implements WebFilter {
+public record ReactiveCsrfHeader(ObjectProvider<PathMappedEndpoints> endpoints) implements WebFilter {
     private static final Pattern PAGE = Pattern.compile("(.*)/page(/|/index\\.html)?");
-
-    private final ObjectProvider<PathMappedEndpoints> endpoints;
-
-    public ReactiveCsrfHeader(ObjectProvider<PathMappedEndpoints> endpoints) {
-        this.endpoints = endpoints;
-    }
 
     @Override
     public Mono<Void> filter(ServerWebExchange exchange, WebFilterChain chain) {

@@ -13,13 +13,8 @@ import org.springframework.context.event.ContextRefreshedEvent;
  * Refuses singletons in a parent or child context that lacks Highlander's auto-configuration. Spring would run their schedules
  * on every instance, and nothing would start their loops.
  */
-public final class OtherContextCheck implements SmartInitializingSingleton, ApplicationListener<ContextRefreshedEvent> {
-    private final ConfigurableListableBeanFactory beans;
-
-    public OtherContextCheck(ConfigurableListableBeanFactory beans) {
-        this.beans = beans;
-    }
-
+public record OtherContextCheck(ConfigurableListableBeanFactory beans)
+        implements SmartInitializingSingleton, ApplicationListener<ContextRefreshedEvent> {
     @Override
     public void afterSingletonsInstantiated() {
         ConfigurableListableBeanFactory parent = beansOf(beans.getParentBeanFactory());

@@ -25,14 +25,8 @@ import org.springframework.core.NestedExceptionUtils;
  * <p>This post-processor adds the innermost advice to existing proxies, and creates none. It has no order, so it runs after the
  * post-processors that create proxies.
  */
-public final class RetryGuard implements SmartInstantiationAwareBeanPostProcessor {
+public record RetryGuard(ConfigurableListableBeanFactory beans) implements SmartInstantiationAwareBeanPostProcessor {
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
-
-    private final ConfigurableListableBeanFactory beans;
-
-    public RetryGuard(ConfigurableListableBeanFactory beans) {
-        this.beans = beans;
-    }
 
     @Override
     public Object getEarlyBeanReference(Object bean, String name) {

@@ -7,9 +7,7 @@ import dev.highlander.spring.internal.actuator.LocksWatch;
 import dev.highlander.spring.internal.scheduled.ScheduledJobs;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Shutdown;
-import java.time.Duration;
 import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeansException;
 
@@ -59,19 +57,15 @@ record SingletonBean(
             return this;
         }
         try {
-            Shutdown shutdown = termination().map(Shutdown::grace).orElse(child.shutdown());
+            // Unless a grace is given, a scheduler's wait for termination sets it.
+            Shutdown shutdown = scheduled.hasGrace()
+                    ? child.shutdown()
+                    : scheduled.jobs().termination().map(Shutdown::grace).orElse(child.shutdown());
             return new SingletonBean(
                     key, scheduled.jobs().child().shutdown(shutdown), origin, bean, highlander, scheduled, null);
         } catch (BeansException e) {
             throw SingletonProblems.unknownScheduler(origin, e);
         }
-    }
-
-    /** The grace that a scheduler's wait for termination sets. */
-    private Optional<Duration> termination() {
-        return scheduled == null || scheduled.hasGrace()
-                ? Optional.empty()
-                : scheduled.jobs().termination();
     }
 
     Singleton start(LocksWatch health) {

@@ -81,7 +81,7 @@ final class SingletonBeans {
         String name = annotations.name();
         annotations.refuseUnguardedCalls();
         ClusterSingleton onBean = annotations.onBean();
-        if (onBean != null || !annotations.onMethods().isEmpty()) {
+        if (annotations.areThere()) {
             names.add(name);
             Coroutines.warnIfOld(annotations.origin(), annotations.type());
         }
