@@ -43,7 +43,7 @@ record RedisProblems(RedisUrl url) {
     }
 
     StoreException of(JedisException failure, Address address, boolean isLate) {
-        boolean isSentinel = url.master.isPresent() && url.addresses.stream().anyMatch(each -> isSame(each, address));
+        boolean isSentinel = url.master.isPresent() && url.addresses.contains(address);
         String who = (isSentinel ? "The Sentinel at " : "Redis at ") + address;
         if (failure instanceof JedisDataException) {
             return answered(who, String.valueOf(failure.getMessage()), isSentinel);
@@ -67,10 +67,6 @@ record RedisProblems(RedisUrl url) {
                 who + (isLate ? " did not answer in time." : " is unreachable: " + reason + "."),
                 TRIES_AGAIN + " Check the address, and whether the server expects TLS.",
                 failure);
-    }
-
-    private static boolean isSame(Address one, Address other) {
-        return one.port() == other.port() && one.host().equals(other.host());
     }
 
     private StoreException answered(String who, String error, boolean isSentinel) {

@@ -199,9 +199,8 @@ final class RedisUrl {
 
     @Override
     public String toString() {
-        String hosts = addresses.stream().map(Address::toString).collect(Collectors.joining(","));
         return master.map(name -> "Redis \"" + name + "\" of the Sentinels at ").orElse("Redis at ")
-                + hosts
+                + hosts()
                 + (database == 0 ? "" : "/" + database);
     }
 }

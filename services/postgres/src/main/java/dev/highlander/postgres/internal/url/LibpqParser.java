@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.regex.Pattern;
 
 /**
@@ -117,15 +118,13 @@ final class LibpqParser {
             put("user", user[0], "user");
             put("password", user.length < 2 ? "" : user[1], "password");
         }
-        StringBuilder hosts = new StringBuilder();
-        StringBuilder ports = new StringBuilder();
-        String separator = "";
+        StringJoiner hosts = new StringJoiner(",");
+        StringJoiner ports = new StringJoiner(",");
         for (String one : authority.substring(at + 1).split(",", -1)) {
             int end = endOfHost(one);
             boolean bracketed = one.startsWith("[");
-            hosts.append(separator).append(bracketed ? one.substring(1, end - 1) : one.substring(0, end));
-            ports.append(separator).append(one.substring(Math.min(one.length(), end + 1)));
-            separator = ",";
+            hosts.add(bracketed ? one.substring(1, end - 1) : one.substring(0, end));
+            ports.add(one.substring(Math.min(one.length(), end + 1)));
         }
         put("host", hosts.toString(), "host");
         put("port", ports.toString(), "port");

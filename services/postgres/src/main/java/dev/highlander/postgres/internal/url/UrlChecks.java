@@ -29,9 +29,7 @@ final class UrlChecks {
     }
 
     static int port(String origin, String digits) {
-        int port = digits.length() <= 5 && !digits.isEmpty() && digits.chars().allMatch(c -> c >= '0' && c <= '9')
-                ? Integer.parseInt(digits)
-                : -1;
+        int port = digits.matches("[0-9]{1,5}") ? Integer.parseInt(digits) : -1;
         if (port < 1 || port > 65535) {
             throw new IllegalArgumentException(
                     origin + " has a port that is not a number from 1 to 65535. " + LibpqParser.ESCAPE);
