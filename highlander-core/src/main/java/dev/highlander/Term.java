@@ -1,6 +1,6 @@
 package dev.highlander;
 
-import dev.highlander.internal.job.ParallelItems;
+import dev.highlander.internal.parallel.ParallelItems;
 import dev.highlander.internal.singleton.ThreadTerms;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Subscription;

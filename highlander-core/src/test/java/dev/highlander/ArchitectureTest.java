@@ -54,6 +54,7 @@ class ArchitectureTest {
     private static final String RESERVATION = "dev.highlander.internal.reservation";
     private static final String TIME = "dev.highlander.time";
     private static final String JOB = "dev.highlander.internal.job";
+    private static final String PARALLEL = "dev.highlander.internal.parallel";
 
     /** The packages above the locks, from the top down. */
     private static final List<String> FLOORS = List.of(
@@ -69,7 +70,8 @@ class ArchitectureTest {
             PLACEMENT,
             LOCATION,
             RESERVATION,
-            ACCESS);
+            ACCESS,
+            PARALLEL);
 
     private static final String MACHINES = "dev\\.highlander\\.("
             + "internal\\.singleton\\.(SingletonMachine|StopRules|ProgressWatch|HaltReprieve|LeaseDisturbances|FailureSeries)"
@@ -228,6 +230,7 @@ class ArchitectureTest {
                         FILES,
                         CHILDREN,
                         LIFELINE,
+                        PARALLEL,
                         TOP + ".job",
                         JOB,
                         JOB + ".record",

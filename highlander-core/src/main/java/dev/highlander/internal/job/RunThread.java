@@ -2,6 +2,7 @@ package dev.highlander.internal.job;
 
 import dev.highlander.NotHeldException;
 import dev.highlander.Term;
+import dev.highlander.internal.parallel.AwaitedWorkers;
 import dev.highlander.internal.supervisor.ChildThreads;
 import dev.highlander.internal.thread.ThreadDump;
 import dev.highlander.job.JobSpec;

@@ -2,9 +2,9 @@ package dev.highlander.internal.singleton;
 
 import dev.highlander.Term;
 import dev.highlander.internal.job.InterruptibleTerm;
-import dev.highlander.internal.job.ParallelItems;
 import dev.highlander.internal.job.RunTerm;
 import dev.highlander.internal.location.LocationMessage;
+import dev.highlander.internal.parallel.ParallelItems;
 import dev.highlander.internal.reservation.ReservedHold;
 import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.supervisor.TaskChild;

@@ -3,7 +3,7 @@ package dev.highlander.internal.singleton;
 import static dev.highlander.internal.singleton.SingletonReporter.MAX_START;
 import static dev.highlander.internal.singleton.SingletonReporter.RECENT;
 
-import dev.highlander.internal.job.AwaitedWorkers;
+import dev.highlander.internal.parallel.AwaitedWorkers;
 import dev.highlander.internal.request.Trouble;
 import dev.highlander.internal.request.Trouble.Kind;
 import dev.highlander.internal.supervisor.StopFailedException;

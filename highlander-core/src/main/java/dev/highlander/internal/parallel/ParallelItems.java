@@ -1,4 +1,4 @@
-package dev.highlander.internal.job;
+package dev.highlander.internal.parallel;
 
 import dev.highlander.ItemTask;
 import dev.highlander.Term;

@@ -1,6 +1,8 @@
-package dev.highlander.internal.job;
+package dev.highlander.internal.parallel;
 
+import dev.highlander.internal.log.LastingLog;
 import dev.highlander.lock.Key;
+import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,6 +17,9 @@ import java.util.stream.Stream;
  * application's own code counts, because clients such as Kafka's wait for a future in each call.
  */
 public final class AwaitedWorkers {
+    /** Loops use the logger of jobs too, because users have configured that name. */
+    private static final System.Logger LOG = LastingLog.named("dev.highlander.job");
+
     private static final Set<Key> WARNED = ConcurrentHashMap.newKeySet();
 
     private static final String WAIT_OF_LOOP = ".*\\.(FutureTask\\.get|invokeAll)";
@@ -34,7 +39,7 @@ public final class AwaitedWorkers {
         }
     }
 
-    static void checkRun(Key key, Thread thread, Executor logging) {
+    public static void checkRun(Key key, Thread thread, Executor logging) {
         check(key, thread, WAIT_OF_RUN, logging);
     }
 
@@ -55,9 +60,11 @@ public final class AwaitedWorkers {
                 && ofJdk.size() < calls.size()
                 && ownPackages(calls).anyMatch(rootPackage(calls.get(ofJdk.size()))::equals)
                 && WARNED.add(key)) {
-            JobLog.warn(key + " was interrupted while it waited for other threads, at " + stack.get(ofJdk.size())
-                    + ", so their work may go on beside the next copy. Give the items to"
-                    + " Term.forEach(items, executor, maxParallel, task), which stops them with the singleton.");
+            LOG.log(
+                    Level.WARNING,
+                    key + " was interrupted while it waited for other threads, at " + stack.get(ofJdk.size())
+                            + ", so their work may go on beside the next copy. Give the items to"
+                            + " Term.forEach(items, executor, maxParallel, task), which stops them with the singleton.");
         }
     }
 
