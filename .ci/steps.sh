@@ -10,7 +10,7 @@ exec </dev/null
 # ".ci/install $scratch" puts programs into these folders.
 PATH=$PATH:/usr/sbin:$scratch/mysql/bin:$scratch/kubernetes/bin:$scratch/valkey/bin:$scratch/mongodb/bin:$scratch/actionlint/bin:$scratch/dma/bin:$scratch/cron/bin
 # The rabbitmq-server in the usual folders is only a wrapper, and that of Debian changes the user.
-PATH=/usr/lib/rabbitmq/bin:$PATH:$scratch/rabbitmq/lib/rabbitmq/sbin:$scratch/rabbitmq/bin
+PATH=/usr/lib/rabbitmq/bin:$PATH:$scratch/rabbitmq/lib/rabbitmq/sbin:$scratch/rabbitmq/bin:$scratch/mkdocs/bin
 
 # Without job control, a step in the background would ignore INT, and so would the commands that its tests interrupt.
 set -m
