@@ -1,4 +1,3 @@
-# guide
 spring:
   application:
     name: sample
@@ -9,6 +8,7 @@ spring:
       mode: always
 highlander:
   address: http://localhost:${server.port:8080}
+# guide
 management:
   endpoints:
     web:

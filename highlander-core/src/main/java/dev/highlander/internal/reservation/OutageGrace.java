@@ -123,7 +123,7 @@ public final class OutageGrace {
                         + (reservationLength.compareTo(grace) < 0
                                 ? ", as limited by outlast. Raise both"
                                 : ". Raise it")
-                        + " above the longest call of the work, and give each call a timeout, as \"What still halts the JVM\" in docs/guarantees.md shows."
+                        + " above the longest call of the work, and give each call a timeout, as \"When the JVM is halted\" in docs/stop-in-time.md shows."
                 : "Its outageGrace had no effect. " + hold.advice(outlast, whyNoRecords.isEmpty());
     }
 

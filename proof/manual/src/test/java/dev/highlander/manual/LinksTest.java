@@ -55,14 +55,19 @@ class LinksTest {
     /** Messages and Javadoc name these places, and a released version can't follow when one moves. */
     @Test
     void each_place_that_a_release_names_still_has_its_topic() {
-        Map<String, String> topics = Map.of(
-                "spring-boot.md", "# Kotlin coroutines\n",
-                "coming-from.md", "# Locks outside of schedules\n",
-                "reference/listeners.md", "# Debezium\n",
-                "getting-started.md", "java -jar",
-                "testing.md", "LocksContract",
-                "reference/page.md", "API\n",
-                "reference/status.md", "`missing`");
+        Map<String, String> topics = Map.ofEntries(
+                Map.entry("spring-boot.md", "[Kotlin coroutines]("),
+                Map.entry("guarantees.md", "[What still halts the JVM]("),
+                Map.entry("coming-from.md", "# Locks outside of schedules\n"),
+                Map.entry("recipes.md", "# Quartz in Spring Boot\n"),
+                Map.entry("getting-started.md", "java -jar"),
+                Map.entry("testing.md", "LocksContract"),
+                Map.entry("reference/flows.md", "# A poll at fixed times\n"),
+                Map.entry("reference/listeners.md", "# Debezium\n"),
+                Map.entry("reference/lock-services.md", "# Conditions\n"),
+                Map.entry("reference/page.md", "API\n"),
+                Map.entry("reference/postgres.md", "# Announced heartbeats\n"),
+                Map.entry("reference/status.md", "`missing`"));
 
         Findings.assertNone(topics.entrySet().stream()
                 .filter(topic ->

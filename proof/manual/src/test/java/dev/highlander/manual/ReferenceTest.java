@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ReferenceTest {
     private static final Path FOLDER = Checkout.ROOT.resolve("docs/reference");
     private static final List<String> GENERATED =
-            List.of("../README.md", "commands.md", "spring-properties.md", "agent.md", "metrics.md", "tables.md");
+            List.of("commands.md", "spring-properties.md", "agent.md", "metrics.md", "tables.md");
     private static final Pattern PART = Pattern.compile("(?s)(<!-- generated: (.*?) -->\n).*?(<!-- end -->)");
     private static final Map<String, String> SCOPES =
             Map.of("Every job", "ALL", "Scheduled commands", "SCHEDULED", "Daemons", "DAEMON");
@@ -159,7 +159,6 @@ class ReferenceTest {
 
     private static String generated(String part) throws IOException {
         return switch (part) {
-            case "contents" -> contents();
             case "commands" -> new CommandsPage().commands();
             case "shared options" -> new CommandsPage().sharedOptions();
             case "spring properties" -> PropertiesPage.table();
@@ -176,17 +175,6 @@ class ReferenceTest {
                         "console", "$ highlander " + part + "\n" + CommandUnderTest.output(part.split(" ")));
             }
         };
-    }
-
-    private static String contents() throws IOException {
-        List<String> links = new ArrayList<>();
-        for (Path page : Checkout.files(".md")) {
-            if (page.startsWith(FOLDER)) {
-                String title = Files.readAllLines(page).get(0).substring(2);
-                links.add("- [" + title + "](reference/" + page.getFileName() + ")\n");
-            }
-        }
-        return String.join("", links);
     }
 
     /** Compares the first column of the tables in {@code text} with the code. */

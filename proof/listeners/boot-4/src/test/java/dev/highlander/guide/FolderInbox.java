@@ -10,6 +10,9 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.integration.dsl.IntegrationFlow;
 import org.springframework.integration.dsl.Pollers;
 import org.springframework.integration.file.dsl.Files;
+import org.springframework.integration.file.filters.ChainFileListFilter;
+import org.springframework.integration.file.filters.LastModifiedFileListFilter;
+import org.springframework.integration.file.filters.SimplePatternFileListFilter;
 import org.springframework.util.function.ThrowingConsumer;
 
 @Configuration
@@ -20,8 +23,11 @@ public class FolderInbox {
 
     @Bean
     @ClusterSingleton("folder")
-    IntegrationFlow folder(@Value("${orders.folder}") File folder, Orders orders) {
-        var source = Files.inboundAdapter(folder).patternFilter("*.csv").preventDuplicates(false);
+    IntegrationFlow folder(@Value("${orders.folder}") File folder, @Value("${orders.age:10}") long age, Orders orders) {
+        var complete = new ChainFileListFilter<File>();
+        complete.addFilter(new SimplePatternFileListFilter("*.csv"));
+        complete.addFilter(new LastModifiedFileListFilter(age)); // unchanged for that many seconds
+        var source = Files.inboundAdapter(folder).filter(complete);
         ThrowingConsumer<File> handler = file -> {
             try (InputStream order = new FileInputStream(file)) {
                 orders.handle(order);

@@ -182,6 +182,7 @@ class InboxDeploymentsTest {
                 .sources(MailInbox.class, SftpInbox.class, FolderInbox.class, OtherForms.class)
                 .properties("highlander.node=" + node, "highlander.url=" + args[2], "highlander.outlast=10s")
                 .properties("orders.imap-url=" + args[3], "orders.folder=" + Path.of(args[1], "folder"))
+                .properties("orders.age=0")
                 .properties("root=" + args[1], "spring.task.scheduling.pool.size=" + KEYS.size())
                 .properties("spring.threads.virtual.enabled=" + node.equals("virtual"))
                 .initializers(context -> {

@@ -117,6 +117,7 @@ class InboxRecipesTest {
                 .sources(MailInbox.class, SftpInbox.class, FolderInbox.class)
                 .properties("highlander.node=" + args[0], "highlander.url=" + args[2], "highlander.outlast=10s")
                 .properties("orders.imap-url=" + args[3], "orders.folder=" + Path.of(args[1], "folder"))
+                .properties("orders.age=0")
                 .properties("spring.task.scheduling.pool.size=3")
                 .initializers(context -> {
                     context.getBeanFactory().registerSingleton("server", server);

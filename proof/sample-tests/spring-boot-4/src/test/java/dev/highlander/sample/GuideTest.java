@@ -12,20 +12,19 @@ import org.springframework.boot.SpringBootVersion;
 
 /** The guide shows the settings and the table of the sample, and the poms name the versions that are tested here. */
 class GuideTest {
-    private static final String DOCS = "../../../docs/";
-    private static final String PAGE = DOCS + "spring-boot.md";
+    private static final String GUIDES = "../../../docs/spring/";
     private static final String MAIN = "../../../samples/spring-boot/src/main/";
 
     @Test
     void its_settings_are_the_ones_that_are_used_here() throws IOException {
-        assertThat(blocks(PAGE, "(?s)```yaml\n(.*?)```"))
+        assertThat(blocks(GUIDES + "actuator.md", "(?s)```yaml\n(.*?)```"))
                 .hasSize(1)
                 .isEqualTo(blocks(MAIN + "resources/application.yaml", "(?s)# guide\n(.*?)# end"));
     }
 
     @Test
     void its_table_is_the_one_that_is_made_here() throws IOException {
-        assertThat(blocks(PAGE, "(?s)```sql\n(.*?)```"))
+        assertThat(blocks(GUIDES + "loops.md", "(?s)```sql\n(.*?)```"))
                 .contains(
                         Files.readString(Path.of(MAIN + "resources/schema.sql")).strip());
     }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.condition.JRE;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.Lifecycle;
 
-/** The advice of docs/spring-boot.md for a loop that waits on a socket. */
+/** The advice of docs/stop-in-time.md for a loop that waits on a socket. */
 class BlockedLoopTest {
     private static final String VIRTUAL = "spring.threads.virtual.enabled=true";
 

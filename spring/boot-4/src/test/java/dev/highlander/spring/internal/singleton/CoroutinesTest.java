@@ -64,7 +64,7 @@ class CoroutinesTest {
         }
     }
 
-    /** The function of {@code docs/spring-boot.md}, call by call. */
+    /** The function of {@code docs/spring/loops.md}, call by call. */
     private static Unit runToEnd(Block block) throws InterruptedException {
         Deferred<Unit> work = BuildersKt.async(
                 CoroutineScopeKt.CoroutineScope(Dispatchers.getIO()),

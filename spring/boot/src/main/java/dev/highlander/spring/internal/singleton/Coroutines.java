@@ -12,7 +12,7 @@ import org.springframework.util.ClassUtils;
 final class Coroutines {
     static final String SAFE_FORM =
             "start the coroutine with async, and in a finally block cancel it and wait for its end,"
-                    + " as \"Kotlin coroutines\" in docs/spring-boot.md shows.";
+                    + " as \"Kotlin coroutines\" in docs/spring/loops.md shows.";
 
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
 
