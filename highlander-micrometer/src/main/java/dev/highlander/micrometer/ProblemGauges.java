@@ -6,6 +6,7 @@ import dev.highlander.lock.Locks;
 import dev.highlander.lock.Subscription;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import javax.annotation.concurrent.GuardedBy;
 
@@ -23,15 +24,19 @@ final class ProblemGauges {
         this.meters = meters;
         this.locks = locks;
         // A registry may block, and the thread that reports a condition also checks the lease.
-        subscription = locks.listen(condition ->
-                newCodes(condition).forEach(code -> locks.time().fork("highlander-metrics", () -> show(code))));
-        newCodes(locks.condition()).forEach(this::show);
+        subscription = locks.listen(
+                condition -> registerNewCodes(condition, task -> locks.time().fork("highlander-metrics", task)));
+        registerNewCodes(locks.condition(), Runnable::run);
     }
 
-    private Stream<String> newCodes(Condition condition) {
-        return Stream.concat(condition.problem().stream(), locks.problems().stream())
+    private void registerNewCodes(Condition condition, Executor executor) {
+        Stream.concat(condition.problem().stream(), locks.problems().stream())
                 .map(Problem::code)
-                .filter(codes::add);
+                .forEach(code -> {
+                    if (codes.add(code)) {
+                        executor.execute(() -> show(code));
+                    }
+                });
     }
 
     private synchronized void show(String code) {

@@ -46,7 +46,7 @@ final class AgentJob implements ScheduledCommand.Listener {
     private final JobDefinition job;
     private final Agent.Parts parts;
     private final Narrator narrator;
-    private final JobSurroundings surroundings;
+    private final JobProcessStarter starter;
     private final Launch launch;
     private final GuardedCommand command;
     private final Optional<ChangeHook> hook;
@@ -68,8 +68,8 @@ final class AgentJob implements ScheduledCommand.Listener {
         this.parts = parts;
         this.narrator = parts.narrator().about(job.key().toString());
         this.notices = new JobNotices(job, parts.locks().node().name(), sender);
-        this.surroundings = new JobSurroundings(setup, parts, narrator, this::holds, notices::copied);
-        this.launch = job.child().launch(job.program(), job.words(), surroundings);
+        this.starter = new JobProcessStarter(setup, parts, narrator, this::holds, notices::copied);
+        this.launch = job.child().launch(job.program(), job.words(), starter);
         GuardedCommand.Task task = GuardedCommand.Task.of(
                 job.key(),
                 parts.place(),
@@ -195,7 +195,7 @@ final class AgentJob implements ScheduledCommand.Listener {
     /** A retry is left to another machine if one stands by, because the failure may be this machine's. */
     @Override
     public void ended(Run run, boolean succeeded) {
-        var unused = surroundings.flush();
+        var unused = starter.flush();
         notices.ended(run);
         Timing timing = job.timing().orElseThrow();
         boolean hasTries =
@@ -209,7 +209,7 @@ final class AgentJob implements ScheduledCommand.Listener {
 
     @Override
     public void noticed(Notice notice) {
-        notices.give(notice, surroundings);
+        notices.give(notice, starter);
         RunRecord run = notice.entry();
         Instant began = run.began().orElse(null);
         if (began == null) {
@@ -230,12 +230,12 @@ final class AgentJob implements ScheduledCommand.Listener {
 
     @Override
     public void suspected(Suspicion suspicion) {
-        notices.give(suspicion, surroundings);
+        notices.give(suspicion, starter);
     }
 
     /** The job has come from another machine, with the term {@code token} of its shared key. */
     void movedFrom(String machine, long token) {
-        notices.moved(machine, token, surroundings);
+        notices.moved(machine, token, starter);
     }
 
     /** Limits a scheduled run, which the end of the singleton would wait for. */
@@ -254,6 +254,6 @@ final class AgentJob implements ScheduledCommand.Listener {
         parts.keeper().closed(job.key());
         hook.ifPresent(ChangeHook::close);
         return CompletableFuture.allOf(
-                surroundings.flush(), pings.map(Pings::sent).orElse(CompletableFuture.completedFuture(null)));
+                starter.flush(), pings.map(Pings::sent).orElse(CompletableFuture.completedFuture(null)));
     }
 }

@@ -7,7 +7,7 @@
  *   <li>{@code AgentProcess} connects to the lock service, and gives the job file to the {@code Agent}.
  *   <li>{@code AgentJob} opens a singleton for the entry. Its child is the command of a daemon, or a job whose task is
  *       a {@code ScheduledCommand}.
- *   <li>The command starts under a guard, and {@code JobSurroundings} makes it run as its user.
+ *   <li>The command starts under a guard, and {@code JobProcessStarter} makes it run as its user.
  *   <li>{@code JobOutput} passes the output to {@code OutputLog}, and to {@code OutputKeeper}, which keeps its last
  *       part.
  *   <li>Core's {@code Notice} of the outcome decides the last ping and the kept failure. {@code JobNotices} gives its mail and its

@@ -4,8 +4,8 @@ import dev.highlander.internal.job.record.Acknowledgement;
 import dev.highlander.internal.job.record.Entries;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.Stall;
+import dev.highlander.internal.shared.ConditionalReads;
 import dev.highlander.internal.shared.MessageCodec;
-import dev.highlander.internal.shared.RereadRecords;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.Stamp;
 import dev.highlander.job.JobStatus;
@@ -196,7 +196,7 @@ public final class NodeJobs {
             storage.attempt(
                     false,
                     store -> storage.isStoredNow()
-                            ? Optional.of(RereadRecords.read(store, known))
+                            ? Optional.of(ConditionalReads.read(store, known))
                             : Optional.<Map<String, String>>empty(),
                     found -> {
                         reading = false;

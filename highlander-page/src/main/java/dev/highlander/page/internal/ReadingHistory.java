@@ -16,6 +16,7 @@ import dev.highlander.page.internal.Picture.Past;
 import dev.highlander.page.internal.Picture.Site;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,10 +70,13 @@ final class ReadingHistory {
         seen.keySet()
                 .retainAll(judged.keys().stream().map(key -> key.key().normal()).collect(Collectors.toSet()));
         Map<Key, String> shared = sharedKeys(reading.files());
-        keys = judged.keys().stream()
-                .map(key ->
-                        view(key, Optional.ofNullable(shared.get(key.key().normal())), reading, readUntil, hadFailed))
-                .toList();
+        List<KeyView> views = new ArrayList<>();
+        for (KeyVerdict key : judged.keys()) {
+            SeenTerms terms = seen.computeIfAbsent(key.key().normal(), any -> new SeenTerms());
+            terms.add(key, node -> circumstance(key, node, reading, hadFailed), reading, readUntil);
+            views.add(view(key, Optional.ofNullable(shared.get(key.key().normal())), terms));
+        }
+        keys = List.copyOf(views);
         nodesSeen.values().removeIf(now.minus(NODE_KEPT)::isAfter);
         judged.nodes().stream()
                 .filter(node -> node.state() != NodeVerdict.Presence.GONE)
@@ -107,10 +111,7 @@ final class ReadingHistory {
         return Optional.of(isUp ? Circumstance.NODE_UP : Circumstance.NODE_GONE);
     }
 
-    private KeyView view(
-            KeyVerdict key, Optional<String> sameMachine, Reading reading, Instant readUntil, boolean hadFailed) {
-        SeenTerms terms = seen.computeIfAbsent(key.key().normal(), any -> new SeenTerms());
-        terms.add(key, node -> circumstance(key, node, reading, hadFailed), reading, readUntil);
+    private static KeyView view(KeyVerdict key, Optional<String> sameMachine, SeenTerms terms) {
         List<JobView> jobs = key.jobs().stream().map(JobView::of).toList();
         return new KeyView(
                 key.key().toString(),

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.Highlander;
 import dev.highlander.drills.fault.SilentProxy;
-import dev.highlander.embedded.MySqlServer;
 import dev.highlander.embedded.MySqlServer.Make;
+import dev.highlander.embedded.MySqlServer;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.internal.job.record.JobRecord;
-import dev.highlander.internal.shared.RereadRecords;
+import dev.highlander.internal.shared.ConditionalReads;
 import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.JobRecords;
@@ -126,7 +126,7 @@ final class RecordTrafficTest {
         Map<String, String> known = records.read(List.of(ID));
         assertThat(min(
                         wire::bytesFromServer,
-                        n -> RereadRecords.read(records, known).equals(known)))
+                        n -> ConditionalReads.read(records, known).equals(known)))
                 .isLessThan(LENGTH / 4);
     }
 
@@ -141,7 +141,7 @@ final class RecordTrafficTest {
 
             assertThat(records.read(List.of(ID))).isEqualTo(Map.of(ID, text));
             for (String known : List.of("", old, text)) {
-                assertThat(RereadRecords.read(
+                assertThat(ConditionalReads.read(
                                 records, Map.of(ID, known, UUID.randomUUID().toString(), text)))
                         .isEqualTo(Map.of(ID, text));
             }

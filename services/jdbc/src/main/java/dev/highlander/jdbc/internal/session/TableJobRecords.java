@@ -1,7 +1,7 @@
 package dev.highlander.jdbc.internal.session;
 
+import dev.highlander.internal.shared.ConditionalReads;
 import dev.highlander.internal.shared.KeyShelf;
-import dev.highlander.internal.shared.RereadRecords;
 import dev.highlander.jdbc.internal.session.JobLink.Work;
 import dev.highlander.jdbc.internal.sql.JobTable;
 import dev.highlander.jdbc.internal.sql.Problems;
@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /** The records of jobs in the table {@code highlander_job}, and their output. A node and a visitor reach the table in different ways. */
-public abstract class TableJobRecords implements JobRecords, RereadRecords, KeyShelf, OutputStore.Source {
+public abstract class TableJobRecords implements JobRecords, ConditionalReads, KeyShelf, OutputStore.Source {
 
     TableJobRecords() {}
 

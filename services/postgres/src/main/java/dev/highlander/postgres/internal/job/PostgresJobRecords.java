@@ -4,8 +4,8 @@ import static dev.highlander.postgres.internal.session.TableAccess.READ;
 import static dev.highlander.postgres.internal.session.TableAccess.WRITE;
 
 import dev.highlander.internal.access.OptionalRecords;
+import dev.highlander.internal.shared.ConditionalReads;
 import dev.highlander.internal.shared.KeyShelf;
-import dev.highlander.internal.shared.RereadRecords;
 import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
@@ -42,14 +42,14 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("deprecation") // keeps the table of ticks of 0.2.0
 public final class PostgresJobRecords
         implements JobRecords,
-                RereadRecords,
+                ConditionalReads,
                 KeyShelf,
                 OptionalRecords,
                 OutputStore.Source,
                 ReservationShelf.Source,
                 AutoCloseable {
     private static final String NAME = "highlander-jobs";
-    /** A visitor has no lease. This one gives it the time limits of other visits. */
+    /** The lease that sets the connection's time limits for a program such as {@code highlander status}, which has no lease of its own. */
     private static final Lease OF_VISITOR = Lease.of(Duration.ofSeconds(30));
 
     /** Sets the rows of pauses apart, because 0.3.0 would show them as damaged records. It is part of the stored format. */

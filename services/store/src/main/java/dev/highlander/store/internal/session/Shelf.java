@@ -1,8 +1,8 @@
 package dev.highlander.store.internal.session;
 
 import dev.highlander.internal.shared.ComparingStore;
+import dev.highlander.internal.shared.ConditionalReads;
 import dev.highlander.internal.shared.KeyShelf;
-import dev.highlander.internal.shared.RereadRecords;
 import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** The notes of a namespace, or the records of its jobs: one text in each record. No view follows them. */
-public sealed class Shelf implements JobRecords, RereadRecords, KeyShelf, OutputStore.Source {
+public sealed class Shelf implements JobRecords, ConditionalReads, KeyShelf, OutputStore.Source {
     private static final String TEXT = "text";
     private static final String JOBS = "job";
     /** A request costs about as much as this many records of a list. */

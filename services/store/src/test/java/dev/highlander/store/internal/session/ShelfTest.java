@@ -3,7 +3,7 @@ package dev.highlander.store.internal.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.internal.shared.ComparingStore;
-import dev.highlander.internal.shared.RereadRecords;
+import dev.highlander.internal.shared.ConditionalReads;
 import dev.highlander.lock.Namespace;
 import dev.highlander.store.memory.MemoryStore;
 import dev.highlander.store.spi.Item;
@@ -65,11 +65,11 @@ final class ShelfTest {
     void a_standby_only_compares_the_record_of_a_long_run() {
         other.put(ID, "running");
         for (int i = 0; i < 3; i++) {
-            assertThat(RereadRecords.read(own, Map.of(ID, "running"))).containsEntry(ID, "running");
+            assertThat(ConditionalReads.read(own, Map.of(ID, "running"))).containsEntry(ID, "running");
         }
         other.put(ID, "done");
 
-        assertThat(RereadRecords.read(own, Map.of(ID, "running"))).containsEntry(ID, "done");
+        assertThat(ConditionalReads.read(own, Map.of(ID, "running"))).containsEntry(ID, "done");
         assertThat(requests).containsExactly("read", "unchanged", "unchanged", "unchanged", "read");
     }
 

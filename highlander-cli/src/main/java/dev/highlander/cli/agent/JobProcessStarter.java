@@ -22,7 +22,7 @@ import java.util.function.UnaryOperator;
  * @param holds whether the term with a token still has the key
  * @param copied adds the copy for notices to the output of a start
  */
-record JobSurroundings(
+record JobProcessStarter(
         Host.Setup setup, Agent.Parts parts, Narrator narrator, LongPredicate holds, UnaryOperator<OutputStream> copied)
         implements Surroundings, JobNotices.Programs {
     @Override
