@@ -79,7 +79,7 @@ class ExplainTest {
 
         assertThat(out())
                 .doesNotContain("older than")
-                .containsPattern("outage grace\\) .* 40 s")
+                .containsPattern("after a lost key .* 40 s")
                 .containsPattern("JVM halts .* 43 s");
     }
 

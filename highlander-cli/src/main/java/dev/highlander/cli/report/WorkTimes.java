@@ -81,10 +81,7 @@ final class WorkTimes {
                 new Row("crashMillis", "Takeover after a kill", it -> takeover(Mishap.CRASH, it)),
                 new Row("hangMillis", "Takeover after a freeze", it -> takeover(Mishap.HANG, it)),
                 new Row("graceMillis", "Grace in a shutdown", it -> Optional.of(it.grace)),
-                new Row(
-                        "graceOnLossMillis",
-                        "Grace after a lost key (outage grace)",
-                        it -> budget.map(any -> it.graceOnLoss)),
+                new Row("graceOnLossMillis", "Time to stop after a lost key", it -> budget.map(any -> it.graceOnLoss)),
                 new Row("haltMillis", "The JVM halts if that stop takes", it -> halt.map(it.haltDelay::plus)),
                 new Row(
                         "longestStopMillis",
