@@ -125,7 +125,10 @@ class StandstillRecords {
                 : Optional.empty();
     }
 
-    /** The records that claim to be stored. A read that begins now can refute them. */
+    /**
+     * Returns the drains and pauses that this node has heard of in messages which say that they are stored. Call this before a read of the
+     * store, and pass the result to {@link #refute} after it, so that a request which is stored during the read is not ended.
+     */
     List<SharedRecord> claims() {
         return remembered().stream()
                 .filter(record -> begun(record).filter(Standstill::lasting).isPresent())

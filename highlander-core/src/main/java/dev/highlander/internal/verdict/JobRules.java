@@ -122,7 +122,10 @@ final class JobRules {
                                 + Concern.command("pause", "") + " or " + command("forget") + "."));
     }
 
-    /** A retry is no excuse if the tick before has failed too, or each new tick would hide a lasting failure. */
+    /**
+     * Whether a retry of {@code last} is pending or running, and the tick before it has not failed. Without the second condition, the
+     * retries of each new tick would hide a lasting failure.
+     */
     private boolean isRetried(RunRecord last) {
         boolean hasTryLeft = reading.pendingRetries().contains(JobRecord.idOf(job.key(), job.name()))
                 || job.running()

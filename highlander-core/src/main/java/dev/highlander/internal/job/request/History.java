@@ -177,7 +177,10 @@ public record History(
             }
         }
 
-        /** Asks only about the held keys whose records are absent or show trouble, if each answer costs a write. */
+        /**
+         * Returns the messages that ask the nodes for their records of jobs. If the lock service stores messages, each answer costs a
+         * write, so they ask only about the held keys whose stored records are absent or show trouble.
+         */
         public List<String> questions(DirectorySnapshot snapshot) {
             if (whyUnread().isPresent() || !access.storesAllRequests()) {
                 return questionAboutAll();
