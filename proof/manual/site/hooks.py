@@ -25,7 +25,8 @@ def on_config(config):
 
 
 def on_files(files, config):
-    """Adds the Javadoc, so that MkDocs checks the links to it. Its licences in Markdown must not become pages of the manual."""
+    """Adds the style sheet and the Javadoc, whose licences in Markdown must not become pages of the manual."""
+    files.append(File.generated(config, "layout.css", abs_src_path=str(HERE / "layout.css")))
     for path in JAVADOC.rglob("*"):
         if path.is_file():
             name = path.relative_to(JAVADOC.parent).as_posix()

@@ -4,6 +4,7 @@ site_url: https://highlander.invalid/
 docs_dir: ../../../docs
 site_dir: ../../../target/site
 hooks: [hooks.py]
+extra_css: [layout.css]
 not_in_nav: /adr/0*.md
 
 # The site loads nothing from other hosts. So it has no web font, and no repo_url, for which the theme would call GitHub's API.
