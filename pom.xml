@@ -82,8 +82,8 @@
     <archunit.version>1.5.0</archunit.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <logback.version>1.6.6</logback.version>
-    <spring-boot4.version>4.1.1</spring-boot4.version>
-    <spring-boot4.pgjdbc.version>42.7.13</spring-boot4.pgjdbc.version>
+    <spring-boot4.version>4.2.0</spring-boot4.version>
+    <spring-boot4.pgjdbc.version>42.7.14</spring-boot4.pgjdbc.version>
     <spring-boot3.version>3.5.16</spring-boot3.version>
     <spring-boot3.pgjdbc.version>42.7.11</spring-boot3.pgjdbc.version>
     <junit.version>6.1.3</junit.version>

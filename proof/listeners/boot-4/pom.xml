@@ -20,7 +20,8 @@
       -Duser.language=en
       -Dorg.springframework.boot.logging.LoggingSystem=none -Djava.util.logging.config.file=target/test-classes/logging.properties
     </test.options>
-    <spring-boot4.version>4.1.3</spring-boot4.version>
+    <!-- The workflow newest-boot raises only this one, so that the starter is built as it is released. -->
+    <spring-boot4.version>4.2.0</spring-boot4.version>
     <!-- An application has starters, and uses what comes with them. -->
     <mdep.analyze.skip>true</mdep.analyze.skip>
   </properties>
@@ -72,7 +73,7 @@
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-amqp</artifactId>
+      <artifactId>spring-boot-starter-rabbitmq</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

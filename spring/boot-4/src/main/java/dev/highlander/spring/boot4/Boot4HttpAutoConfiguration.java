@@ -17,6 +17,7 @@ import org.springframework.web.reactive.function.client.support.WebClientHttpSer
 @AutoConfiguration(after = HighlanderHttpAutoConfiguration.class)
 @ConditionalOnClass(RestTemplate.class)
 @ConditionalOnBean(SingletonRequestsInstaller.class)
+@SuppressWarnings("removal") // applications still use RestTemplate
 public class Boot4HttpAutoConfiguration {
     /** Called by Spring. */
     public Boot4HttpAutoConfiguration() {}

@@ -10,13 +10,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Warns of a newer minor version of a library for listeners or flows. It may keep work in a new field, which no {@link LibraryName} shows. */
 final class TestedVersions {
-    static final String REMEDY = "Upgrade Highlander, or use an earlier version of that library.";
+    static final String LATEST_BOOT = "4.2";
+
+    /** Does not advise a later Highlander, because there may be none yet. */
+    static final String REMEDY =
+            "Use Spring Boot " + LATEST_BOOT + " or earlier, with the version of that library that Boot manages.";
 
     static final Map<String, String> LATEST = Map.of(
-            "org.springframework.integration", "7.1",
-            "org.springframework.kafka", "4.1",
-            "org.springframework.amqp", "4.1",
-            "org.springframework.jms", "7.0");
+            "org.springframework.integration", "7.2",
+            "org.springframework.kafka", "4.2",
+            "org.springframework.amqp", "4.2",
+            "org.springframework.jms", "7.1");
 
     private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
 

@@ -8,6 +8,7 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.SpringBootVersion;
 
 /** {@code LibraryNamesTest} in {@code proof/listeners} also tries other versions of Boot, and hides each name. */
 class LibraryNameTest {
@@ -18,6 +19,7 @@ class LibraryNameTest {
 
     @Test
     void those_libraries_count_as_tested() {
+        assertThat(SpringBootVersion.getVersion()).startsWith(TestedVersions.LATEST_BOOT + ".");
         TestedVersions.LATEST.forEach((library, tested) -> assertThat(Stream.of(LibraryName.values())
                         .map(name -> name.type().orElseThrow())
                         .filter(type -> type.getName().startsWith(library))
@@ -32,7 +34,7 @@ class LibraryNameTest {
         Logger logger = Logger.getLogger("dev.highlander.spring");
         logger.setFilter(log::add);
         try {
-            for (String version : new String[] {"3.9.0", "4.1.99", null, "4.10.0-M1", "5.0.0"}) {
+            for (String version : new String[] {"3.9.0", "4.2.99", null, "4.10.0-M1", "5.0.0"}) {
                 TestedVersions.warnIfNewer("org.springframework.kafka.listener.ContainerProperties", version);
             }
         } finally {

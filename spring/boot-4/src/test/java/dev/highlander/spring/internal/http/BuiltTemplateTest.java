@@ -18,6 +18,7 @@ import org.springframework.web.client.RestTemplate;
 
 /** A template from Boot's {@code RestTemplateBuilder} reaches singletons even if it is not a bean. */
 @Tag("slow")
+@SuppressWarnings("removal") // applications still use RestTemplate
 class BuiltTemplateTest {
     @AutoClose
     private final Receiver receiver = new Receiver();

@@ -22,6 +22,7 @@ import org.springframework.web.reactive.function.client.WebClient;
  * hazard on Boot 4, nor be skipped, which is the hazard on Boot 3.5.
  */
 @Tag("thorough")
+@SuppressWarnings("removal") // applications still use RestTemplate
 class RepeatedRequestTest {
     private static final String MAILS = "http://relay.singleton/mails";
 

@@ -11,6 +11,7 @@ import org.springframework.web.client.RestTemplate;
  * Adds {@link SingletonRequests} to all beans that are HTTP clients. The interceptor's own bean is created only when a request
  * needs it.
  */
+@SuppressWarnings("removal") // applications still use RestTemplate
 public final class SingletonRequestsInstaller implements BeanPostProcessor {
     private final ClientHttpRequestInterceptor interceptor;
 

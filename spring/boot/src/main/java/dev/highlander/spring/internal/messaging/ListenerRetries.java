@@ -48,7 +48,7 @@ record ListenerRetries(GatedContainer container) {
         return advisor;
     }
 
-    /** Wraps the last advice of a chain. Further advice would not do, because Spring AMQP 4 applies it only to the first attempt. */
+    /** Wraps the last advice of a chain. Further advice would not do, because Spring AMQP 4.0 and 4.1 apply it only to the first attempt. */
     MethodInterceptor wrap(Advice retry) {
         return call -> allAttempts(
                 new ReflectiveMethodInvocation(
