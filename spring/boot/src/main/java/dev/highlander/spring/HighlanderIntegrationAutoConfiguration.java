@@ -3,7 +3,7 @@ package dev.highlander.spring;
 import dev.highlander.Highlander;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
-import dev.highlander.spring.internal.messaging.PollingRoles;
+import dev.highlander.spring.internal.messaging.pollers.PollingRoles;
 import java.time.Duration;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;

@@ -2,7 +2,7 @@ package dev.highlander.spring;
 
 import dev.highlander.Highlander;
 import dev.highlander.Term;
-import dev.highlander.spring.internal.messaging.PollingRoles;
+import dev.highlander.spring.internal.messaging.pollers.PollingRoles;
 import dev.highlander.spring.internal.singleton.OneCallStart;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Service;

@@ -2,8 +2,8 @@ package dev.highlander.spring;
 
 import dev.highlander.Highlander;
 import dev.highlander.spring.internal.locks.SwitchedOffLocks;
-import dev.highlander.spring.internal.messaging.PollingRoles;
 import dev.highlander.spring.internal.messaging.Receivers;
+import dev.highlander.spring.internal.messaging.pollers.PollingRoles;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;

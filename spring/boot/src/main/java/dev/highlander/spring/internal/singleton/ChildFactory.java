@@ -12,11 +12,11 @@ import dev.highlander.lock.Key;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.HighlanderCustomizer;
 import dev.highlander.spring.internal.Beans;
-import dev.highlander.spring.internal.messaging.ListenerContainer;
-import dev.highlander.spring.internal.messaging.ListenerLibrary;
-import dev.highlander.spring.internal.messaging.PollingRoles;
-import dev.highlander.spring.internal.messaging.Receiver;
 import dev.highlander.spring.internal.messaging.Receivers;
+import dev.highlander.spring.internal.messaging.listeners.ListenerContainer;
+import dev.highlander.spring.internal.messaging.listeners.ListenerLibrary;
+import dev.highlander.spring.internal.messaging.pollers.PollingRoles;
+import dev.highlander.spring.internal.messaging.receiver.Receiver;
 import dev.highlander.spring.internal.scheduled.JobSettings;
 import dev.highlander.spring.internal.scheduled.ScheduledJobs;
 import dev.highlander.spring.internal.scheduled.ScheduledMethod;
@@ -147,7 +147,8 @@ final class ChildFactory {
         try {
             attributes.check(origin, annotation, Work.METHOD);
             Key key = values.key(annotation.value(), origin);
-            Supplier<Receiver> container = beans.getBean(Receivers.class).ofMethod(key, bean, method);
+            Supplier<Receiver> container =
+                    beans.getBean(Receivers.class).listeners().ofMethod(key, bean, method);
             ChildSpec component = ChildSpec.component(key.toString(), container::get);
             return Optional.of(ofReceiver(name, origin, annotation, component, container));
         } catch (IllegalArgumentException e) {

@@ -5,7 +5,7 @@ import dev.highlander.State;
 import dev.highlander.internal.request.Trouble;
 import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.spring.internal.actuator.LocksWatch;
-import dev.highlander.spring.internal.messaging.Receiver;
+import dev.highlander.spring.internal.messaging.receiver.Receiver;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

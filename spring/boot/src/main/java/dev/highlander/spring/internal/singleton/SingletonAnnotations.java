@@ -5,7 +5,7 @@ import dev.highlander.TermTask;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.internal.Beans;
 import dev.highlander.spring.internal.SetupException;
-import dev.highlander.spring.internal.messaging.ListenerLibrary;
+import dev.highlander.spring.internal.messaging.listeners.ListenerLibrary;
 import dev.highlander.spring.internal.scheduled.ScheduledMethod;
 import dev.highlander.spring.internal.singleton.LoopCalls.Loop;
 import dev.highlander.supervisor.ChildSpec;

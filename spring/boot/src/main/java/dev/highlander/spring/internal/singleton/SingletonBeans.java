@@ -4,7 +4,7 @@ import dev.highlander.Highlander;
 import dev.highlander.lock.Key;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.internal.SetupException;
-import dev.highlander.spring.internal.messaging.ListenerLibrary;
+import dev.highlander.spring.internal.messaging.listeners.ListenerLibrary;
 import dev.highlander.spring.internal.scheduled.ScheduledMethod;
 import dev.highlander.supervisor.ChildSpec;
 import java.lang.System.Logger.Level;

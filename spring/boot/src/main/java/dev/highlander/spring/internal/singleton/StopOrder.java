@@ -2,7 +2,7 @@ package dev.highlander.spring.internal.singleton;
 
 import dev.highlander.Highlander;
 import dev.highlander.spring.internal.Beans;
-import dev.highlander.spring.internal.messaging.PollingRoles;
+import dev.highlander.spring.internal.messaging.pollers.PollingRoles;
 import dev.highlander.supervisor.ChildSpec;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

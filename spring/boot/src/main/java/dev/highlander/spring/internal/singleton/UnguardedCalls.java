@@ -3,7 +3,7 @@ package dev.highlander.spring.internal.singleton;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.internal.Beans;
 import dev.highlander.spring.internal.SetupException;
-import dev.highlander.spring.internal.messaging.ListenerLibrary;
+import dev.highlander.spring.internal.messaging.listeners.ListenerLibrary;
 import dev.highlander.spring.internal.scheduled.ScheduledMethod;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;

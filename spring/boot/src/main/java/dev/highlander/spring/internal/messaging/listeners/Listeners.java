@@ -1,0 +1,203 @@
+package dev.highlander.spring.internal.messaging.listeners;
+
+import static dev.highlander.spring.internal.LibraryName.LIFECYCLES_STOP;
+
+import dev.highlander.lock.Key;
+import dev.highlander.spring.ClusterSingleton;
+import dev.highlander.spring.internal.Beans;
+import dev.highlander.spring.internal.messaging.receiver.Receiver;
+import dev.highlander.spring.internal.messaging.receiver.Stacks;
+import dev.highlander.spring.internal.messaging.receiver.UnprotectedReason;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.scope.ScopedObject;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.env.Environment;
+
+/** Takes control of the containers of an application's singleton listeners, and refuses or warns of those that it can't protect. */
+public final class Listeners {
+    private static final UnprotectedReason RETRIES_WITHOUT_KEY = new UnprotectedReason(
+            "its retries go on after a lost key, because ending them could lose the message",
+            "Set an outageGrace that covers all attempts and their pauses, or an outage of the lock service can halt the JVM.");
+
+    private final ConfigurableListableBeanFactory beans;
+    private final Map<Method, ListenerContainer> byMethod = new ConcurrentHashMap<>();
+    private final Map<Object, Method> methodsByContainer = new ConcurrentHashMap<>();
+    private final List<Listener> listeners = new ArrayList<>();
+
+    /** A listener method that is to run as a singleton. */
+    private record Listener(Key key, Object bean, Method method) {}
+
+    /** The bean through which the registries of containers reach the listeners. */
+    public interface Owner {
+        Listeners listeners();
+    }
+
+    public Listeners(ConfigurableListableBeanFactory beans) {
+        this.beans = beans;
+    }
+
+    /** Call this before any bean is created. */
+    public void replaceRegistries() {
+        for (ListenerLibrary library : ListenerLibrary.values()) {
+            library.replaceRegistry(beans);
+        }
+    }
+
+    /** Empty if {@code bean} is not a known container. */
+    public Optional<Receiver> ofBean(Object bean, String origin) {
+        return ListenerLibrary.wrapContainer(bean, beans).map(container -> {
+            container.unprotectedReason().ifPresent(obstacle -> obstacle.warn(origin));
+            warnOfSubscription(container, origin);
+            if (container.retriesWithoutKey()) {
+                RETRIES_WITHOUT_KEY.warn(origin);
+            }
+            return container;
+        });
+    }
+
+    /** Supplies the container of a listener method once the context starts. The library may not have created it before. */
+    public Supplier<Receiver> ofMethod(Key key, Object bean, Method method) {
+        Listener listener = new Listener(key, bean, method);
+        listeners.add(listener);
+        return () -> containerOf(listener);
+    }
+
+    public boolean hasMethods() {
+        return !listeners.isEmpty();
+    }
+
+    /** Refuses a listener method whose container is unknown. */
+    public void requireContainers() {
+        listeners.stream().filter(each -> !isMocked(each.key())).forEach(this::containerOf);
+    }
+
+    /** Whether a test has replaced the listener of {@code key} with a mock that got no container. Known once the context starts. */
+    public boolean isMocked(Key key) {
+        return listeners.stream()
+                .anyMatch(each ->
+                        each.key().equals(key) && !byMethod.containsKey(each.method()) && Beans.isMock(each.bean()));
+    }
+
+    private Receiver containerOf(Listener listener) {
+        Method method = listener.method();
+        ListenerContainer container = byMethod.get(method);
+        if (container == null && listener.bean() instanceof ScopedObject) {
+            throw new UnprotectedReason(
+                            "its bean has a scope such as @RefreshScope, so each new bean would get another container",
+                            "Remove that scope, and read the settings that change from another bean.")
+                    .refusal(describeMethod(method));
+        }
+        if (container == null) {
+            throw new UnprotectedReason(
+                            "its container is not in Spring's default endpoint registry, so Highlander can't keep it from starting",
+                            "Use the default registry, or define the container as a bean with @ClusterSingleton.")
+                    .refusal(describeMethod(method));
+        }
+        return container;
+    }
+
+    static boolean isSingleton(@Nullable Object bean, @Nullable Method method) {
+        return bean != null
+                && method != null
+                && AnnotatedElementUtils.hasAnnotation(declaredMethod(bean, method), ClusterSingleton.class);
+    }
+
+    /** Takes control of the container that a library has created for a method that {@link #isSingleton}. */
+    void adoptContainer(@Nullable Object bean, @Nullable Method invoked, @Nullable Object created) {
+        Method method = declaredMethod(Objects.requireNonNull(bean), Objects.requireNonNull(invoked));
+        String origin = describeMethod(method);
+        Object raw = Objects.requireNonNull(created);
+        ListenerContainer container = ListenerLibrary.wrapContainer(raw, beans)
+                .orElseThrow(() -> new UnprotectedReason(
+                                "Highlander can't see when the handlers of its "
+                                        + raw.getClass().getSimpleName() + " have ended",
+                                "Give it a containerFactory of the type that Spring Boot uses by default.")
+                        .refusal(origin));
+        if (byMethod.putIfAbsent(method, container) != null) {
+            throw new UnprotectedReason(
+                            "it has retry topics or several listener annotations, and a key covers only one container",
+                            "Use one annotation on each method, and retry in place, as Kafka's DefaultErrorHandler does.")
+                    .refusal(origin);
+        }
+        container.unprotectedReason().ifPresent(obstacle -> {
+            throw obstacle.refusal(origin);
+        });
+        warnOfSubscription(container, origin);
+        boolean isRetried = Beans.isRetried(method, AopProxyUtils.ultimateTargetClass(bean));
+        if (container.retriesWithoutKey() || (isRetried && !container.endRetriesWithKey(bean, method))) {
+            RETRIES_WITHOUT_KEY.warn(origin);
+        }
+        if (!((SmartLifecycle) raw).isAutoStartup() && !ListenerLibrary.hasAutoStartupFalse(method) && isCandidate()) {
+            new UnprotectedReason(
+                            "its auto-startup is off, which has no effect: it listens whenever this instance has its key",
+                            "To switch it off here, put a condition such as @ConditionalOnProperty on its bean, which removes the whole"
+                                    + " bean. Or set highlander.candidate=false, with which this instance runs no singleton at all.")
+                    .warn(origin);
+        }
+        methodsByContainer.put(raw, method);
+    }
+
+    private boolean isCandidate() {
+        Binder settings =
+                Binder.get(beans.getBean(ConfigurableApplicationContext.ENVIRONMENT_BEAN_NAME, Environment.class));
+        return Stream.of("highlander.enabled", "highlander.candidate")
+                .allMatch(name -> settings.bind(name, Boolean.class).orElseGet(() -> true));
+    }
+
+    /** Called when the registry of {@code containers} is stopped. If Spring does that, it stops the singletons too. */
+    void warnOfStop(Collection<?> containers) {
+        if (Stacks.isIn(Thread.currentThread(), LIFECYCLES_STOP)) {
+            return;
+        }
+        for (Listener listener : listeners) {
+            if (containers.stream().map(methodsByContainer::get).anyMatch(listener.method()::equals)) {
+                new UnprotectedReason(
+                                "the application has stopped its registry, which has no effect on it",
+                                "To stop it, pause its key " + listener.key()
+                                        + ", as with highlander.request(Request.pause(key))."
+                                        + " That stops it on all instances, until you resume the key.")
+                        .warn(describeMethod(listener.method()));
+            }
+        }
+    }
+
+    private static void warnOfSubscription(ListenerContainer container, String origin) {
+        if (container.hasTemporarySubscription()) {
+            new UnprotectedReason(
+                            "its subscription ends with its consumer, so messages are lost during each takeover",
+                            "Use a durable queue or subscription, unless that loss does no harm.")
+                    .warn(origin);
+        }
+    }
+
+    <C> List<C> withoutSingletons(Collection<C> all) {
+        return all.stream()
+                .filter(each -> !methodsByContainer.containsKey(each))
+                .toList();
+    }
+
+    private static Method declaredMethod(Object bean, Method method) {
+        return AopUtils.getMostSpecificMethod(method, AopProxyUtils.ultimateTargetClass(bean));
+    }
+
+    private static String describeMethod(Method method) {
+        return "The method " + method.getName() + " of "
+                + method.getDeclaringClass().getName();
+    }
+}

@@ -1,0 +1,81 @@
+package dev.highlander.spring.internal.messaging.pollers.sources;
+
+import static dev.highlander.spring.internal.LibraryName.SYNCHRONIZER_COPIES;
+import static dev.highlander.spring.internal.LibraryName.SYNCHRONIZER_FILTER;
+import static dev.highlander.spring.internal.LibraryName.SYNCHRONIZER_NAMING;
+
+import dev.highlander.spring.internal.PrivateFields;
+import dev.highlander.spring.internal.messaging.receiver.HandlerGate;
+import dev.highlander.spring.internal.messaging.receiver.Stacks;
+import java.io.InterruptedIOException;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.expression.Expression;
+import org.springframework.integration.expression.FunctionExpression;
+import org.springframework.messaging.MessagingException;
+
+/**
+ * Ends a fetch by FTP or SFTP when a stop begins, so that there is time to handle the files that it has downloaded. Spring sees a failed
+ * transfer, and removes the remaining files from its filter.
+ */
+final class DownloadStop {
+    private final HandlerGate pollGate;
+    private final HandlerGate ownPolls = new HandlerGate();
+
+    /** After a lost key, the filter's store may be down. The remaining files would then be neither downloaded nor offered again. */
+    private final BooleanSupplier mayEnd;
+
+    DownloadStop(Poller poller, Object synchronizer, HandlerGate pollGate, BooleanSupplier holdsKey) {
+        this.pollGate = pollGate;
+        boolean usesStore = FileFilters.of(synchronizer, SYNCHRONIZER_FILTER).remembersInStore();
+        this.mayEnd = () -> !usesStore || holdsKey.getAsBoolean();
+        // The local name is the only thing for which every version calls the application before each file.
+        ProxyFactory localName = new ProxyFactory(PrivateFields.get(synchronizer, SYNCHRONIZER_NAMING)
+                .orElseGet(() -> new FunctionExpression<>(name -> name)));
+        localName.addAdvice((MethodInterceptor) this::beginFile);
+        PrivateFields.set(
+                synchronizer, SYNCHRONIZER_NAMING, (Expression) localName.getProxy(Expression.class.getClassLoader()));
+        poller.addInnermost(this::poll);
+    }
+
+    private @Nullable Object beginFile(MethodInvocation naming) throws Throwable {
+        if (pollGate.isClosed() && mayEnd.getAsBoolean() && ownPolls.threads().contains(Thread.currentThread())) {
+            throw new CancellationException("The flow stops, and leaves the remaining files on the server.");
+        }
+        return naming.proceed();
+    }
+
+    /** An ended fetch counts as an empty poll, because a rollback would make the filter forget the downloaded files too. */
+    private @Nullable Object poll(MethodInvocation poll) throws Throwable {
+        ownPolls.enterEvenIfClosed();
+        try {
+            return poll.proceed();
+        } catch (MessagingException e) {
+            boolean isEnded = e.contains(CancellationException.class) || e.contains(InterruptedIOException.class);
+            if (isEnded && e.getFailedMessage() == null && pollGate.isClosed()) {
+                return null;
+            }
+            throw e;
+        } finally {
+            ownPolls.leave();
+        }
+    }
+
+    /** Ends the transfer of the current file, which stays on the server. */
+    void interruptTransfer() {
+        if (mayEnd.getAsBoolean()) {
+            ownPolls.threads().stream().filter(DownloadStop::waitsForDownload).forEach(Thread::interrupt);
+        }
+    }
+
+    /** Whether a poll waits for a file's content in a way that an interrupt ends. Otherwise the interrupt would reach a handler. */
+    private static boolean waitsForDownload(Thread poll) {
+        StackTraceElement[] stack = poll.getStackTrace();
+        return Stacks.isIn(stack, SYNCHRONIZER_COPIES)
+                && stack[0].getClassName().equals(Object.class.getName());
+    }
+}
