@@ -56,6 +56,9 @@ final class OpenSupervisors {
         }
         Collections.reverse(latestFirst);
         for (SupervisorRunner runner : latestFirst) {
+            runner.expectClose();
+        }
+        for (SupervisorRunner runner : latestFirst) {
             try {
                 runner.stop(StopReason.SHUTDOWN, Long.MAX_VALUE);
                 runner.awaitOver();

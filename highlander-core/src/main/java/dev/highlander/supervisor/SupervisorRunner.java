@@ -94,6 +94,7 @@ final class SupervisorRunner implements Child, WorkProbe {
             runs.values().forEach(each -> each.scope.announce(stop));
             post(new Event.Outage(stop));
         });
+        scope.onExpectedClose(() -> runs.values().forEach(each -> each.scope.expectClose()));
         scope.onShutdown(() -> {
             runs.values().forEach(each -> each.scope.beginShutdown());
             post(new Event.ShutdownBegan());
@@ -117,8 +118,14 @@ final class SupervisorRunner implements Child, WorkProbe {
         postStop(new Event.Kill(why));
     }
 
+    /** See {@link TreeScope#expectClose}. */
+    void expectClose() {
+        scope.expectClose();
+    }
+
     private void postStop(Event event) {
         if (isRoot) {
+            scope.expectClose();
             scope.beginShutdown();
         }
         post(event);
@@ -343,6 +350,9 @@ final class SupervisorRunner implements Child, WorkProbe {
     private void start(int slot) {
         SupervisedRun next = new SupervisedRun(slot);
         runs.put(slot, next);
+        if (scope.expectsClose()) {
+            next.scope.expectClose();
+        }
         if (scope.isShuttingDown()) {
             next.scope.beginShutdown();
         }

@@ -85,7 +85,7 @@ public final class ReservedHold implements Hold, Reserver {
     private @Nullable ReservationMachine machine;
     private Agenda.@Nullable Timer timer;
 
-    /** The record's text at the end of the wait, which the first reservation replaces. Null during the wait, and after a shutdown or the end. */
+    /** The record's text at the end of the wait, which the first reservation replaces. Null during the wait, and after the end. */
     private @Nullable String firstText;
 
     private boolean isEnded;
@@ -233,7 +233,7 @@ public final class ReservedHold implements Hold, Reserver {
     /** Whether the term has begun, and has neither lost its unreserved lock nor begun to shut down. */
     boolean mayReserve() {
         assert decisions.isCurrent() : WrongThread.record();
-        return firstText != null;
+        return firstText != null && !shutsDown;
     }
 
     /** See {@link ReservationMachine#reserveForStop}. */
@@ -244,16 +244,16 @@ public final class ReservedHold implements Hold, Reserver {
     }
 
     private void openMachine() {
-        if (machine == null && firstText != null) {
+        if (machine == null && firstText != null && !shutsDown) {
             machine = new ReservationMachine(newWriter(), firstText);
             node.remember(this);
         }
     }
 
+    /** See {@link ReservationMachine#shutsDown}. A hold that has not reserved yet never will. */
     public void shutsDown() {
         assert decisions.isCurrent() : WrongThread.record();
         shutsDown = true;
-        firstText = null;
         postToMachine(ReservationMachine::shutsDown);
     }
 

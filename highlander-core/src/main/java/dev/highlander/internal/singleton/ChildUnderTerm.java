@@ -148,6 +148,10 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
         scope.announce(stop);
     }
 
+    void expectClose() {
+        scope.expectClose();
+    }
+
     void beginShutdown() {
         scope.beginShutdown();
     }

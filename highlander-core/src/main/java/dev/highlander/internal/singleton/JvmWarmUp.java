@@ -123,6 +123,7 @@ final class JvmWarmUp implements Locks, ReservationShelf.Source, SingletonListen
             case 2 -> present.claimant.lost(present, Loss.DISCONNECTED);
             case 3 -> runner.hints().stepDown(1);
             default -> {
+                runner.expectClose();
                 // Close from another thread, as a shutdown hook does.
                 var unused = time.fork("highlander-rehearsal", new OpenSingleton(runner)::close);
             }

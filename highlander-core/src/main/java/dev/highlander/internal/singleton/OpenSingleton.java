@@ -192,6 +192,11 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
         return runner.reservation().kind() == ReservationStatus.Kind.WITHOUT_LOCK;
     }
 
+    /** See {@link SingletonRunner#expectClose}. */
+    public void expectClose() {
+        runner.expectClose();
+    }
+
     /** Begins to close in a process that stays, so a run keeps its reservation during its grace. */
     public void retire() {
         runner.close(StopReason.YIELDED, Long.MAX_VALUE);

@@ -95,8 +95,8 @@ public final class OpenSingletons {
     }
 
     /**
-     * Closes supervisors first, which close their wrapped singletons. Then asks all other singletons to stop, the
-     * latest first, and waits for them. Closes their locks last, which notifies the other nodes. Locks stay open if a
+     * Gives up the reservations, and closes supervisors, which close their wrapped singletons. Then asks all other singletons to
+     * stop, the latest first, and waits for them. Closes their locks last, which notifies the other nodes. Locks stay open if a
      * supervisor without the hook still uses them.
      */
     public static void closeAll() {
@@ -104,6 +104,9 @@ public final class OpenSingletons {
         List<OpenSingleton> latestFirst = closedBy(Closer.HOOK);
         Set<Locks> locks = locksOf(latestFirst);
         locks.addAll(locksOf(closedBy(Closer.SUPERVISOR)));
+        for (OpenSingleton singleton : latestFirst) {
+            singleton.expectClose();
+        }
         Supervisor.closeAll();
         Collections.reverse(latestFirst);
         for (OpenSingleton singleton : latestFirst) {

@@ -91,6 +91,9 @@ public record SingletonOpener(
         SingletonRunner runner = runtime.enter(threads -> new SingletonRunner(
                 key, child, locks, policy, runtime, threads, halt, allHints, this::outageGraceOf, isFreedByRestart));
         runner.outerScope = scope;
+        if (scope != null) {
+            scope.onExpectedClose(runner::expectClose);
+        }
         if (previous != null) {
             runner.reporter().inheritFailures(previous.reporter());
             runner.tree.inheritFailures(previous.tree);

@@ -84,6 +84,7 @@ public final class SingletonRunner implements Child {
     private Agenda.@Nullable Timer timer;
     private long wakeAt = Long.MAX_VALUE;
     private final Runnable wake; // made beforehand, since there may be no memory for it later
+    private boolean expectsClose;
     private boolean closing;
     private boolean shutsDown;
     private boolean hasOutrunItsGrace;
@@ -158,6 +159,22 @@ public final class SingletonRunner implements Child {
     @Override
     public void kill(StopReason why) {
         stop(why, 0);
+    }
+
+    /** Rule 4: gives up reservations but stops nothing, because the process may be killed before this singleton's turn to close. */
+    void expectClose() {
+        decisions.execute(this::stopReserving);
+    }
+
+    private void stopReserving() {
+        expectsClose = true;
+        ChildUnderTerm present = child;
+        if (present != null) {
+            present.expectClose();
+        }
+        if (!closed.isDone() && currentClaim.hold instanceof ReservedHold hold) {
+            hold.shutsDown();
+        }
     }
 
     void tick() {
@@ -346,11 +363,11 @@ public final class SingletonRunner implements Child {
         closing = true;
         shutsDown |= close.why() != StopReason.YIELDED && !close.keepsOutageGrace();
         informTree();
-        if (closed.isDone() || !(currentClaim.hold instanceof ReservedHold hold)) {
-            return;
-        }
         if (shutsDown) {
-            hold.shutsDown();
+            stopReserving();
+        }
+        if (closed.isDone() || !(currentClaim.hold instanceof ReservedHold)) {
+            return;
         }
         NestedStops.onClosing(this);
         if (close.killBy() != Long.MAX_VALUE) {
@@ -543,6 +560,9 @@ public final class SingletonRunner implements Child {
             return;
         }
         child = next;
+        if (expectsClose) {
+            stopReserving();
+        }
         ThreadTerms.add(this);
         executor.execute(next::begin);
         reporter.checkOutageGrace(spec, null);

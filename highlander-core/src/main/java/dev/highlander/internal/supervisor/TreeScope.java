@@ -24,6 +24,7 @@ public final class TreeScope {
     /** The shortest outage grace that is set on this child or a tree around it. */
     private final @Nullable Duration outageLimit;
 
+    private final CompletableFuture<Void> expectedClose = new CompletableFuture<>();
     private final CompletableFuture<Void> shutdown = new CompletableFuture<>();
     private final List<Consumer<OutageStop>> outageListeners = new CopyOnWriteArrayList<>();
 
@@ -87,6 +88,19 @@ public final class TreeScope {
 
     public void onOutageStop(Consumer<OutageStop> supervisor) {
         outageListeners.add(supervisor);
+    }
+
+    /** Says that a shutdown has begun, and will reach this child later. Unlike {@link #beginShutdown}, it shortens no grace. */
+    public void expectClose() {
+        expectedClose.complete(null);
+    }
+
+    public boolean expectsClose() {
+        return expectedClose.isDone();
+    }
+
+    public void onExpectedClose(Runnable action) {
+        var unused = expectedClose.thenRun(action);
     }
 
     /** Says that the present or next stop is neither a restart nor a handover, so the process may end soon. */

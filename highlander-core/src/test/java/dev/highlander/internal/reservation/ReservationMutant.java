@@ -29,6 +29,7 @@ enum ReservationMutant {
     TRUSTS_WHILE_FREEING,
     FREES_ANY_TEXT,
     FREES_BEFORE_END,
+    SHUTDOWN_FREES_WITHOUT_LOCK,
     READS_AT_GRANT,
     COUNTS_AS_STANDBY,
     NO_MARGIN,
@@ -133,6 +134,7 @@ enum ReservationMutant {
     private final class Holder extends ReservationMachine {
         private long time;
         private long longest;
+        private boolean freesWithoutLock = is(FREES_BEFORE_END);
         private Deadline ofRunningChild;
 
         Holder(Reserving term, String stored) {
@@ -151,7 +153,13 @@ enum ReservationMutant {
             if (is(UNCONFIRMED)) {
                 rely(nanos, time);
             }
-            return is(FREES_BEFORE_END) && !hasLock() ? 0 : nanos;
+            return freesWithoutLock && !hasLock() ? 0 : nanos;
+        }
+
+        @Override
+        void shutsDown() {
+            freesWithoutLock |= is(SHUTDOWN_FREES_WITHOUT_LOCK);
+            super.shutsDown();
         }
 
         @Override

@@ -140,6 +140,9 @@ public final class SingletonsLifecycle
     @Override
     public void setApplicationContext(ApplicationContext application) {
         context = application;
+        if (application instanceof ConfigurableApplicationContext configurable) {
+            configurable.addApplicationListener(new ReservationRelease(application, this::closedWithContext));
+        }
     }
 
     /** Finds the singletons now, while a mistake still fails the application's start. */
@@ -400,20 +403,26 @@ public final class SingletonsLifecycle
         return highlander.jobs().stream().map(JobStatus::key).collect(Collectors.toSet());
     }
 
+    /** Returns a new list of the singletons that the close of this context will close, in the order of their starts. */
+    private synchronized List<Singleton> closedWithContext() {
+        List<Singleton> all = new ArrayList<>(open);
+        if (ownsJobs) {
+            Set<Key> own = keysOfJobs();
+            defined.forEach(singleton -> own.remove(singleton.key()));
+            highlander.singletons().stream()
+                    .filter(each -> own.contains(each.key()))
+                    .forEach(all::add);
+        }
+        return all;
+    }
+
     /** The application's own jobs stop only {@code forGood}, because nobody would reopen them at the next start. */
     private List<Closing> beginToStop(boolean forGood) {
         List<Singleton> latestFirst;
         CountDownLatch alive;
         synchronized (this) {
-            latestFirst = new ArrayList<>(open);
-            if (forGood && ownsJobs) {
-                ownsJobs = false;
-                Set<Key> own = keysOfJobs();
-                defined.forEach(singleton -> own.remove(singleton.key()));
-                highlander.singletons().stream()
-                        .filter(each -> own.contains(each.key()))
-                        .forEach(latestFirst::add);
-            }
+            latestFirst = forGood ? closedWithContext() : new ArrayList<>(open);
+            ownsJobs &= !forGood;
             open.clear();
             running = false;
             keepsAlive = false;
