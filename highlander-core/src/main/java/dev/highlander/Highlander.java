@@ -443,6 +443,8 @@ public final class Highlander implements AutoCloseable {
     /**
      * Returns the spec of a supervision tree that is built from its {@link Term}, so that its tasks can use the token. Starts nothing: give
      * the spec to {@link #start(ChildSpec)} or {@link #wrap(ChildSpec)}. The tree's stop has no time limit, unless the key is lost.
+     *
+     * <p>A takeover after a kill always waits for such a tree, even with {@code listen}, because it may have a command among its children.
      */
     @CheckReturnValue
     public ChildSpec tree(String id, Function<? super Term, SupervisorSpec> tree) {

@@ -238,7 +238,7 @@ public final class Lifelines {
                     "node " + node
                             + ": a start is delayed, because the previous holder has not confirmed that it stopped. With"
                             + " listen=auto on all nodes, a killed process is replaced at once (Spring Boot:"
-                            + " highlander.listen=auto, command line: --listen auto). A supervision tree still waits.");
+                            + " highlander.listen=auto, command line: --listen auto).");
         }
     }
 

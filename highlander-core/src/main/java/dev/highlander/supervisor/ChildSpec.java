@@ -149,6 +149,9 @@ public final class ChildSpec {
     /**
      * A supervisor and its children. Its stop has no time limit.
      *
+     * <p>If it has only tasks, services and components, at every depth, then a proof that its process has died lets another node take over
+     * at once, as for each child alone. So these children must not start processes that outlive the JVM.
+     *
      * @throws IllegalArgumentException if a child is significant and the supervisor never shuts itself down
      */
     public static ChildSpec tree(String id, SupervisorSpec tree) {

@@ -1,5 +1,6 @@
 package dev.highlander.supervisor;
 
+import dev.highlander.internal.supervisor.TreeScope;
 import dev.highlander.internal.supervisor.CommandChild;
 import dev.highlander.internal.supervisor.RunningCommands;
 import java.io.File;
@@ -88,6 +89,7 @@ public final class Command implements Start {
 
     @Override
     public Child start() throws IOException {
+        TreeScope.reportCommand();
         ProcessBuilder builder = new ProcessBuilder(words);
         builder.environment().keySet().removeAll(without);
         builder.environment().putAll(environment);

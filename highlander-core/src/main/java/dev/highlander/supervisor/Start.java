@@ -24,7 +24,7 @@ public interface Start {
         return false;
     }
 
-    /** Whether this recipe's children end with this process. Threads do; processes that they start do not. */
+    /** Whether this recipe's children end with this process. Threads do, and so does a tree of them; processes that they start do not. */
     default boolean diesWithProcess() {
         return false;
     }

@@ -1,5 +1,6 @@
 package dev.highlander.supervisor;
 
+import dev.highlander.internal.supervisor.TreeRecipe;
 import dev.highlander.internal.supervisor.StartPermit;
 import dev.highlander.internal.supervisor.StopFailedException;
 import dev.highlander.internal.supervisor.TreeScope;
@@ -73,7 +74,11 @@ final class SupervisorRunner implements Child, WorkProbe {
         this.wake = () -> handle(new Event.Wake());
     }
 
+    /** Runs on the thread that starts this supervisor or adds the child. */
     private Traits enter(ChildSpec child) {
+        if (isRoot && TreeRecipe.bottomUp(child).anyMatch(each -> each.start() instanceof Command)) {
+            TreeScope.reportCommand();
+        }
         int slot = (int) numbers.getAndIncrement();
         specs.put(slot, child);
         return new Traits(

@@ -1,10 +1,12 @@
 package dev.highlander.supervisor;
 
+import java.util.Collection;
+import dev.highlander.internal.supervisor.TreeRecipe;
 import dev.highlander.internal.supervisor.TreeScope;
 import dev.highlander.time.Time;
 
 /** A recipe for supervisors. The start returns before the supervisor is up, so the supervisor can be stopped while it starts. */
-record TreeStart(SupervisorSpec tree) implements Start {
+record TreeStart(SupervisorSpec tree) implements TreeRecipe {
     @Override
     public Child start() {
         return start(tree.time());
@@ -16,5 +18,10 @@ record TreeStart(SupervisorSpec tree) implements Start {
         ChildRun.announce(runner);
         runner.begin();
         return runner;
+    }
+
+    @Override
+    public Collection<ChildSpec> children() {
+        return tree.children();
     }
 }

@@ -1,14 +1,14 @@
 package dev.highlander.internal.lifeline;
 
 import java.io.IOException;
-import java.util.HashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.Locale;
 import java.util.Map;
 
 /** The lifelines of this process, one for each address. They stay open until the process ends. */
 public final class ProcessLifelines {
     private static final System.Logger LOG = System.getLogger("dev.highlander");
-    private static final Map<ListenAddress, Lifeline> OPEN = new HashMap<>();
+    private static final Map<ListenAddress, Lifeline> OPEN = new ConcurrentHashMap<>();
     private static volatile boolean hasGuard;
 
     private ProcessLifelines() {}
@@ -20,6 +20,11 @@ public final class ProcessLifelines {
 
     public static boolean hasGuard() {
         return hasGuard;
+    }
+
+    /** Whether this process listens without a guard, so that fast takeover covers only its threads. This affects only advice. */
+    public static boolean coversOnlyThreads() {
+        return !OPEN.isEmpty() && !hasGuard;
     }
 
     public static boolean isSupported() {

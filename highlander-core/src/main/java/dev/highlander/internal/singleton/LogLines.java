@@ -1,5 +1,9 @@
 package dev.highlander.internal.singleton;
 
+import dev.highlander.supervisor.ChildType;
+import dev.highlander.supervisor.Command;
+import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.internal.supervisor.TreeRecipe;
 import dev.highlander.NotHeldException;
 import dev.highlander.Reason;
 import dev.highlander.Transition;
@@ -196,6 +200,33 @@ final class LogLines {
                 ? "starting when the lock service has confirmed the key"
                 : "starting in " + (mayBeLonger ? "at least " : "") + DurationText.of(left)
                         + ", because an earlier copy might still be running until then";
+    }
+
+    /** Names the first part of {@code singleton} that may outlive its process. */
+    static String noFastTakeover(ChildSpec singleton) {
+        ChildSpec part = TreeRecipe.bottomUp(singleton)
+                .filter(each -> !each.start().diesWithProcess())
+                .findFirst()
+                .orElse(singleton);
+        return "a takeover after a kill still waits despite listen, because " + part.id() + " is " + whyItMayOutliveJvm(part);
+    }
+
+    private static String whyItMayOutliveJvm(ChildSpec part) {
+        if (part.start() instanceof Command) {
+            return "a command, which can outlive this JVM.";
+        }
+        if (part.type() == ChildType.WORKER) {
+            return "a leader role or has a custom recipe, so it may start processes that outlive this JVM.";
+        }
+        return part.start().isHandedTerm()
+                ? "a tree that is built from its term, so its children are not known in advance."
+                : "a wrapped singleton or has a custom recipe, so its work is not known to end with this JVM.";
+    }
+
+    static String unseenCommand(String path) {
+        return "its child " + path + " starts a command itself. If this JVM is killed, that command can go on beside the next copy,"
+                + " which may start at once. Make the command a child of the tree, or keep the wait with"
+                + " highlander.tree(id, term -> supervisor).";
     }
 
     /** {@code node} is the name of the node that stands by. */

@@ -1,5 +1,6 @@
 package dev.highlander.internal.singleton;
 
+import dev.highlander.internal.supervisor.TreeRecipe;
 import dev.highlander.SingletonListener;
 import dev.highlander.TermStart;
 import dev.highlander.WhenStuck;
@@ -79,15 +80,13 @@ public record SingletonOpener(
 
         Policy policy = policy(child, restarts, jobs.isPresent() ? WorkKind.JOB.cleanUp.toNanos() : 0);
         SingletonHints.Settings allHints = ofAgent.isPresent() ? hints.with(ofAgent.get()) : hints;
-        Optional<OutageGrace> grace = outageGraceOf(child);
-
-        if (grace.isPresent() && scope == null) {
+        if (outageGraceOf(child).isPresent() && scope == null) {
             ThreadTerms.ownersOf(Thread.currentThread()).forEach(outer -> outer.reserving.checkNested(child));
         }
-        // The commands of an agent or in a tree can outlive the process, so its death proves nothing.
+        // The commands of an agent can outlive the process, so its death proves nothing.
         boolean isFreedByRestart = jobs.isPresent()
                 ? ofAgent.isEmpty()
-                : grace.isPresent() && child.start().diesWithProcess();
+                : child.start().diesWithProcess() && TreeRecipe.bottomUp(child).anyMatch(each -> outageGraceOf(each).isPresent());
         SingletonRunner runner = runtime.enter(threads -> new SingletonRunner(
                 key, child, locks, policy, runtime, threads, halt, allHints, this::outageGraceOf, isFreedByRestart));
         runner.outerScope = scope;

@@ -1,5 +1,8 @@
 package dev.highlander.internal.singleton;
 
+import dev.highlander.internal.lifeline.ProcessLifelines;
+import java.util.concurrent.atomic.AtomicBoolean;
+import dev.highlander.internal.supervisor.TreeRecipe;
 import dev.highlander.Reason;
 import dev.highlander.Singleton;
 import dev.highlander.SingletonListener;
@@ -77,6 +80,7 @@ final class SingletonReporter {
     private final Agenda events;
     private final Listeners<Transition> listeners = new Listeners<>();
     private final CountDownLatch endReported = new CountDownLatch(1);
+    private final AtomicBoolean hasWarnedOfCommand = new AtomicBoolean();
     private volatile @Nullable Transition lastFailure;
     private volatile Instant lastEnd = Instant.MIN;
     private volatile Instant loopsUntil = Instant.MIN;
@@ -96,6 +100,9 @@ final class SingletonReporter {
 
     /** Why the latest run had no reservation, so that each further run does not log the same. Used on the thread of listeners. */
     private String unreserved = "";
+
+    /** Used on the thread of listeners. */
+    private boolean hasCheckedFastTakeover;
 
     SingletonReporter(Key key, ChildSpec spec, Locks locks, NodeRuntime runtime, NodeRuntime.Threads threads) {
         this.key = key;
@@ -230,6 +237,21 @@ final class SingletonReporter {
         }
     }
 
+    /** Warns once if other nodes take this process's death as the end of a tree, whose child at {@code path} starts a command. */
+    void startsCommand(String path) {
+        if (spec.start() instanceof TreeRecipe tree && tree.diesWithProcess() && !hasWarnedOfCommand.getAndSet(true)) {
+            events.execute(() -> write(log, Level.WARNING, LogLines.unseenCommand(path), null));
+        }
+    }
+
+    /** Call this once the node has connected, because {@code listen=auto} opens its port only then. */
+    private void checkFastTakeover() {
+        if (!hasCheckedFastTakeover && !spec.start().diesWithProcess() && ProcessLifelines.coversOnlyThreads()) {
+            logInfo(LogLines.noFastTakeover(spec));
+        }
+        hasCheckedFastTakeover = true;
+    }
+
     void stuck(String text) {
         events.execute(() -> TypedLog.log(log, Level.ERROR, new TypedLog.IgnoredKill(key + ": " + text), null));
     }
@@ -304,6 +326,7 @@ final class SingletonReporter {
             LogLines.changed(transition, wait, whyStepDown)
                     .ifPresent(line -> write(log, line.level(), line.text(), line.cause()));
             if (transition.to() == State.SETTLING) {
+                checkFastTakeover();
                 wait.ifPresent(length -> later(BRIEF_NANOS, () -> {
                     unloggedSettle = new Settle(key, length, mayBeReserved);
                     later(BRIEF_NANOS, this::logSettles);
@@ -405,6 +428,7 @@ final class SingletonReporter {
             later(BRIEF_NANOS, () -> askForHolder(true)); // The key may just have been granted to this node.
         } else {
             logInfo(LogLines.standingBy(holder.get(), node));
+            checkFastTakeover();
         }
     }
 }

@@ -71,6 +71,11 @@ final class TreeWatch implements TreeListener {
         AwaitedWorkers.checkLoop(runner.key(), thread, runner.reporter()::execute);
     }
 
+    @Override
+    public void startsCommand(String path) {
+        runner.reporter().startsCommand(path);
+    }
+
     /** See {@link WorkProbe#workedAt}. */
     long workedAt() {
         return probes.stream().mapToLong(WorkProbe::workedAt).min().orElse(WorkProbe.NOW);

@@ -44,7 +44,11 @@ public final class TaskChild implements Child {
 
     private Exit outcome(Task task) {
         try {
-            task.run();
+            if (scope == null) {
+                task.run();
+            } else {
+                scope.run(task);
+            }
             return asked ? Exit.stopped() : Exit.completed();
         } catch (Throwable t) {
             if (!asked) {

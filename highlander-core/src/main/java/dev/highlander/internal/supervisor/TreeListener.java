@@ -21,6 +21,9 @@ public interface TreeListener {
     /** {@code thread} runs a task, and is about to be interrupted. */
     default void interrupting(Thread thread) {}
 
+    /** The code of the child at {@code path} starts a command, or has a supervisor start one. */
+    default void startsCommand(String path) {}
+
     default void starting(String path) {}
 
     default void started(String path) {}

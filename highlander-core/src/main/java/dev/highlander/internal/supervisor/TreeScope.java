@@ -1,5 +1,6 @@
 package dev.highlander.internal.supervisor;
 
+import dev.highlander.supervisor.Task;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildSpec;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TreeScope {
     private static final ThreadLocal<@Nullable TreeScope> CURRENT = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable TreeScope> OF_TASK = new ThreadLocal<>();
 
     private final TreeListener listener;
     private final String path;
@@ -55,6 +57,24 @@ public final class TreeScope {
             return recipe.call();
         } finally {
             CURRENT.set(outer);
+        }
+    }
+
+    /** Runs the code of this scope's task, on the task's own thread. */
+    void run(Task task) throws Exception {
+        OF_TASK.set(this);
+        try {
+            task.run();
+        } finally {
+            OF_TASK.remove();
+        }
+    }
+
+    /** Tells the singleton above that the current thread starts a command, if that thread runs a task or starts a child. */
+    public static void reportCommand() {
+        TreeScope scope = CURRENT.get() != null ? CURRENT.get() : OF_TASK.get();
+        if (scope != null) {
+            scope.listener.startsCommand(scope.path);
         }
     }
 

@@ -21,7 +21,7 @@ class ListenAdviceTest {
 
     @Test
     void a_node_whose_only_singleton_may_outlive_its_process_gets_no_advice() throws Exception {
-        assertThat(adviceFor("with-a-tree", false)).isEmpty();
+        assertThat(adviceFor("with-a-command", false)).isEmpty();
     }
 
     private static synchronized List<String> adviceFor(String name, boolean... diesWithProcess) throws Exception {
