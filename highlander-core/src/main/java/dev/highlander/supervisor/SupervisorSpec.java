@@ -32,6 +32,7 @@ public final class SupervisorSpec {
         final List<ChildSpec> children;
         int maxRestarts = 3;
         Duration window = Duration.ofSeconds(5);
+        boolean keepsRestarting;
         AutomaticShutdown automaticShutdown = AutomaticShutdown.NEVER;
 
         private @Nullable String name;
@@ -71,7 +72,7 @@ public final class SupervisorSpec {
 
     /**
      * Limits restarts. If children had to be restarted more than {@code max} times {@code within} that time, this
-     * supervisor gives up and fails. The default is 3 times in 5 seconds.
+     * supervisor gives up and fails. The default is 3 times in 5 seconds. This undoes an earlier {@link #keepRestarting}.
      */
     @CheckReturnValue
     public SupervisorSpec maxRestarts(int max, Duration within) {
@@ -84,6 +85,24 @@ public final class SupervisorSpec {
         return with(changed -> {
             changed.maxRestarts = max;
             changed.window = within;
+            changed.keepsRestarting = false;
+        });
+    }
+
+    /**
+     * Makes the supervisor restart its children for ever instead of giving up, with {@link Backoff#DEFAULT} unless it has a {@link #backoff}.
+     * So under {@link Supervisor#oneForOne}, a child that keeps failing never stops its siblings. In return, a singleton's tree stays on its
+     * node even if the fault is local to that node. Of this call and {@link #maxRestarts}, the later one counts.
+     *
+     * <p>A child whose first start fails, such as a component that can't connect, still fails the whole tree. A child that is stuck is not
+     * restarted until it has ended. A nested supervisor has its own limit.
+     */
+    @CheckReturnValue
+    public SupervisorSpec keepRestarting() {
+        return with(changed -> {
+            changed.maxRestarts = Integer.MAX_VALUE;
+            changed.window = Duration.ZERO; // so that no earlier restart is kept in memory
+            changed.keepsRestarting = true;
         });
     }
 
@@ -198,7 +217,7 @@ public final class SupervisorSpec {
                 settings.maxRestarts,
                 settings.window.toNanos(),
                 settings.automaticShutdown,
-                settings.backoff,
+                settings.backoff == null && settings.keepsRestarting ? Backoff.DEFAULT : settings.backoff,
                 settings.random);
         return settings.machines.apply(policy, traits);
     }

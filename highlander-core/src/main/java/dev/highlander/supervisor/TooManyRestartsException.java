@@ -11,6 +11,6 @@ public final class TooManyRestartsException extends RuntimeException {
         super(
                 "Supervisor " + supervisor + " gave up, because its child " + child + " needed more than " + max
                         + " restarts in " + DurationText.of(Duration.ofNanos(window))
-                        + ". Fix what ends the child, or let the supervisor outlast it with a backoff and a higher maxRestarts.");
+                        + ". Fix what ends the child, or let the supervisor outlast it with keepRestarting().");
     }
 }
