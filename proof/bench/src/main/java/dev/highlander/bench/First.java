@@ -51,6 +51,7 @@ final class First {
         return List.of(
                 new Way("plain `pg_advisory_lock`, clean stop", BY_HAND, End.STOP, true, true),
                 new Way("**Highlander** on Postgres, clean stop", BY_URL, End.STOP, false, true),
+                new Way("**Highlander** on Postgres with `listen`, clean stop", LISTENING, End.STOP, false, true),
                 new Way("a component, clean stop", COMPONENT, End.STOP, false, true),
                 new Way("**Highlander** on a peer cluster, clean stop", IN_CLUSTER, End.STOP, false, false),
                 new Way("`highlander run` on Postgres, clean stop", COMMAND, End.STOP, false, true),

@@ -1,5 +1,9 @@
 package dev.highlander.bench;
 
+import dev.highlander.drills.NodeArguments.Mode;
+import dev.highlander.drills.UrlNode;
+import dev.highlander.drills.Deaths.Work;
+import dev.highlander.drills.Deaths;
 import dev.highlander.drills.ManyKeys;
 import dev.highlander.drills.judge.Verdict;
 import java.io.IOException;
@@ -14,6 +18,7 @@ public final class Main {
     private static final String HELP = """
             usage: highlander bench [--rounds N [WORD...]]
                    highlander bench defaults [N [WORD...]]
+                   highlander bench deaths [N]
                    highlander bench ticks [N [FAULT...]]
                    highlander bench outage
                    highlander bench costs [WORD...]
@@ -33,6 +38,10 @@ public final class Main {
             Kubernetes needs kube-apiserver and etcd on the PATH, and Redis needs valkey-server.
 
             defaults: the same with each system's default timeout, and four faults. A round takes some 35 minutes.
+
+            deaths: how soon a loop, a tree with a component and a job in a run work again after a deployment, after a kill
+            with listen, after a kill and a restart, and when their node stays dead, beside the alternatives on Postgres.
+            N rounds, 3 unless given, of six minutes each.
 
             ticks: counts the ticks of scheduled jobs that ran twice, were lost or came late, with Highlander, ShedLock and
             db-scheduler. Each fault strikes N times, 2 unless given, and takes a minute. The faults are deployment, kill,
@@ -77,6 +86,8 @@ public final class Main {
             First.run(times(rest, 10), words(rest));
         } else if (what.equals("defaults") && (rest.length == 0 || rest[0].matches("[1-9]\\d{0,3}"))) {
             compare(Comparison.atDefaults(), times(rest, 3), words(rest));
+        } else if (what.equals("deaths") && (rest.length == 0 || rest[0].matches("[1-9]\\d{0,3}"))) {
+            deaths(times(rest, 3));
         } else if (what.equals("ticks")
                 && (rest.length == 0 || rest[0].matches("[1-9]\\d{0,2}"))
                 && Arrays.stream(rest).skip(1).allMatch(TickFault.words()::contains)) {
@@ -104,6 +115,19 @@ public final class Main {
 
     private static List<String> words(String[] rest) {
         return List.of(rest).subList(Math.min(1, rest.length), rest.length);
+    }
+
+    private static void deaths(int rounds) throws IOException, InterruptedException {
+        List<Work> rows = List.of(
+                new Work("**Highlander**, a loop", UrlNode.class, Mode.TASK),
+                new Work("**Highlander**, a tree with a component", UrlNode.class, Mode.TREE),
+                new Work("**Highlander**, a job in a run", UrlNode.class, Mode.RESERVED_JOB),
+                Rival.SHEDLOCK.work(),
+                Rival.SPRING.work(),
+                Rival.BY_HAND.work());
+        Path logs = Files.createTempDirectory("highlander-bench-");
+        System.err.println("highlander bench: each round takes six minutes; logs in " + logs);
+        System.out.print(Deaths.run(rows, rounds, logs));
     }
 
     private static void compare(Comparison comparison, int rounds, List<String> words)

@@ -1,5 +1,6 @@
 package dev.highlander.bench;
 
+import dev.highlander.drills.Deaths;
 import dev.highlander.drills.NaiveNode;
 import dev.highlander.drills.NodeArguments;
 import dev.highlander.drills.UrlNode;
@@ -71,5 +72,9 @@ enum Rival {
         return this == LISTENING_ON_POSTGRES || this == LISTENING_ON_TABLES
                 ? NodeArguments.Mode.LISTENING_TASK
                 : NodeArguments.Mode.TASK;
+    }
+
+    Deaths.Work work() {
+        return new Deaths.Work(title, node, mode());
     }
 }

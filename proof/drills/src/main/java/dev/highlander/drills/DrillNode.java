@@ -1,5 +1,6 @@
 package dev.highlander.drills;
 
+import dev.highlander.supervisor.Supervisor;
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.Term;
@@ -106,14 +107,9 @@ public final class DrillNode {
             case TASK -> highlander.task(id, term -> job.run(term.token()));
             case CAREFUL_TASK, LISTENING_TASK -> highlander.task(id, term -> job.run(term.token(), term));
             case JOB -> // a reservation would hide whether the node takes its key back
-                highlander
-                        .outlast(Duration.ZERO)
-                        .jobs(
-                                id,
-                                JobSpec.of(
-                                        id,
-                                        Schedule.fixedDelay(Duration.ofSeconds(1)),
-                                        run -> job.run(run.term().token(), run.term())));
+                endlessRun(highlander.outlast(Duration.ZERO), id);
+            case RESERVED_JOB -> endlessRun(highlander, id);
+            case TREE -> ChildSpec.tree(id, Supervisor.oneForOne(ChildSpec.task("idle", new CountDownLatch(1)::await), JobComponent.spec(id, job)));
             case COMMAND ->
                 ChildSpec.command(
                         id,
@@ -124,6 +120,11 @@ public final class DrillNode {
             case COMPONENT -> JobComponent.spec(id, job);
             case IDLE_TASK -> highlander.task(id, this::idle);
         };
+    }
+
+    private ChildSpec endlessRun(Highlander highlander, String id) {
+        Schedule often = Schedule.fixedDelay(Duration.ofSeconds(1));
+        return highlander.jobs(id, JobSpec.of(id, often, run -> job.run(run.term().token(), run.term())));
     }
 
     private void idle(Term term) throws InterruptedException {

@@ -38,7 +38,7 @@ public final class FirstHandover implements AutoCloseable {
 
     /** The way in which the node that runs the child ends. */
     public enum End {
-        /** It gets a SIGTERM. One that is written by hand is told to give way instead, because it has no shutdown hook. */
+        /** It gets a SIGTERM. */
         STOP,
         /** It gets a SIGKILL. */
         KILL,
@@ -68,8 +68,10 @@ public final class FirstHandover implements AutoCloseable {
         }
     }
 
-    /** A part of the time from the last line of the old child to the first line of the new one. */
+    /** A part of the time from the signal to the first line of the new child. */
     private enum Stage {
+        /** Until the last line of the old child, which includes the start of the JVM's shutdown hooks. */
+        STOP,
         /** Until the old node has given the key up. After a SIGKILL, the old node does nothing. */
         RELEASE,
         /** Until the new node has the key. */
@@ -161,6 +163,7 @@ public final class FirstHandover implements AutoCloseable {
                     () -> pair.times.way.program.isReady(
                             watch.of(pair.second.name()).ready(), pair.second.said()));
         }
+        firsts.get(0).signal("0"); // starts the shell that sends the signals, before any time counts
         MachineClock.until(MachineClock.nanos() + rest);
         for (Pair pair : pairs) {
             MachineClock.until(MachineClock.nanos() + PAUSE);
@@ -196,11 +199,7 @@ public final class FirstHandover implements AutoCloseable {
     private void measure(Times times, NodeProcess first, NodeProcess second) throws InterruptedException {
         Way way = times.way;
         long told = MachineClock.nanos();
-        if (way.end == End.STOP && way.byHand) {
-            first.order(Orders.YIELD);
-        } else {
-            first.signal(way.end == End.STOP ? "TERM" : "KILL");
-        }
+        first.signal(way.end == End.STOP ? "TERM" : "KILL");
         watch.await(
                 second.name() + " takes over",
                 LIMIT,
@@ -209,7 +208,8 @@ public final class FirstHandover implements AutoCloseable {
                                 || watch.of(first.name()).running().isEmpty()));
         long started = watch.of(second.name()).lastStart();
         long ended = way.end != End.STOP ? told : watch.of(first.name()).lastStop();
-        times.all.add(started - ended);
+        times.all.add(started - told);
+        times.add(Stage.STOP, ended - told);
         if (way.program.tellsStages()) {
             OptionalLong released = way.end != End.STOP ? OptionalLong.of(told) : release(first);
             long granted = awaitLine(second, Line.Kind.GRANTED);
@@ -253,8 +253,8 @@ public final class FirstHandover implements AutoCloseable {
             }
         }
         StringBuilder text = new StringBuilder(
-                "| | median ms | p95 | max | by hand = 1 | key given up | key granted"
-                        + " | start permitted | first line | classes | settled |\n|---|---|---|---|---|---|---|---|---|---|---|\n");
+                "| | median ms | p95 | max | by hand = 1 | last line | key given up | key granted"
+                        + " | start permitted | first line | classes | settled |\n|---|---|---|---|---|---|---|---|---|---|---|---|\n");
         for (Times times : measured) {
             Figures all = Figures.of(times.all);
             Long other = byHand.get(times.way.end);

@@ -1,5 +1,6 @@
 package dev.highlander.drills;
 
+import java.util.concurrent.CountDownLatch;
 import dev.highlander.drills.judge.Line;
 import dev.highlander.drills.judge.MachineClock;
 import dev.highlander.lock.Key;
@@ -26,6 +27,7 @@ public final class NaiveNode {
     private final Job job;
     private final long number;
     private final Semaphore yield = new Semaphore(0);
+    private volatile CountDownLatch unlocked = new CountDownLatch(0);
 
     private NaiveNode(NodeArguments arguments) {
         this.arguments = arguments;
@@ -38,8 +40,18 @@ public final class NaiveNode {
     public static void main(String[] args) throws InterruptedException {
         NaiveNode node = new NaiveNode(NodeArguments.parse(args));
         Orders.obey(order -> node.yield.release());
+        Runtime.getRuntime().addShutdownHook(new Thread(node::unlockBeforeExit));
         while (true) {
             node.takePart();
+        }
+    }
+
+    private void unlockBeforeExit() {
+        this.yield.release();
+        try {
+            boolean unused = unlocked.await(1, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -55,8 +67,10 @@ public final class NaiveNode {
             log.add(Line.Kind.READY, 0);
             while (true) {
                 statement.execute("select pg_advisory_lock(" + number + ")");
+                unlocked = new CountDownLatch(1);
                 work(connection);
                 statement.execute("select pg_advisory_unlock(" + number + ")");
+                unlocked.countDown();
                 Thread.sleep(RETRY_MILLIS);
             }
         } catch (SQLException e) {

@@ -37,6 +37,10 @@ public record NodeArguments(
         COMPONENT,
         /** The same as {@link #CAREFUL_TASK}, as one run of a job. */
         JOB,
+        /** The same, with the reservation that a run has by default. */
+        RESERVED_JOB,
+        /** A tree with a {@link #COMPONENT} and an idle task. */
+        TREE,
         /** An operating-system command, which takes larger steps: whoever stops it is a process away. */
         COMMAND,
         /** A task that writes no lines but its first and its last. */

@@ -8,6 +8,9 @@ import dev.highlander.spi.LockServices;
 
 /** A {@link DrillNode} on whichever lock service its URL names. */
 public final class UrlNode {
+    /** This system property makes a node listen in any mode. */
+    static final String LISTENS = "drills.listens";
+
     private UrlNode() {}
 
     public static void main(String[] args) throws InterruptedException {
@@ -17,7 +20,7 @@ public final class UrlNode {
             settings = settings.set("ledger", "true");
         }
         LockService service = LockServices.of(Context.PLAIN)
-                .find(arguments.mode().listens() ? settings.set("listen", "auto") : settings);
+                .find(arguments.mode().listens() || Boolean.getBoolean(LISTENS) ? settings.set("listen", "auto") : settings);
         DrillNode.run(arguments, service.open(Node.named(arguments.name()), arguments.lease()));
     }
 

@@ -30,7 +30,7 @@ class FirstHandoverIT {
         System.out.println(table);
 
         String time = " \\d+(\\.\\d)? \\|";
-        String itself = " 1\\.00 \\|( – \\|){5}";
+        String itself = " 1\\.00 \\|" + time + "( – \\|){5} \\d+ \\|";
         // On a busy machine, a stage may end a little before it begins: its two lines come from different threads.
         String stage = " -?\\d+(\\.\\d)? \\|";
         assertThat(table.lines().skip(2))
@@ -39,10 +39,10 @@ class FirstHandoverIT {
                         row -> assertThat(row).matches("\\| by hand, stopped \\|" + time.repeat(3) + itself),
                         row -> assertThat(row)
                                 .matches("\\| stopped \\|" + time.repeat(3) + " [\\d.]+ \\|( – \\||" + stage
-                                        + "){4} \\d+ \\|"),
+                                        + "){5}( \\d+ \\|){2}"),
                         row -> assertThat(row).matches("\\| by hand, killed \\|" + time.repeat(3) + itself),
                         row -> assertThat(row)
-                                .matches("\\| killed \\|" + time.repeat(3) + " [\\d.]+ \\|" + stage.repeat(4)
-                                        + " \\d+ \\|"));
+                                .matches("\\| killed \\|" + time.repeat(3) + " [\\d.]+ \\|" + stage.repeat(5)
+                                        + "( \\d+ \\|){2}"));
     }
 }
