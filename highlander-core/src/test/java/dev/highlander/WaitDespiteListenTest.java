@@ -37,7 +37,8 @@ class WaitDespiteListenTest {
 
     @Test
     void a_tree_of_loops_gets_no_such_line() throws InterruptedException {
-        assertThat(linesAboutListen(ChildSpec.tree("tree-of-loops", oneForOne(LOOP)))).isEmpty();
+        assertThat(linesAboutListen(ChildSpec.tree("tree-of-loops", oneForOne(LOOP))))
+                .isEmpty();
     }
 
     private static List<String> linesAboutListen(ChildSpec tree) throws InterruptedException {

@@ -35,8 +35,10 @@ class KeepRestartingTest {
     }
 
     private SupervisorSpec healthyBeside(int failingChildren) {
-        Stream<ChildSpec> others = IntStream.range(0, failingChildren).mapToObj(i -> ChildSpec.of("loop-" + i, failing));
-        return Supervisor.oneForOne(Stream.concat(Stream.of(healthy.spec()), others).toArray(ChildSpec[]::new));
+        Stream<ChildSpec> others =
+                IntStream.range(0, failingChildren).mapToObj(i -> ChildSpec.of("loop-" + i, failing));
+        return Supervisor.oneForOne(
+                Stream.concat(Stream.of(healthy.spec()), others).toArray(ChildSpec[]::new));
     }
 
     private void run(SupervisorSpec tree) {
@@ -70,7 +72,10 @@ class KeepRestartingTest {
 
     @Test
     void it_replaces_an_earlier_limit_but_not_an_earlier_backoff() {
-        run(healthyBeside(1).maxRestarts(0, ofMinutes(1)).backoff(new Backoff(ofMillis(10), ofMillis(10))).keepRestarting());
+        run(healthyBeside(1)
+                .maxRestarts(0, ofMinutes(1))
+                .backoff(new Backoff(ofMillis(10), ofMillis(10)))
+                .keepRestarting());
 
         failAll();
         assertThat(failing.all).isEmpty();
@@ -97,7 +102,8 @@ class KeepRestartingTest {
         });
         stage.locks.automatic();
 
-        singleton = (OpenSingleton) stage.start(ChildSpec.tree("mail", Supervisor.oneForOne(healthy.spec(), broken).keepRestarting()));
+        singleton = (OpenSingleton) stage.start(ChildSpec.tree(
+                "mail", Supervisor.oneForOne(healthy.spec(), broken).keepRestarting()));
 
         assertThat(healthy.last().asked).isNotEmpty();
     }

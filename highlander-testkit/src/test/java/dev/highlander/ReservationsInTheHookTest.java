@@ -23,7 +23,8 @@ class ReservationsInTheHookTest {
     @Test
     void the_hook_gives_up_the_reservations_of_all_that_it_will_close_before_it_stops_anything() throws Exception {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        Process application = new ProcessBuilder(java, "-cp", System.getProperty("java.class.path"), Application.class.getName())
+        Process application = new ProcessBuilder(
+                        java, "-cp", System.getProperty("java.class.path"), Application.class.getName())
                 .redirectErrorStream(true)
                 .start();
         try {
@@ -36,8 +37,8 @@ class ReservationsInTheHookTest {
 
     /** Reports from the stop of its web server, which the hook stops first. */
     static final class Application {
-        private static final Highlander NODE = Highlander.with(
-                new ReservingLocks().around(FakeLocks.withLease(Time.system(), Lease.DEFAULT).automatic()));
+        private static final Highlander NODE = Highlander.with(new ReservingLocks()
+                .around(FakeLocks.withLease(Time.system(), Lease.DEFAULT).automatic()));
 
         private Application() {}
 
@@ -45,8 +46,11 @@ class ReservationsInTheHookTest {
             NODE.start(component("started"));
             NODE.withoutShutdownHook().start(component("started-without-hook"));
             oneForOne(NODE.wrap(component("wrapped"))).start();
-            oneForOne(NODE.wrap(component("wrapped-without-hook"))).withoutShutdownHook().start();
-            oneForOne(ChildSpec.component("web", () -> {}, Application::report).shutdown(Shutdown.forEver())).start();
+            oneForOne(NODE.wrap(component("wrapped-without-hook")))
+                    .withoutShutdownHook()
+                    .start();
+            oneForOne(ChildSpec.component("web", () -> {}, Application::report).shutdown(Shutdown.forEver()))
+                    .start();
             awaitReserved(4);
             System.exit(0);
         }
@@ -57,7 +61,8 @@ class ReservationsInTheHookTest {
 
         private static void report() {
             List<String> reserved = awaitReserved(2);
-            long running = NODE.singletons().stream().filter(Singleton::isRunning).count();
+            long running =
+                    NODE.singletons().stream().filter(Singleton::isRunning).count();
             System.out.println(running + " run, and " + reserved + " are reserved");
         }
 

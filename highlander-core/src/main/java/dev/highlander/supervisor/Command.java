@@ -1,8 +1,8 @@
 package dev.highlander.supervisor;
 
-import dev.highlander.internal.supervisor.TreeScope;
 import dev.highlander.internal.supervisor.CommandChild;
 import dev.highlander.internal.supervisor.RunningCommands;
+import dev.highlander.internal.supervisor.TreeScope;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;

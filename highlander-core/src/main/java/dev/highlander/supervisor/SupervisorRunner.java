@@ -1,8 +1,8 @@
 package dev.highlander.supervisor;
 
-import dev.highlander.internal.supervisor.TreeRecipe;
 import dev.highlander.internal.supervisor.StartPermit;
 import dev.highlander.internal.supervisor.StopFailedException;
+import dev.highlander.internal.supervisor.TreeRecipe;
 import dev.highlander.internal.supervisor.TreeScope;
 import dev.highlander.internal.supervisor.WorkKind;
 import dev.highlander.internal.supervisor.WorkProbe;

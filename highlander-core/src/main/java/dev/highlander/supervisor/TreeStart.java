@@ -1,9 +1,9 @@
 package dev.highlander.supervisor;
 
-import java.util.Collection;
 import dev.highlander.internal.supervisor.TreeRecipe;
 import dev.highlander.internal.supervisor.TreeScope;
 import dev.highlander.time.Time;
+import java.util.Collection;
 
 /** A recipe for supervisors. The start returns before the supervisor is up, so the supervisor can be stopped while it starts. */
 record TreeStart(SupervisorSpec tree) implements TreeRecipe {

@@ -1,9 +1,9 @@
 package dev.highlander.internal.lifeline;
 
 import java.io.IOException;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** The lifelines of this process, one for each address. They stay open until the process ends. */
 public final class ProcessLifelines {

@@ -1,16 +1,16 @@
 package dev.highlander.internal.singleton;
 
-import dev.highlander.supervisor.ChildType;
-import dev.highlander.supervisor.Command;
-import dev.highlander.supervisor.ChildSpec;
-import dev.highlander.internal.supervisor.TreeRecipe;
 import dev.highlander.NotHeldException;
 import dev.highlander.Reason;
 import dev.highlander.Transition;
 import dev.highlander.internal.request.Sentences;
 import dev.highlander.internal.request.WindDown;
 import dev.highlander.internal.reservation.ReservationStatus;
+import dev.highlander.internal.supervisor.TreeRecipe;
 import dev.highlander.lock.Holder;
+import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.supervisor.ChildType;
+import dev.highlander.supervisor.Command;
 import dev.highlander.time.DurationText;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -208,7 +208,8 @@ final class LogLines {
                 .filter(each -> !each.start().diesWithProcess())
                 .findFirst()
                 .orElse(singleton);
-        return "a takeover after a kill still waits despite listen, because " + part.id() + " is " + whyItMayOutliveJvm(part);
+        return "a takeover after a kill still waits despite listen, because " + part.id() + " is "
+                + whyItMayOutliveJvm(part);
     }
 
     private static String whyItMayOutliveJvm(ChildSpec part) {
@@ -224,7 +225,8 @@ final class LogLines {
     }
 
     static String unseenCommand(String path) {
-        return "its child " + path + " starts a command itself. If this JVM is killed, that command can go on beside the next copy,"
+        return "its child " + path
+                + " starts a command itself. If this JVM is killed, that command can go on beside the next copy,"
                 + " which may start at once. Make the command a child of the tree, or keep the wait with"
                 + " highlander.tree(id, term -> supervisor).";
     }

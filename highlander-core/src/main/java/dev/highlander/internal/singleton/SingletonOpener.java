@@ -1,6 +1,5 @@
 package dev.highlander.internal.singleton;
 
-import dev.highlander.internal.supervisor.TreeRecipe;
 import dev.highlander.SingletonListener;
 import dev.highlander.TermStart;
 import dev.highlander.WhenStuck;
@@ -12,6 +11,7 @@ import dev.highlander.internal.singleton.OpenSingletons.Closer;
 import dev.highlander.internal.singleton.SingletonMachine.Policy;
 import dev.highlander.internal.singleton.SingletonMachine.Restarts;
 import dev.highlander.internal.supervisor.ComponentRecipe;
+import dev.highlander.internal.supervisor.TreeRecipe;
 import dev.highlander.internal.supervisor.TreeScope;
 import dev.highlander.internal.supervisor.WorkKind;
 import dev.highlander.lock.Key;
@@ -86,7 +86,9 @@ public record SingletonOpener(
         // The commands of an agent can outlive the process, so its death proves nothing.
         boolean isFreedByRestart = jobs.isPresent()
                 ? ofAgent.isEmpty()
-                : child.start().diesWithProcess() && TreeRecipe.bottomUp(child).anyMatch(each -> outageGraceOf(each).isPresent());
+                : child.start().diesWithProcess()
+                        && TreeRecipe.bottomUp(child)
+                                .anyMatch(each -> outageGraceOf(each).isPresent());
         SingletonRunner runner = runtime.enter(threads -> new SingletonRunner(
                 key, child, locks, policy, runtime, threads, halt, allHints, this::outageGraceOf, isFreedByRestart));
         runner.outerScope = scope;

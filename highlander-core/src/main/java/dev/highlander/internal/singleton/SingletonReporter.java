@@ -1,18 +1,17 @@
 package dev.highlander.internal.singleton;
 
-import dev.highlander.internal.lifeline.ProcessLifelines;
-import java.util.concurrent.atomic.AtomicBoolean;
-import dev.highlander.internal.supervisor.TreeRecipe;
 import dev.highlander.Reason;
 import dev.highlander.Singleton;
 import dev.highlander.SingletonListener;
 import dev.highlander.State;
 import dev.highlander.Transition;
+import dev.highlander.internal.lifeline.ProcessLifelines;
 import dev.highlander.internal.log.LastingLog;
 import dev.highlander.internal.log.TypedLog;
 import dev.highlander.internal.request.Sentences;
 import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.internal.supervisor.DeadComponentException;
+import dev.highlander.internal.supervisor.TreeRecipe;
 import dev.highlander.lock.Condition.Phase;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Holder;
@@ -38,6 +37,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** Reports the changes of a singleton to the log and to listeners. Both may block, so they run on the listener thread. */

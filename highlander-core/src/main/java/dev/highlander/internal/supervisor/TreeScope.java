@@ -1,8 +1,8 @@
 package dev.highlander.internal.supervisor;
 
-import dev.highlander.supervisor.Task;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.supervisor.Task;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;

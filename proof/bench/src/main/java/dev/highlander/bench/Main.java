@@ -1,10 +1,10 @@
 package dev.highlander.bench;
 
+import dev.highlander.drills.Deaths;
+import dev.highlander.drills.Deaths.Work;
+import dev.highlander.drills.ManyKeys;
 import dev.highlander.drills.NodeArguments.Mode;
 import dev.highlander.drills.UrlNode;
-import dev.highlander.drills.Deaths.Work;
-import dev.highlander.drills.Deaths;
-import dev.highlander.drills.ManyKeys;
 import dev.highlander.drills.judge.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;

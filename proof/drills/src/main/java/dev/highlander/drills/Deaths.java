@@ -1,7 +1,5 @@
 package dev.highlander.drills;
 
-import java.util.HashMap;
-import java.util.Map;
 import static dev.highlander.drills.judge.MachineClock.millis;
 import static dev.highlander.drills.judge.MachineClock.nanos;
 
@@ -13,8 +11,10 @@ import dev.highlander.lock.Lease;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.OptionalLong;
 
 /** Measures the time from the signal that ends a holder until its work runs again, for each usual way in which a process ends. */
@@ -45,7 +45,9 @@ public final class Deaths implements AutoCloseable {
         }
 
         String text() {
-            return times.isEmpty() ? "–" : String.format(Locale.ROOT, "%.2f s", Figures.of(times).median() / 1e9);
+            return times.isEmpty()
+                    ? "–"
+                    : String.format(Locale.ROOT, "%.2f s", Figures.of(times).median() / 1e9);
         }
     }
 
@@ -74,7 +76,10 @@ public final class Deaths implements AutoCloseable {
         StringBuilder table = new StringBuilder(
                 "| | deployment | kill with `listen` | kill and restart | node stays dead |\n|---|---|---|---|---|\n");
         for (Work work : rows) {
-            List<String> texts = cells.stream().filter(cell -> cell.work.equals(work)).map(Cell::text).toList();
+            List<String> texts = cells.stream()
+                    .filter(cell -> cell.work.equals(work))
+                    .map(Cell::text)
+                    .toList();
             table.append("| " + work.title + " | " + String.join(" | ", texts) + " |\n");
         }
         return table.toString();
@@ -116,7 +121,10 @@ public final class Deaths implements AutoCloseable {
         }
 
         void addStandby() throws InterruptedException {
-            watch.await(holder.name() + " runs", LIMIT, () -> watch.of(holder.name()).running().isPresent());
+            watch.await(
+                    holder.name() + " runs",
+                    LIMIT,
+                    () -> watch.of(holder.name()).running().isPresent());
             successors.add(startNode(cell, url));
         }
 
@@ -129,10 +137,14 @@ public final class Deaths implements AutoCloseable {
         }
 
         void awaitTakeover() throws InterruptedException {
-            watch.await("a node takes over from " + holder.name(), LIMIT, () -> nextStart().isPresent());
+            watch.await(
+                    "a node takes over from " + holder.name(),
+                    LIMIT,
+                    () -> nextStart().isPresent());
             long startedAt = nextStart().orElseThrow();
             if (startedAt < Math.max(struckAt, watch.of(holder.name()).lastRun())) {
-                throw new DrillException("A successor started before " + holder.name() + " had ended. See " + directory + ".");
+                throw new DrillException(
+                        "A successor started before " + holder.name() + " had ended. See " + directory + ".");
             }
             cell.times.add(startedAt - struckAt);
             successors.forEach(NodeProcess::close);

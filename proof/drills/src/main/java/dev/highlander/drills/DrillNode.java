@@ -1,6 +1,5 @@
 package dev.highlander.drills;
 
-import dev.highlander.supervisor.Supervisor;
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.Term;
@@ -16,6 +15,7 @@ import dev.highlander.lock.Node;
 import dev.highlander.postgres.PostgresLocks;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Command;
+import dev.highlander.supervisor.Supervisor;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -109,7 +109,11 @@ public final class DrillNode {
             case JOB -> // a reservation would hide whether the node takes its key back
                 endlessRun(highlander.outlast(Duration.ZERO), id);
             case RESERVED_JOB -> endlessRun(highlander, id);
-            case TREE -> ChildSpec.tree(id, Supervisor.oneForOne(ChildSpec.task("idle", new CountDownLatch(1)::await), JobComponent.spec(id, job)));
+            case TREE ->
+                ChildSpec.tree(
+                        id,
+                        Supervisor.oneForOne(
+                                ChildSpec.task("idle", new CountDownLatch(1)::await), JobComponent.spec(id, job)));
             case COMMAND ->
                 ChildSpec.command(
                         id,
@@ -124,7 +128,8 @@ public final class DrillNode {
 
     private ChildSpec endlessRun(Highlander highlander, String id) {
         Schedule often = Schedule.fixedDelay(Duration.ofSeconds(1));
-        return highlander.jobs(id, JobSpec.of(id, often, run -> job.run(run.term().token(), run.term())));
+        return highlander.jobs(
+                id, JobSpec.of(id, often, run -> job.run(run.term().token(), run.term())));
     }
 
     private void idle(Term term) throws InterruptedException {

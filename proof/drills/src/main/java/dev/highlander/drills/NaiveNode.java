@@ -1,12 +1,12 @@
 package dev.highlander.drills;
 
-import java.util.concurrent.CountDownLatch;
 import dev.highlander.drills.judge.Line;
 import dev.highlander.drills.judge.MachineClock;
 import dev.highlander.lock.Key;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.postgresql.ds.PGSimpleDataSource;

@@ -20,7 +20,10 @@ public final class UrlNode {
             settings = settings.set("ledger", "true");
         }
         LockService service = LockServices.of(Context.PLAIN)
-                .find(arguments.mode().listens() || Boolean.getBoolean(LISTENS) ? settings.set("listen", "auto") : settings);
+                .find(
+                        arguments.mode().listens() || Boolean.getBoolean(LISTENS)
+                                ? settings.set("listen", "auto")
+                                : settings);
         DrillNode.run(arguments, service.open(Node.named(arguments.name()), arguments.lease()));
     }
 

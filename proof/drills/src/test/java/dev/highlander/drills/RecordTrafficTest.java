@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.Highlander;
 import dev.highlander.drills.fault.SilentProxy;
-import dev.highlander.embedded.MySqlServer.Make;
 import dev.highlander.embedded.MySqlServer;
+import dev.highlander.embedded.MySqlServer.Make;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.shared.ConditionalReads;
