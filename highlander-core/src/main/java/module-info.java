@@ -82,7 +82,8 @@ module dev.highlander.core {
             dev.highlander.spring;
     exports dev.highlander.internal.reservation to
             dev.highlander.jdbc,
-            dev.highlander.micrometer;
+            dev.highlander.micrometer,
+            dev.highlander.spring;
     exports dev.highlander.internal.shared to
             dev.highlander.jdbc,
             dev.highlander.kubernetes,

@@ -1,6 +1,7 @@
 package dev.highlander;
 
 import dev.highlander.internal.parallel.ParallelItems;
+import dev.highlander.internal.singleton.CutOff;
 import dev.highlander.internal.singleton.ThreadTerms;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Subscription;
@@ -117,7 +118,7 @@ public interface Term {
      * of giving tasks to an executor yourself, because those would go on beside the next holder.
      *
      * <pre>{@code
-     * term.forEach(orders, executor, 8, this::send);
+     * term.forEach(orders, executor, 4, this::send);
      * }</pre>
      *
      * <p><b>The call returns or throws only when none of its items is running or can still begin.</b> After a failure, an interrupt or the
@@ -128,6 +129,14 @@ public interface Term {
      * <p>Only the calling thread reads {@code items}, at most {@code maxParallel} ahead. The call occupies up to {@code maxParallel} threads
      * of the executor for as long as it has items, and makes do with fewer if the executor is full. If an item calls this method with the
      * same executor, the inner items run on its own thread, so that the calls can't deadlock.
+     *
+     * <p>Leave some threads to the executor's other users. For example, Spring Boot's {@code applicationTaskExecutor} has 8 threads, and also
+     * runs {@code @Async} methods. One task of the executor runs many items, so a task decorator runs once for each worker, and an item sees
+     * the thread-local values that the item before has left, such as its MDC.
+     *
+     * <p>If a lost key ends this call in a listener or poller of Spring Boot, it throws only when the outage grace is over. Nothing is
+     * acknowledged or rejected from then on, so the message stays with its source. Where Highlander aborts no connections of handlers, as
+     * with {@link WhenStuck#REPORT}, the call throws at once.
      *
      * @throws E the first failure of an item, with later ones suppressed. If an interrupt has followed it, the thread stays interrupted
      * @throws InterruptedException if the calling thread is interrupted, or the child is {@linkplain #isKilled killed}
@@ -141,7 +150,12 @@ public interface Term {
         Objects.requireNonNull(items, "items");
         Objects.requireNonNull(executor, "executor");
         Objects.requireNonNull(task, "task");
-        new ParallelItems(this, executor, maxParallel, ThreadTerms::lend).run(items.iterator(), task);
+        try {
+            new ParallelItems(this, executor, maxParallel, ThreadTerms::lend).run(items.iterator(), task);
+        } catch (Exception e) {
+            CutOff.of(this).ifPresent(cutOff -> cutOff.awaitIfLost(this::isHeld));
+            throw e;
+        }
     }
 
     /**

@@ -158,6 +158,7 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
 
     /** Kills the child. Its hooks still run if it was never asked to end. */
     void kill(StopReason why) {
+        term.cutOff.expectNone();
         // A kill would abort the connections that a component's start has opened.
         if (!isComponent() && !(isOnlyStuckLeft && tree.areOnlyComponentsStuck())) {
             term.kill();
@@ -223,6 +224,7 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
     @Override
     public void ended(Exit exit) {
         ended = true;
+        term.cutOff.expectNone();
         events.accept(this, new Event.Ended(exit));
     }
 

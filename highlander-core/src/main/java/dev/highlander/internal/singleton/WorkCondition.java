@@ -33,6 +33,8 @@ public final class WorkCondition {
     /** The pollers and listeners that have failed at any time. A flow or a tree may have several. */
     final Set<FailureWatch> failureWatches = ConcurrentHashMap.newKeySet();
 
+    final Set<HangWatch> hangWatches = ConcurrentHashMap.newKeySet();
+
     private final SingletonRunner runner;
     private volatile Optional<Trouble> stopOfWork = Optional.empty();
 
@@ -45,6 +47,7 @@ public final class WorkCondition {
 
     /** Forgets the checks, because they say nothing about the next state. */
     void stateChanges() {
+        hangWatches.removeIf(HangWatch::closeIfOver);
         stopOfWork = Optional.empty();
         if (checkedAt != WorkProbe.NOW) {
             checkedAt = WorkProbe.NOT_AT_WORK;
@@ -70,9 +73,12 @@ public final class WorkCondition {
     }
 
     private Optional<Trouble> failuresOfWork() {
-        return failureWatches.stream()
+        long now = runner.locks().time().nanos();
+        return Stream.concat(
+                        hangWatches.stream().map(HangWatch::trouble),
+                        failureWatches.stream().map(each -> each.trouble(now)))
                 .filter(any -> runner.state() == State.RUNNING)
-                .flatMap(each -> each.trouble(runner.locks().time().nanos()).stream())
+                .flatMap(Optional::stream)
                 .min(GRAVE_FIRST);
     }
 

@@ -49,6 +49,8 @@ final class KeyRules {
     private static final Map<String, String> FURTHER_REMEDIES = Map.of(
             Trouble.Kind.STOPPED_BY_ERROR.name(),
             START_AGAIN,
+            Trouble.Kind.WORK_HANGS.name(),
+            " " + Trouble.HANG_ADVICE,
             Trouble.Kind.WORK_KEEPS_FAILING.name(),
             " If only that machine has the fault, move the work with " + Concern.command("step-down", "") + ".");
 

@@ -228,6 +228,14 @@ abstract class ListenerContract {
         assertSwallowingLosesNothing(singleton());
     }
 
+    @Test
+    void a_message_comes_again_if_a_lost_key_has_cut_its_items_short() {
+        inSilence(singleton(), (database, instance) -> {
+            discardFailures(container(instance));
+            database.assertCutItemsComeAgain(instance);
+        });
+    }
+
     final void assertSwallowingLosesNothing(Class<?> listener, String... properties) {
         inSilence(
                 listener,

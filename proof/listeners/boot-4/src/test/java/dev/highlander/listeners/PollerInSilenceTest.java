@@ -92,6 +92,13 @@ class PollerInSilenceTest {
     }
 
     @Test
+    void a_message_comes_again_if_a_lost_key_has_cut_its_items_short() {
+        database.assertCutItemsComeAgain(start(TwoSteps.class));
+
+        assertThat(errors).isEmpty();
+    }
+
+    @Test
     void the_step_that_deletes_the_file_is_skipped_if_a_handler_swallows_the_failure() {
         start(TwoSteps.class).handler.swallowsFailures = true;
 

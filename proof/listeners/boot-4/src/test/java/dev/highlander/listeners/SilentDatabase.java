@@ -1,8 +1,10 @@
 package dev.highlander.listeners;
 
 import static dev.highlander.listeners.ListenerContract.soon;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.highlander.Term;
 import dev.highlander.drills.fault.SilentProxy;
 import dev.highlander.embedded.LocalServer;
 import dev.highlander.embedded.PostgresServer;
@@ -14,10 +16,13 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -28,7 +33,7 @@ final class SilentDatabase implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     final SilentProxy wire;
-    private final String url;
+    final String url;
     private volatile boolean isInStatement;
 
     SilentDatabase() {
@@ -83,6 +88,29 @@ final class SilentDatabase implements AutoCloseable {
         } finally {
             isInStatement = false;
         }
+    }
+
+    /** Checks that a lost key ends the items of the message 3, and that the next term gets that message. */
+    void assertCutItemsComeAgain(Instance instance) {
+        List<Integer> begun = new CopyOnWriteArrayList<>();
+        instance.handler.holds = 3;
+        instance.handler.waitsIn = () -> {
+            Term term = instance.singleton().term().orElseThrow();
+            try {
+                term.forEach(List.of(1, 2), new SimpleAsyncTaskExecutor(), 1, item -> {
+                    begun.add(item);
+                    instance.handler.isHolding.countDown();
+                    soon().until(() -> !term.isHeld());
+                });
+            } catch (InterruptedException e) {
+                throw new IllegalStateException(e);
+            }
+        };
+        FakeLocks.FakeHold hold = instance.grant();
+        Handler.pass(instance.handler.isHolding);
+
+        assertIsOutlived(instance, hold);
+        assertThat(begun).containsExactly(1);
     }
 
     /** Checks that the silence at the message 3 ends in a stop, and that the next term of the same instance gets that message. */

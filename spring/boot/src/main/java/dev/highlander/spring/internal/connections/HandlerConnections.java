@@ -10,9 +10,13 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import javax.annotation.concurrent.GuardedBy;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 
@@ -20,33 +24,33 @@ import org.springframework.util.ClassUtils;
 final class HandlerConnections {
     private final Thread thread = Thread.currentThread();
     private final Term term;
+    private final boolean mayBeCut;
     private final BooleanSupplier isRefusing;
     private final boolean keepsInterrupt;
-
-    @GuardedBy("this")
-    private final List<Connection> borrowed = new ArrayList<>();
+    private final Deque<Loan> loans = new ConcurrentLinkedDeque<>();
 
     /** The data sources whose {@code getConnection} is in progress, from the outermost to the innermost. */
     @GuardedBy("this")
-    private final List<Object> asked = new ArrayList<>();
+    private final List<DataSource> asked = new ArrayList<>();
 
     @GuardedBy("this")
     private boolean hasInterrupted;
 
-    HandlerConnections(Term term, BooleanSupplier isRefusing, boolean keepsInterrupt) {
+    HandlerConnections(Term term, boolean mayBeCut, BooleanSupplier isRefusing, boolean keepsInterrupt) {
         this.term = term;
+        this.mayBeCut = mayBeCut;
         this.isRefusing = isRefusing;
         this.keepsInterrupt = keepsInterrupt;
     }
 
-    /** Runs {@code request}, which calls {@code source}. After a lost key, a known pool is called on another thread. */
+    /** Runs {@code request}, which calls {@code source}. */
     @Nullable
-    Connection borrow(Object source, DetachedCall.Work<Connection> request) throws SQLException {
+    Connection borrow(DataSource source, DetachedCall.Work<Connection> request) throws SQLException {
         begin(source);
         Connection taken = null;
         boolean isAllowed;
         try {
-            taken = !term.isHeld() && TermDataSource.isKnownPool(ClassUtils.getUserClass(source))
+            taken = detaches(ClassUtils.getUserClass(source))
                     ? DetachedCall.run(request, () -> isRefusing.getAsBoolean() ? refusal() : null, Abort::closeQuietly)
                     : request.run();
         } finally {
@@ -60,9 +64,20 @@ final class HandlerConnections {
         return taken;
     }
 
-    private synchronized void begin(Object source) throws SQLException {
+    /** Only HikariCP limits its check of a connection by default. In another pool, a wait from before the loss could last for ever. */
+    private boolean detaches(Class<?> pool) {
+        return mayBeCut && TermDataSource.isKnownPool(pool) && !(PoolWait.isHikari(pool) && term.isHeld());
+    }
+
+    private synchronized void begin(DataSource source) throws SQLException {
         if (isRefusing.getAsBoolean()) {
             throw refusal();
+        }
+        if (asked.isEmpty()) {
+            loans.removeIf(Loan::endIfClosed);
+            loans.addLast(new Loan(source));
+        } else {
+            loans.getLast().passTo(source);
         }
         asked.add(source);
     }
@@ -70,24 +85,31 @@ final class HandlerConnections {
     /** Notes only the outermost connection, because a pool shares those that it takes from the data source behind it. */
     private synchronized boolean end(@Nullable Connection taken) {
         asked.remove(asked.size() - 1);
-        if (asked.isEmpty() && hasInterrupted && !keepsInterrupt) {
+        if (!asked.isEmpty()) {
+            return true;
+        }
+        if (hasInterrupted && !keepsInterrupt) {
             hasInterrupted = false;
             Thread.interrupted(); // it must not end a wait for anything else, such as a worker
         }
-        if (taken == null || !asked.isEmpty()) {
-            return true;
+        if (taken == null || isRefusing.getAsBoolean()) {
+            loans.getLast().end();
+            return taken == null;
         }
-        boolean isAllowed = !isRefusing.getAsBoolean();
-        if (isAllowed) {
-            borrowed.removeIf(each -> each == taken || isClosed(each));
-            borrowed.add(taken);
-        }
-        return isAllowed;
+        // A pool may lend the same object again.
+        loans().filter(each -> each.connection().orElse(null) == taken).forEach(Loan::end);
+        loans.getLast().grant(taken);
+        return true;
+    }
+
+    /** Does not block. */
+    Stream<Loan> loans() {
+        return loans.stream();
     }
 
     /** Each abort gets a thread, because it may wait for the server. */
     synchronized void cut() {
-        borrowed.forEach(connection -> fork(() -> abort(connection)));
+        loans().flatMap(each -> each.connection().stream()).forEach(connection -> fork(() -> abort(connection)));
         asked.forEach(pool -> fork(() -> PoolWait.shorten(pool)));
         if (!asked.isEmpty()) {
             hasInterrupted = true;
@@ -115,13 +137,5 @@ final class HandlerConnections {
 
     private static void fork(Runnable work) {
         Daemons.shared("highlander-cut-off", work).start();
-    }
-
-    private static boolean isClosed(Connection connection) {
-        try {
-            return connection.isClosed();
-        } catch (SQLException | RuntimeException e) {
-            return true;
-        }
     }
 }

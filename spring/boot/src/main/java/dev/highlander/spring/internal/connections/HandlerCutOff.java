@@ -1,13 +1,17 @@
 package dev.highlander.spring.internal.connections;
 
 import dev.highlander.Term;
+import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.singleton.CutOff;
+import dev.highlander.internal.singleton.HangWatch;
 import dev.highlander.lock.Subscription;
 import java.lang.System.Logger.Level;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -17,6 +21,8 @@ import org.springframework.core.env.Environment;
 /**
  * Takes the database away from the handlers of one start of a listener or poller, shortly before they would halt the JVM. Core decides
  * when. The owner must keep each message in hand with its source once that {@linkplain #hasBegun has begun}.
+ *
+ * <p>The same connections are shown to a {@link HangWatch}, even if no cut-off can come.
  */
 public final class HandlerCutOff {
     public static final HandlerCutOff NEVER = new HandlerCutOff(null, null, false);
@@ -54,11 +60,32 @@ public final class HandlerCutOff {
         Optional<Term> term = Term.current();
         CutOff decision = term.flatMap(CutOff::of).orElse(null);
         if (decision == null) {
-            return NEVER;
+            return onlyWatch();
         }
-        HandlerCutOff cutOff = new HandlerCutOff(term.orElseThrow(), decision, keepsInterrupt);
-        decision.setSteps(fence, () -> cutOff.cut(term.orElseThrow()));
+        HandlerCutOff cutOff = watched(term.orElseThrow(), decision, keepsInterrupt);
+        decision.addSteps(fence, () -> cutOff.cut(term.orElseThrow()), cutOff::protectsCurrentThread);
         return cutOff;
+    }
+
+    /** Like {@link #prepare}, for handlers that must never be made to fail. */
+    public static HandlerCutOff onlyWatch() {
+        return Term.current().map(term -> watched(term, null, false)).orElse(NEVER);
+    }
+
+    private static HandlerCutOff watched(Term term, @Nullable CutOff decision, boolean keepsInterrupt) {
+        HandlerCutOff cutOff = new HandlerCutOff(term, decision, keepsInterrupt);
+        Reserver.of(term).jdbcUrl().ifPresent(url -> HangWatch.begin(term, () -> cutOff.snapshot(url)));
+        return cutOff;
+    }
+
+    private BooleanSupplier snapshot(String urlOfLocks) {
+        List<Loan> loans = threads.stream().flatMap(HandlerConnections::loans).toList();
+        return () -> loans.stream().anyMatch(loan -> !loan.endIfClosed() && loan.isFrom(urlOfLocks));
+    }
+
+    private boolean protectsCurrentThread() {
+        HandlerConnections connections = OF_THREAD.get();
+        return !isCalledOff && connections != null && threads.contains(connections);
     }
 
     public boolean isPossible() {
@@ -80,11 +107,13 @@ public final class HandlerCutOff {
         if (term == null || OF_THREAD.get() != null) {
             return () -> {};
         }
-        HandlerConnections connections = new HandlerConnections(term, () -> refusesConnections, keepsInterrupt);
+        HandlerConnections connections =
+                new HandlerConnections(term, isPossible(), () -> refusesConnections, keepsInterrupt);
         OF_THREAD.set(connections);
         threads.add(connections);
         return () -> {
             threads.remove(connections);
+            connections.loans().forEach(Loan::end);
             OF_THREAD.remove();
         };
     }
@@ -92,7 +121,8 @@ public final class HandlerCutOff {
     /** Refuses the current thread all connections after {@code nanos}, for the rest of its life. */
     public void limitConnections(long nanos) {
         long end = System.nanoTime() + nanos;
-        OF_THREAD.set(new HandlerConnections(Objects.requireNonNull(term), () -> System.nanoTime() - end > 0, true));
+        OF_THREAD.set(
+                new HandlerConnections(Objects.requireNonNull(term), true, () -> System.nanoTime() - end > 0, true));
     }
 
     static @Nullable HandlerConnections ofCurrentThread() {
@@ -104,6 +134,9 @@ public final class HandlerCutOff {
             return;
         }
         refusesConnections = true;
+        if (threads.isEmpty()) {
+            return;
+        }
         threads.forEach(HandlerConnections::cut);
         LOG.log(
                 Level.WARNING,

@@ -10,8 +10,9 @@ import org.springframework.util.ClassUtils;
 
 /** Tells how long a pool may block an interrupted singleton that asks for a connection. */
 final class PoolWait {
-    static final boolean HIKARI =
-            ClassUtils.isPresent("com.zaxxer.hikari.HikariDataSource", PoolWait.class.getClassLoader());
+    private static final String HIKARI_CLASS = "com.zaxxer.hikari.HikariDataSource";
+
+    static final boolean HIKARI = ClassUtils.isPresent(HIKARI_CLASS, PoolWait.class.getClassLoader());
 
     private PoolWait() {}
 
@@ -22,6 +23,10 @@ final class PoolWait {
      */
     static Optional<Duration> of(DataSource source, boolean tied) {
         return HIKARI ? Hikari.of(source, tied) : Optional.empty();
+    }
+
+    static boolean isHikari(Class<?> type) {
+        return type.getName().equals(HIKARI_CLASS);
     }
 
     /** Lets a thread that waits for {@code source} notice its interrupt after the check of the present connection. */

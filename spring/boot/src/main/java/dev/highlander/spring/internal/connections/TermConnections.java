@@ -179,7 +179,7 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
                 HandlerConnections handler = HandlerCutOff.ofCurrentThread();
                 return handler == null
                         ? call.proceed()
-                        : handler.borrow(Objects.requireNonNull(call.getThis()), rest(call)::getConnection);
+                        : handler.borrow((DataSource) Objects.requireNonNull(call.getThis()), rest(call)::getConnection);
             } finally {
                 if (PoolWait.HIKARI) {
                     HikariField.show(call);

@@ -46,7 +46,7 @@ public abstract class ListenerContainer extends Receiver {
 
     /** Call this before the consumers start. Without a gate, a handler that is made to fail could lose its message. */
     final void prepareCutOff(boolean hasGate, Runnable fence) {
-        cutOff = hasGate && abortsConnections ? HandlerCutOff.prepare(false, fence) : HandlerCutOff.NEVER;
+        cutOff = hasGate && abortsConnections ? HandlerCutOff.prepare(false, fence) : HandlerCutOff.onlyWatch();
     }
 
     abstract void startContainer();

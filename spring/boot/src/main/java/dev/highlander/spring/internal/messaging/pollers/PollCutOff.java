@@ -63,7 +63,7 @@ final class PollCutOff {
     /** Call this on a thread of the term. */
     void prepare() {
         key = Term.current().map(term -> term.key().toString()).orElse("");
-        present = isAllowed && hasPoller ? HandlerCutOff.prepare(true, () -> {}) : HandlerCutOff.NEVER;
+        present = isAllowed && hasPoller ? HandlerCutOff.prepare(true, () -> {}) : HandlerCutOff.onlyWatch();
         if (present.isPossible()) {
             channelGuards.removeIf(PollCutOff::succeeds);
         }
