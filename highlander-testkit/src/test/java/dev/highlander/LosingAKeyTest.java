@@ -208,10 +208,9 @@ class LosingAKeyTest {
         assertThat(stage.halts.at).isEmpty();
 
         stage.hold().lose(Loss.DISCONNECTED);
-        stage.time.runUntilIdle();
-        assertThat(stage.halts.prepared).hasSize(1);
         stage.time.advance(Stage.LEASE);
 
+        assertThat(stage.halts.prepared).hasSize(1);
         assertThat(stage.halts.at).containsExactly(stage.hold().deadBy() - new Lease(Stage.LEASE).margin());
     }
 

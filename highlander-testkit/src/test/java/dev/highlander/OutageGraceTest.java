@@ -97,6 +97,31 @@ class OutageGraceTest {
     }
 
     @Test
+    void no_halt_is_announced_for_a_child_that_ends_two_seconds_after_its_kill() {
+        OpenSingleton singleton = start(child);
+        stage.cutOff();
+        time.advance(ofSeconds(42));
+        assertThat(singleton.state()).isEqualTo(State.STUCK);
+
+        puppets.last().end(Exit.stopped());
+        time.advance(ofSeconds(10));
+
+        assertThat(stage.halts.prepared).isEmpty();
+    }
+
+    @Test
+    void a_halt_that_a_suspend_brings_forward_is_still_announced() {
+        start(child);
+        stage.cutOff();
+        time.advance(ofSeconds(41));
+
+        time.leap(ofSeconds(2));
+
+        assertThat(secondsUntilHalt()).isLessThan(2);
+        assertThat(stage.halts.prepared).hasSize(1);
+    }
+
+    @Test
     void the_line_about_the_loss_names_the_time_until_the_halt() {
         start(child);
 

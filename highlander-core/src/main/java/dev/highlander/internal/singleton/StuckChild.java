@@ -15,6 +15,7 @@ final class StuckChild {
     private final Time time;
     private long killCommandsAt = Long.MAX_VALUE;
     private long stopBeganAt;
+    private @Nullable Runnable announcement;
 
     StuckChild(SingletonRunner runner, SingletonMachine machine, JvmHalt halt) {
         this.runner = runner;
@@ -25,6 +26,7 @@ final class StuckChild {
 
     void stopBegins() {
         stopBeganAt = time.nanos();
+        announcement = null;
     }
 
     /** Sets the timer that kills the commands of this JVM ahead of a halt. */
@@ -45,6 +47,9 @@ final class StuckChild {
 
     void halt(@Nullable HaltReprieve reprieve) {
         ChildUnderTerm killed = runner.child();
+        if (reprieve == null) {
+            announce(); // a suspend may have brought the halt forward
+        }
         if (runner.reserving.outageGrace.isEmpty()
                 && stopFailure().filter(StopFailedException::isExit).isPresent()) {
             runner.decisions().at(StopRules.haltDuringExitAt(runner.deadBy(), time.nanos(), runner.lease()), halt::now);
@@ -89,10 +94,33 @@ final class StuckChild {
         runner.reporter()
                 .stuck(wasFrozen ? consequence : LogLines.stuck(runner.spec().id(), runner.whyStuck(), consequence));
         if (halting) {
-            halt.prepare(
+            String why =
                     runner.key() + " lost its key and did not stop in time, and another node may be about to start it."
-                            + failure.orElse(cause),
-                    thread -> present != null && present.owns(thread));
+                            + failure.orElse(cause);
+            announcement = () -> halt.prepare(why, thread -> present != null && present.owns(thread));
+            announceShortlyBeforeHalt(present);
+        }
+    }
+
+    /** A child can be stuck seconds before its halt, and often ends in that time, as after a cut-off. */
+    private void announceShortlyBeforeHalt(@Nullable ChildUnderTerm stuck) {
+        long at = machine.killCommandsAt(time.nanos());
+        if (stuck == null || at == Long.MAX_VALUE) {
+            announce();
+            return;
+        }
+        runner.decisions().at(at, () -> {
+            if (!stuck.hasEnded()) {
+                announce();
+            }
+        });
+    }
+
+    private void announce() {
+        Runnable pending = announcement;
+        announcement = null;
+        if (pending != null) {
+            pending.run();
         }
     }
 
