@@ -9,33 +9,42 @@ import java.util.Optional;
  * over although no message has been handled.
  *
  * @param pollInterval the time between two polls: zero if it is unknown, and empty for a listener
+ * @param hasHandlerFailed whether any failure came after the source had delivered a message. Always true for a listener
  * @param cause the class of the last root cause. Its message could reveal a secret to other nodes
  */
 record FailureSeries(
-        Optional<Duration> pollInterval, long count, long firstNanos, long lastNanos, int cleanPolls, String cause) {
-    static final FailureSeries NONE = new FailureSeries(Optional.empty(), 0, 0, 0, 0, "");
+        Optional<Duration> pollInterval,
+        long count,
+        long firstNanos,
+        long lastNanos,
+        int cleanPolls,
+        boolean hasHandlerFailed,
+        String cause) {
+    static final FailureSeries NONE = new FailureSeries(Optional.empty(), 0, 0, 0, 0, false, "");
 
     private static final int FAILURES_UNTIL_PROBLEM = 3;
     private static final Duration SPAN_UNTIL_PROBLEM = Duration.ofMinutes(1);
     private static final int CLEAN_POLLS_UNTIL_OVER = 3;
 
-    /** A listener that has skipped a bad message may get no further one for days. */
+    /** A listener or poller that has skipped a bad message may get no further one for days. */
     private static final Duration QUIET_UNTIL_OVER = Duration.ofMinutes(2);
 
     /** With polls this far apart the last one decides, because three polls of a nightly poller take three days. */
     private static final Duration LONG_INTERVAL = Duration.ofHours(1);
 
-    FailureSeries afterFailure(long now, String rootCause, Optional<Duration> interval) {
+    FailureSeries afterFailure(long now, String rootCause, Optional<Duration> interval, boolean isOfHandler) {
         return isOver(now)
-                ? new FailureSeries(interval, 1, now, now, 0, rootCause)
-                : new FailureSeries(interval, count + 1, firstNanos, now, 0, rootCause);
+                ? new FailureSeries(interval, 1, now, now, 0, isOfHandler, rootCause)
+                : new FailureSeries(
+                        interval, count + 1, firstNanos, now, 0, hasHandlerFailed || isOfHandler, rootCause);
     }
 
     /** A poll is clean if it has asked its source, and found no message. */
     FailureSeries afterCleanPoll() {
-        return pollsRarely() || cleanPolls + 1 == CLEAN_POLLS_UNTIL_OVER
+        int polls = Math.min(cleanPolls + 1, CLEAN_POLLS_UNTIL_OVER);
+        return pollsRarely()
                 ? NONE
-                : new FailureSeries(pollInterval, count, firstNanos, lastNanos, cleanPolls + 1, cause);
+                : new FailureSeries(pollInterval, count, firstNanos, lastNanos, polls, hasHandlerFailed, cause);
     }
 
     Optional<Trouble> trouble(long now) {
@@ -51,8 +60,11 @@ record FailureSeries(
                         + cause + "."));
     }
 
+    /** A clean poll proves that the source works, but says nothing about the handler. */
     private boolean isOver(long now) {
-        return count == 0 || (pollInterval.isEmpty() && now - lastNanos >= QUIET_UNTIL_OVER.toNanos());
+        boolean sourceWorks = pollInterval.isEmpty() || cleanPolls == CLEAN_POLLS_UNTIL_OVER;
+        boolean isHandlerQuiet = !hasHandlerFailed || now - lastNanos >= QUIET_UNTIL_OVER.toNanos();
+        return count == 0 || (sourceWorks && isHandlerQuiet);
     }
 
     private boolean pollsRarely() {

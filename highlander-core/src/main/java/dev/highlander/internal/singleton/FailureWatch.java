@@ -38,22 +38,22 @@ public final class FailureWatch {
     }
 
     /** {@code interval} is the time between two polls, or zero if that is unknown. */
-    public void pollFailed(Throwable failure, Duration interval) {
-        failed(failure, Optional.of(interval));
+    public void pollFailed(Throwable failure, Duration interval, boolean hadMessage) {
+        failed(failure, Optional.of(interval), hadMessage);
     }
 
     public void messageFailed(Throwable failure) {
-        failed(failure, Optional.empty());
+        failed(failure, Optional.empty(), true);
     }
 
     /** A failure after a lost key says nothing about the work, because Highlander itself then refuses messages and aborts connections. */
-    private synchronized void failed(Throwable failure, Optional<Duration> interval) {
+    private synchronized void failed(Throwable failure, Optional<Duration> interval, boolean isOfHandler) {
         Throwable root = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(MAX_CAUSES)
                 .reduce(failure, (outer, inner) -> inner);
         heldTerm().flatMap(OpenSingletons::runnerOf).ifPresent(runner -> {
             series = series.afterFailure(
-                    runner.locks().time().nanos(), root.getClass().getName(), interval);
+                    runner.locks().time().nanos(), root.getClass().getName(), interval, isOfHandler);
             runner.hints().work().failureWatches.add(this);
         });
     }

@@ -39,7 +39,7 @@ class FailureSeriesTest {
     @Test
     void the_report_has_the_count_and_the_last_cause() {
         failAt(POLLER, 0);
-        series = series.afterFailure(1, "java.net.ConnectException", POLLER);
+        series = series.afterFailure(1, "java.net.ConnectException", POLLER, false);
 
         assertThat(series.trouble(1).orElseThrow().text()).contains(" 2 ", "java.net.ConnectException");
     }
@@ -87,9 +87,51 @@ class FailureSeriesTest {
         assertThat(kindAt(238 + 120)).isEmpty();
     }
 
+    @Test
+    void a_handler_that_fails_each_file_is_a_problem_despite_the_clean_polls_between() {
+        for (int second = 0; second <= 60; second += 6) {
+            failInHandlerAt(POLLER, second);
+            pollCleanly(5);
+        }
+
+        assertThat(kindAt(60 + 119)).contains(WORK_KEEPS_FAILING);
+        assertThat(kindAt(60 + 120)).isEmpty();
+    }
+
+    @Test
+    void a_bad_file_every_five_minutes_is_only_a_note() {
+        for (int second = 0; second <= 900; second += 300) {
+            failInHandlerAt(POLLER, second);
+            pollCleanly(3);
+            assertThat(kindAt(second + 119)).contains(WORK_FAILED);
+        }
+    }
+
+    @Test
+    void a_handler_that_fails_in_each_poll_is_a_problem_if_these_are_five_minutes_apart() {
+        for (int second = 0; second <= 600; second += 300) {
+            failInHandlerAt(POLLER, second);
+        }
+
+        assertThat(kindAt(899)).contains(WORK_KEEPS_FAILING);
+    }
+
+    @Test
+    void one_clean_poll_of_an_hourly_poller_ends_the_failures_of_its_handler_too() {
+        failInHandlerAt(HOURLY_POLLER, 0);
+        pollCleanly(1);
+
+        assertThat(kindAt(1)).isEmpty();
+    }
+
+    private void failInHandlerAt(Optional<Duration> interval, int second) {
+        series = series.afterFailure(TimeUnit.SECONDS.toNanos(second), "java.io.IOException", interval, true);
+    }
+
     private void failAt(Optional<Duration> interval, int... seconds) {
         for (int second : seconds) {
-            series = series.afterFailure(TimeUnit.SECONDS.toNanos(second), "java.io.IOException", interval);
+            series = series.afterFailure(
+                    TimeUnit.SECONDS.toNanos(second), "java.io.IOException", interval, interval.isEmpty());
         }
     }
 

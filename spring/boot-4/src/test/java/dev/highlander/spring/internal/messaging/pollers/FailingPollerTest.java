@@ -41,6 +41,7 @@ class FailingPollerTest {
     private enum Poll {
         SOURCE_FAILS,
         HANDLER_FAILS,
+        COMMIT_FAILS,
         HANDLED,
         EMPTY
     }
@@ -48,11 +49,11 @@ class FailingPollerTest {
     private final Script script = new Script();
 
     @Test
-    void failures_count_until_a_message_is_handled_or_three_polls_find_nothing() {
+    void the_failures_of_a_source_count_until_a_message_is_handled_or_three_polls_find_nothing() {
         application(Flow.class, Duration.ofMillis(5)).run(context -> {
             assertThat(after(context, Poll.EMPTY)).isEmpty();
 
-            Trouble trouble = after(context, Poll.SOURCE_FAILS, Poll.EMPTY, Poll.HANDLER_FAILS)
+            Trouble trouble = after(context, Poll.SOURCE_FAILS, Poll.EMPTY, Poll.SOURCE_FAILS)
                     .orElseThrow();
             assertThat(trouble.kind()).isEqualTo(Trouble.Kind.WORK_FAILED);
             assertThat(trouble.text())
@@ -64,6 +65,18 @@ class FailingPollerTest {
                     .isPresent();
             assertThat(after(context, Poll.EMPTY)).isEmpty();
             assertThat(after(context, Poll.SOURCE_FAILS, Poll.HANDLED)).isEmpty();
+        });
+    }
+
+    @Test
+    void empty_polls_alone_do_not_end_the_failures_of_a_handler_or_of_its_commit() {
+        application(Flow.class, Duration.ofMillis(5)).run(context -> {
+            for (Poll failure : List.of(Poll.HANDLER_FAILS, Poll.COMMIT_FAILS)) {
+                assertThat(after(context, failure, Poll.EMPTY, Poll.EMPTY, Poll.EMPTY)
+                                .map(Trouble::kind))
+                        .contains(Trouble.Kind.WORK_FAILED);
+                assertThat(after(context, Poll.HANDLED)).isEmpty();
+            }
         });
     }
 
@@ -145,7 +158,10 @@ class FailingPollerTest {
                 skipped.incrementAndGet();
                 return null;
             }
-            return poll.proceed();
+            Poll next = polls.element();
+            Object message = poll.proceed();
+            failIf(Poll.COMMIT_FAILS, next);
+            return message;
         }
 
         private static Poll failIf(Poll failing, Poll poll) {
