@@ -4,6 +4,8 @@ import static dev.highlander.listeners.ListenerContract.numbers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.drills.fault.SilentProxy;
@@ -50,6 +52,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
@@ -63,6 +66,7 @@ import org.springframework.integration.dsl.IntegrationFlowBuilder;
 import org.springframework.integration.dsl.MessageSourceSpec;
 import org.springframework.integration.dsl.PollerSpec;
 import org.springframework.integration.dsl.Pollers;
+import org.springframework.integration.expression.ExpressionUtils;
 import org.springframework.integration.file.FileHeaders;
 import org.springframework.integration.file.dsl.Files;
 import org.springframework.integration.file.filters.AcceptAllFileListFilter;
@@ -78,6 +82,8 @@ import org.springframework.integration.sftp.dsl.Sftp;
 import org.springframework.integration.sftp.dsl.SftpInboundChannelAdapterSpec;
 import org.springframework.integration.sftp.filters.SftpPersistentAcceptOnceFileListFilter;
 import org.springframework.integration.sftp.filters.SftpSimplePatternFileListFilter;
+import org.springframework.integration.sftp.inbound.SftpInboundFileSynchronizer;
+import org.springframework.integration.sftp.inbound.SftpInboundFileSynchronizingMessageSource;
 import org.springframework.integration.sftp.session.DefaultSftpSessionFactory;
 import org.springframework.integration.sftp.session.SftpRemoteFileTemplate;
 import org.springframework.messaging.Message;
@@ -691,6 +697,29 @@ class FetchingSourcesTest {
                 .singleElement()
                 .asString()
                 .contains("@Scheduled");
+    }
+
+    /** Spring Integration warns with a stack trace whenever it evaluates an expression without a bean factory. */
+    @Test
+    void a_synchronizer_that_is_not_a_bean_gets_no_warning_in_its_polls() {
+        var synchronizer = new SftpInboundFileSynchronizer(sessions);
+        synchronizer.setRemoteDirectory(folder.getName());
+        var files = new SftpInboundFileSynchronizingMessageSource(synchronizer);
+        files.setLocalDirectory(new File(folder + "-local"));
+        Instance instance = new Instance(
+                Annotated.class,
+                IntegrationFlow.from(files, adapter -> adapter.poller(poller -> poller.fixedDelay(10))));
+        var springsLog = (ch.qos.logback.classic.Logger) LoggerFactory.getLogger(ExpressionUtils.class);
+        var warnings = new ListAppender<ILoggingEvent>();
+        warnings.start();
+        springsLog.addAppender(warnings);
+        try {
+            instance.assertHandlesTheRest();
+        } finally {
+            springsLog.detachAppender(warnings);
+        }
+
+        assertThat(warnings.list).isEmpty();
     }
 
     private List<String> warningsOf(IntegrationFlowBuilder source) {

@@ -66,7 +66,7 @@ final class Pollers {
             BeanFactory beans) {
         this.owner = owner;
         this.cutOff = new PollCutOff(pollGate, HandlerCutOff.isSwitchedOn(beans));
-        this.sources = new Sources(owner, pollGate, this::holdsKey, PollerSettings::new);
+        this.sources = new Sources(owner, pollGate, this::holdsKey, PollerSettings::new, beans);
         for (AbstractEndpoint endpoint : all) {
             sources.adopt(
                     endpoint,

@@ -8,12 +8,15 @@ import dev.highlander.spring.internal.PrivateFields;
 import dev.highlander.spring.internal.messaging.receiver.HandlerGate;
 import dev.highlander.spring.internal.messaging.receiver.Stacks;
 import java.io.InterruptedIOException;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.expression.Expression;
 import org.springframework.integration.expression.FunctionExpression;
 import org.springframework.messaging.MessagingException;
@@ -29,13 +32,19 @@ final class DownloadStop {
     /** After a lost key, the filter's store may be down. The remaining files would then be neither downloaded nor offered again. */
     private final BooleanSupplier mayEnd;
 
-    DownloadStop(Poller poller, Object synchronizer, HandlerGate pollGate, BooleanSupplier holdsKey) {
+    DownloadStop(
+            Poller poller, Object synchronizer, HandlerGate pollGate, BooleanSupplier holdsKey, BeanFactory beans) {
         this.pollGate = pollGate;
         boolean usesStore = FileFilters.of(synchronizer, SYNCHRONIZER_FILTER).remembersInStore();
         this.mayEnd = () -> !usesStore || holdsKey.getAsBoolean();
         // The local name is the only thing for which every version calls the application before each file.
-        ProxyFactory localName = new ProxyFactory(PrivateFields.get(synchronizer, SYNCHRONIZER_NAMING)
-                .orElseGet(() -> new FunctionExpression<>(name -> name)));
+        Optional<Expression> own = PrivateFields.get(synchronizer, SYNCHRONIZER_NAMING);
+        if (own.isEmpty()) {
+            // A synchronizer need not be a bean. Without a factory, Spring would log a stack trace whenever it uses our
+            // expression.
+            ((BeanFactoryAware) synchronizer).setBeanFactory(beans);
+        }
+        ProxyFactory localName = new ProxyFactory(own.orElseGet(() -> new FunctionExpression<>(name -> name)));
         localName.addAdvice((MethodInterceptor) this::beginFile);
         PrivateFields.set(
                 synchronizer, SYNCHRONIZER_NAMING, (Expression) localName.getProxy(Expression.class.getClassLoader()));

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.integration.endpoint.AbstractEndpoint;
 import org.springframework.integration.endpoint.SourcePollingChannelAdapter;
 import org.springframework.messaging.Message;
@@ -20,6 +21,7 @@ public final class Sources {
     private final HandlerGate pollGate;
     private final BooleanSupplier holdsKey;
     private final Function<SourcePollingChannelAdapter, Poller> pollerOf;
+    private final BeanFactory beans;
     private final List<ImapIdle> idleAdapters = new ArrayList<>();
     private final List<Leftovers> leftovers = new ArrayList<>();
     private final List<DownloadStop> downloads = new ArrayList<>();
@@ -30,11 +32,13 @@ public final class Sources {
             String owner,
             HandlerGate pollGate,
             BooleanSupplier holdsKey,
-            Function<SourcePollingChannelAdapter, Poller> pollerOf) {
+            Function<SourcePollingChannelAdapter, Poller> pollerOf,
+            BeanFactory beans) {
         this.owner = owner;
         this.pollGate = pollGate;
         this.holdsKey = holdsKey;
         this.pollerOf = pollerOf;
+        this.beans = beans;
     }
 
     /** Whether this is an adapter for IMAP IDLE, which has no poller but can be stopped like one. */
@@ -73,7 +77,7 @@ public final class Sources {
             markingAfterwards.add(adapter);
         }
         if (source instanceof FetchingSource.Downloads fetch && fetch.canEndEarly()) {
-            downloads.add(new DownloadStop(poller, fetch.synchronizer(), pollGate, holdsKey));
+            downloads.add(new DownloadStop(poller, fetch.synchronizer(), pollGate, holdsKey, beans));
         }
     }
 
