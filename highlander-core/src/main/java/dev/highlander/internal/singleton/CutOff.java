@@ -3,6 +3,7 @@ package dev.highlander.internal.singleton;
 import dev.highlander.Term;
 import dev.highlander.time.Time;
 import java.util.List;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
@@ -27,6 +28,7 @@ public final class CutOff {
     private volatile boolean isExpected = true;
     private volatile boolean hasBegun;
     private volatile boolean isComplete;
+    private volatile long haltAt;
 
     CutOff(Time time) {
         this.time = time;
@@ -57,8 +59,14 @@ public final class CutOff {
         return hasBegun;
     }
 
+    /** Valid only once this has begun. */
+    public Duration timeUntilHalt() {
+        return Duration.ofNanos(haltAt - time.nanos());
+    }
+
     /** Does not block. */
     void begin(long haltAt) {
+        this.haltAt = haltAt;
         hasBegun = true;
         if (!steps.isEmpty()) {
             time.fork("highlander-cut-off", () -> {

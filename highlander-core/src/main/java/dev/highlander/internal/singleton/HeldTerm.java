@@ -132,6 +132,10 @@ final class HeldTerm implements InterruptibleTerm, Reserver.Source {
         return !over && time.nanos() < heldUntil();
     }
 
+    boolean isTrusted() {
+        return !over && time.nanos() < hold.deadBy();
+    }
+
     private long heldUntil() {
         return hold instanceof ReservedHold reserved ? reserved.heldUntil() : hold.deadBy();
     }
