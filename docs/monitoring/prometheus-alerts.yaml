@@ -104,13 +104,13 @@ groups:
           summary: "An error has stopped {{ $labels.key }} on {{ $labels.instance }}, or a child in its tree does not get ready."
           description: "That node keeps the key, so no other node runs it. Read its log, and fix the cause. Then 'highlander step-down {{ $labels.key }}' starts it again."
       - alert: HighlanderWorkKeepsFailing
-        expr: highlander_trouble{code="WORK_KEEPS_FAILING"} == 1
+        expr: highlander_trouble{code=~"WORK_KEEPS_FAILING|WORK_HANGS"} == 1
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "The poller or listener {{ $labels.key }} keeps failing on {{ $labels.instance }}."
-          description: "That node keeps the key, and its log has the exception. If only that machine has the fault, 'highlander step-down {{ $labels.key }}' moves the work."
+          summary: "The poller or listener {{ $labels.key }} keeps failing or hangs on {{ $labels.instance }}."
+          description: "That node keeps the key, and its log has the exception. If only that machine has the fault, 'highlander step-down {{ $labels.key }}' moves the work. If the work hangs, it is in a long transaction, or its connection is dead and you must restart that process."
       # min() takes the node that knows the most. The second line is for nodes of 0.3.0, which do not judge their jobs.
       # A pause may cut a run short, so a job has a new hour after its resume.
       - alert: HighlanderJobNotSucceeded

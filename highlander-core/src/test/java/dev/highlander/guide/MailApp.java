@@ -1,11 +1,9 @@
 package dev.highlander.guide;
 
 import dev.highlander.Highlander;
-import dev.highlander.supervisor.Backoff;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Supervisor;
 import dev.highlander.supervisor.SupervisorSpec;
-import java.time.Duration;
 
 public class MailApp {
     public static void main(String[] args) throws InterruptedException {
@@ -22,8 +20,7 @@ public class MailApp {
                         ChildSpec.service("web", Web::new), // on every node
                         highlander.wrap(ChildSpec.task("mail-relay", () -> repeat("relay"))), // on one node
                         highlander.wrap(ChildSpec.tree("imports", imports))) // on one node, both together
-                .backoff(Backoff.DEFAULT)
-                .maxRestarts(20, Duration.ofSeconds(5));
+                .keepRestarting();
     }
 
     static void repeat(String step) throws InterruptedException {

@@ -29,15 +29,10 @@ class ExamplesTest {
             import dev.highlander.lock.*;
             import dev.highlander.spring.ClusterSingleton;
             import dev.highlander.supervisor.*;
-            import java.io.File;
             import java.security.Security;
             import java.time.*;
             import java.util.concurrent.*;
             import javax.sql.DataSource;
-            import org.springframework.context.annotation.Bean;
-            import org.springframework.integration.dsl.IntegrationFlow;
-            import org.springframework.integration.file.dsl.Files;
-            import org.springframework.integration.file.filters.*;
             import org.springframework.kafka.annotation.KafkaListener;
             import org.springframework.scheduling.annotation.Scheduled;
             class MailRelay {
