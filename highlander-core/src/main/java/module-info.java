@@ -84,6 +84,8 @@ module dev.highlander.core {
             dev.highlander.jdbc,
             dev.highlander.micrometer,
             dev.highlander.spring;
+    exports dev.highlander.internal.settings to
+            dev.highlander.spring;
     exports dev.highlander.internal.shared to
             dev.highlander.jdbc,
             dev.highlander.kubernetes,

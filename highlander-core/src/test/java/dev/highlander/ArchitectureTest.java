@@ -215,6 +215,7 @@ class ArchitectureTest {
                         TOP + ".internal.log",
                         ACCESS,
                         TOP + ".internal.crypto",
+                        TOP + ".internal.settings",
                         TOP + ".internal.health",
                         LOCK,
                         LOCK_KIT,

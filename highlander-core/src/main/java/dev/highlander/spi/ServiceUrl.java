@@ -1,5 +1,6 @@
 package dev.highlander.spi;
 
+import dev.highlander.internal.settings.ServiceSwitch;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.spi.LockServiceProvider.Context;
 import java.net.URLDecoder;
@@ -7,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -54,17 +54,7 @@ public final class ServiceUrl {
      * that is meant for Highlander, because most drivers ignore it.
      */
     public static ServiceUrl ofValues(LockSettings settings, Context context) {
-        for (String name : List.of(
-                "namespace",
-                "lease",
-                "ledger",
-                "job-records",
-                "quiet-heartbeats",
-                "synchronous-heartbeats",
-                "not-replicated",
-                "portable",
-                "stop-on-outage",
-                "listen")) {
+        for (String name : ServiceSwitch.namesAnd("namespace", "lease", "ledger", "job-records", "listen")) {
             if (settings.url().contains("?" + name + "=") || settings.url().contains("&" + name + "=")) {
                 context.warn("The parameter " + name + " has no effect in this URL, which is for the database's driver."
                         + " Set it outside the URL: in LockSettings, as a property of Spring Boot, or as --" + name
