@@ -85,7 +85,8 @@ public final class Problems {
                 "A message from " + from
                         + " is not encrypted with this cluster's name and secret, and is dropped. These two nodes can't be in"
                         + " one cluster.",
-                "Give all nodes of a cluster the same name and secret, and block other programs from its port.");
+                "Give all nodes of a cluster the same name and secret, and block other programs from its port."
+                        + " To change either, stop all nodes before you start any, because without a quorum a rolling change runs two copies.");
     }
 
     public static Problem foreignBytes(Peer from, String what) {
