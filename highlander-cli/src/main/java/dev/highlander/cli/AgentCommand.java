@@ -136,6 +136,7 @@ final class AgentCommand extends LockServiceCommand {
         Lease lease = how.lease().orElse(Lease.DEFAULT);
         var unused = outlast.checked(lease);
         jobs.warnings().forEach(warning -> printToStderr("WARN", warning));
+        JobFile.remoteWorkWarnings(jobs.jobs()).forEach(warning -> printToStderr("WARN", warning));
         out.print(NextTicks.describe(jobs, Instant.now()));
         return isTextOnly ? ExitStatus.OK : checkMachine(jobs, new Host(account, lease, environment));
     }
@@ -184,8 +185,10 @@ final class AgentCommand extends LockServiceCommand {
             page.refuseUnused();
         }
         Optional<AgentProcess.Port> port = http.isGiven()
-                ? Optional.of(new AgentProcess.Port(page.access(), Objects.requireNonNull(http.open(narrator))))
+                ? Optional.of(new AgentProcess.Port(
+                        page.access(), Objects.requireNonNull(http.open(narrator)), settings.problems()))
                 : Optional.empty();
+        askForInit(narrator);
         guards.start(environment, client.lease(how), narrator);
         AgentProcess process = new AgentProcess(
                 path,

@@ -21,6 +21,7 @@ import dev.highlander.cli.run.RunRecorder;
 import dev.highlander.cli.run.ServiceManager;
 import dev.highlander.cli.run.SignalForwarder;
 import dev.highlander.cli.run.StatusServer;
+import dev.highlander.cli.shell.RemoteClient;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
@@ -134,6 +135,10 @@ final class RunCommand extends LockServiceCommand {
                 logging.format(),
                 Map.of("key", wanted.toString(), "node", node.name()),
                 own.quiet);
+        askForInit(narrator);
+        if (!own.quiet) { // or cron would mail this warning after each run
+            RemoteClient.calledBy(words).forEach(remote -> narrator.warn(remote.warning("the command")));
+        }
         StatusServer server = http.open(narrator);
         // The locks open first, so that they connect while the guard tries its tools.
         Locks locks = client.open(node, lease);
@@ -172,7 +177,7 @@ final class RunCommand extends LockServiceCommand {
                 launch,
                 narrator);
         if (server != null) {
-            run.answerAt(server, where.namespace());
+            run.answerAt(server, where.namespace(), settings.problems());
         }
         return run.run(how.connectTimeout(client));
     }

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 
 @Tag("slow")
 class PackagesTest {
-    private static final List<String> ORDER =
-            List.of(".input", ".log", ".report", ".place", ".run", ".page", ".guard", ".jobfile", ".agent", "");
+    private static final List<String> ORDER = List.of(
+            ".shell", ".input", ".log", ".report", ".place", ".run", ".page", ".guard", ".jobfile", ".agent", "");
 
     private static final Pattern USE =
             Pattern.compile("dev\\.highlander\\.cli([.\\w]*) +-> dev\\.highlander\\.cli([.\\w]*) ");

@@ -152,6 +152,9 @@ public final class Agent {
         }
         file.warnings().forEach(parts.narrator::warn);
         Changes changes = changesFor(file);
+        JobFile.remoteWorkWarnings(
+                        changes.wanted().values().stream().map(Host.Setup::job).toList())
+                .forEach(parts.narrator::warn);
         changes.unfit()
                 .keySet()
                 .forEach(key -> parts.narrator.about(key.toString()).warn(changes.complaint(key)));

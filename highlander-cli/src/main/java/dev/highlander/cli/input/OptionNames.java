@@ -1,5 +1,6 @@
 package dev.highlander.cli.input;
 
+import dev.highlander.internal.settings.ServiceSwitch;
 import java.util.Set;
 
 /**
@@ -7,7 +8,7 @@ import java.util.Set;
  * inspecting all commands would add 0.1 s to each start. A test compares the list with the commands.
  */
 public final class OptionNames {
-    public static final Set<String> ALL = Set.of(
+    public static final Set<String> ALL = ServiceSwitch.namesAnd(
             "address",
             "allow-host",
             "allow-visible-password",
@@ -54,7 +55,6 @@ public final class OptionNames {
             "names-from",
             "namespace",
             "node",
-            "not-replicated",
             "now",
             "on-change",
             "on-loss",
@@ -64,10 +64,8 @@ public final class OptionNames {
             "output-directory",
             "peers",
             "pod-label",
-            "portable",
             "postgres",
             "quiet",
-            "quiet-heartbeats",
             "quorum",
             "ready-timeout",
             "ready-when",
@@ -76,11 +74,9 @@ public final class OptionNames {
             "schema",
             "secret",
             "secret-file",
-            "stop-on-outage",
             "stop-within",
             "stored-requests-only",
             "succeeded-within",
-            "synchronous-heartbeats",
             "takeover-within",
             "time-limit",
             "to",

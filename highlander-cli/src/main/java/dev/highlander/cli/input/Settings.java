@@ -1,5 +1,7 @@
 package dev.highlander.cli.input;
 
+import dev.highlander.internal.settings.UnresolvedVariable;
+import dev.highlander.internal.settings.UnresolvedVariable.Kind;
 import dev.highlander.spi.SpellingSuggestion;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -58,11 +60,16 @@ public final class Settings {
 
     private static final String TOKEN = PREFIX + "TOKEN";
 
+    /** These options may have a script, whose variables are for its shell. */
+    private static final Set<String> HOOKS = Set.of("on-change", "ready-when");
+
     private record Setting(OptionSpec option, String value, Origin origin, String shown) {}
 
     private final Map<String, Setting> found = new LinkedHashMap<>();
     private final Set<String> onCommandLine = new TreeSet<>();
     private final Consumer<String> warnings;
+    private final List<String> problems = new ArrayList<>();
+    private List<OptionSpec> options = List.of();
     private Set<String> variables = Set.of();
     private @Nullable ConfigFile file;
 
@@ -105,7 +112,7 @@ public final class Settings {
 
     private void read(ParseResult given, Map<String, String> environment, @Nullable Path usual) {
         variables = OptionNames.ALL.stream().map(Settings::variable).collect(Collectors.toUnmodifiableSet());
-        List<OptionSpec> options = options(given.commandSpec());
+        options = options(given.commandSpec());
         for (OptionSpec option : options) {
             if (given.hasMatchedOption(option)) {
                 onCommandLine.add(name(option));
@@ -122,6 +129,50 @@ public final class Settings {
             }
         }
         warnOfMisspelt(environment.keySet());
+        for (OptionSpec option : options) {
+            checkVariables(option);
+        }
+    }
+
+    private void checkVariables(OptionSpec option) {
+        String name = name(option);
+        if (origin(name) == Origin.DEFAULT || HOOKS.contains(name)) {
+            return;
+        }
+        Setting setting = found.get(name);
+        String value = setting != null ? setting.value : String.join(",", option.originalStringValues());
+        checkVariables(shown(name), kindOf(name), value);
+    }
+
+    /** Reports an unresolved variable in {@code value}, as a warning or among the {@link #problems}. */
+    public void checkVariables(String shown, Kind kind, String value) {
+        UnresolvedVariable.find(shown, kind, value).ifPresent(variable -> {
+            if (variable.isGuessableSecret()) {
+                problems.add(variable.message());
+            } else {
+                warn(variable.message());
+            }
+        });
+    }
+
+    private static Kind kindOf(String option) {
+        return switch (option) {
+            case "node" -> Kind.NODE;
+            case "namespace", "key", "cluster", "directory", "jdbc-schema", "ledger" -> Kind.SCOPE;
+            case "secret" -> Kind.SECRET;
+            case "locks", "postgres", "jdbc" -> Kind.URL;
+            default -> Kind.OTHER;
+        };
+    }
+
+    /** The errors in the settings that do not prevent the start. A node's health shows them. */
+    public List<String> problems() {
+        return List.copyOf(problems);
+    }
+
+    /** Whether the command has this switch, and any source has turned it on. Call this after parsing is complete. */
+    public boolean isOn(String name) {
+        return options.stream().anyMatch(option -> name(option).equals(name) && option.<Boolean>getValue());
     }
 
     private void fromEnvironment(OptionSpec option, Map<String, String> environment) {

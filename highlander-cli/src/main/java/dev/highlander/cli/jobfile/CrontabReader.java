@@ -111,7 +111,9 @@ final class CrontabReader {
         }
         remarkOnAll(lines);
         String shared = ImportedNames.assign(jobs, origin(hasUsers), names, remarks);
-        return new CrontabImport(yaml(shared), remarks.lines(file));
+        String yaml = yaml(shared);
+        JobFile.remoteWorkWarnings(readBack(yaml)).forEach(this::remark);
+        return new CrontabImport(yaml, remarks.lines(file));
     }
 
     private void remarkOnAll(List<String> lines) {
@@ -311,7 +313,10 @@ final class CrontabReader {
             job.forms.addAll(List.of(definition(job), plain));
             size += job.yaml().length();
         } catch (IllegalArgumentException e) {
-            remarks.add(number, "The line is dropped. " + e.getMessage());
+            String colours = text.contains("\033[")
+                    ? " The line has invisible colour codes of a terminal (ESC [), which cat -v shows."
+                    : "";
+            remarks.add(number, "The line is dropped. " + e.getMessage() + colours);
             comments.add("# Line " + number + " of the crontab was dropped.");
             return;
         }
@@ -503,14 +508,19 @@ final class CrontabReader {
         List<Map<String, String>> environments =
                 jobs.stream().map(job -> job.environment).toList();
         List.copyOf(environments.get(0).keySet()).forEach(name -> share(name, environments, defaults.environment));
-        String yaml = "---\ndefaults:\n" + defaults.body("  ") + "\n"
+        return "---\ndefaults:\n" + defaults.body("  ") + "\n"
                 + jobs.stream().map(ImportedJob::yaml).collect(Collectors.joining("\n", "jobs:\n", ""))
                 + comments.stream().map(comment -> "  " + comment + "\n").collect(Collectors.joining());
-        if (yaml.getBytes(UTF_8).length > JobFile.MAX_BYTES
-                || JobFileReader.read(yaml, true, new Errors()).isEmpty()) {
+    }
+
+    private List<JobDefinition> readBack(String yaml) {
+        List<JobDefinition> read = yaml.getBytes(UTF_8).length > JobFile.MAX_BYTES
+                ? List.of()
+                : JobFileReader.read(yaml, true, new Errors());
+        if (read.isEmpty()) {
             throw tooLarge(); // Each job has passed alone.
         }
-        return yaml;
+        return read;
     }
 
     /** Moves an entry that all maps have alike to the defaults. */

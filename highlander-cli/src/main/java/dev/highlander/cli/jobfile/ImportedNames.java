@@ -21,7 +21,8 @@ final class ImportedNames {
      */
     static String assign(List<ImportedJob> jobs, List<String> origin, CrontabImport.Names given, Errors remarks) {
         Optional<Key> kept = given.earlier().flatMap(file -> new EarlierNames(file, remarks).giveTo(jobs));
-        for (ImportedJob job : makeUnique(jobs)) {
+        List<ImportedJob> renamed = makeUnique(jobs);
+        for (ImportedJob job : renamed) {
             remarks.add(
                     job.line,
                     job.hasGivenKey
@@ -29,6 +30,12 @@ final class ImportedNames {
                                     + ". The two can now run at the same time: if they must not, merge them into one job."
                             : "Another line has the same name, so this job is called " + job.key
                                     + ". That name depends on the other lines, so always import again with --names-from.");
+        }
+        if (renamed.stream().anyMatch(job -> !job.hasGivenKey)) {
+            remarks.add(
+                    Errors.WHOLE_FILE,
+                    "Some jobs have names that differ only in their ends. Rename them after their purpose before the first start,"
+                            + " because a name is a key: the old and the new name of a job do not exclude each other.");
         }
         String shared = given.sameMachine().or(() -> kept).map(Key::toString).orElse(sharedKey(origin));
         if (jobs.stream().anyMatch(job -> foldedKey(job.key).equals(foldedKey(shared)))) {

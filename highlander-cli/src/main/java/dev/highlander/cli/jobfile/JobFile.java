@@ -1,10 +1,13 @@
 package dev.highlander.cli.jobfile;
 
+import dev.highlander.cli.shell.RemoteClient;
 import dev.highlander.lock.Key;
 import dev.highlander.spi.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -57,6 +60,13 @@ public record JobFile(Path path, List<JobDefinition> entries, List<String> error
     /** Lines like those of {@link #errors}, which do not refuse the file. */
     public List<String> warnings() {
         return undeclared(key -> true, "has no schedule, so it runs as a daemon");
+    }
+
+    /** Warns of the jobs whose remote work can go on after a stop. */
+    public static List<String> remoteWorkWarnings(List<JobDefinition> jobs) {
+        Map<String, List<String>> commands = new LinkedHashMap<>();
+        jobs.forEach(job -> commands.put(job.key().toString(), job.words()));
+        return RemoteClient.warnings(commands);
     }
 
     /** The errors of this file as a replacement for {@code earlier}. */

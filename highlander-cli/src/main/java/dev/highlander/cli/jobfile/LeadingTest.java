@@ -1,6 +1,7 @@
 package dev.highlander.cli.jobfile;
 
-import dev.highlander.cli.jobfile.ShellWord.Kind;
+import dev.highlander.cli.shell.ShellWord;
+import dev.highlander.cli.shell.ShellWord.Kind;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;

@@ -1,5 +1,7 @@
 package dev.highlander.cli.jobfile;
 
+import dev.highlander.cli.shell.ProgramCall;
+import dev.highlander.cli.shell.ShellWord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -145,7 +147,7 @@ final class LineName {
             } else if (!word.isWord()) {
                 isPreparation = word.text().equals("<") || word.text().equals(">");
                 wrapper = "";
-            } else if (isOperand(wrapper, before, word.text())) {
+            } else if (ProgramCall.isOperand(wrapper, before, word.text())) {
                 wrapper = wrapper.equals("flock") ? "" : wrapper;
             } else if (isPreparation
                     || PREPARATIONS.contains(word.fileName())
@@ -162,13 +164,6 @@ final class LineName {
             }
         }
         return new LineName("job", words, words.size());
-    }
-
-    /** Whether {@code word} belongs to the program {@code wrapper}, as the lock file of flock or the user of sudo does. */
-    private static boolean isOperand(String wrapper, String before, String word) {
-        return wrapper.equals("flock")
-                ? !word.matches("-.*|[\\d.]+")
-                : (wrapper + " " + before).matches("sudo -[ug]|timeout -s|env -[uC]|ionice -c");
     }
 
     /** A subcommand that follows the program, or else the name in the first absolute path. */

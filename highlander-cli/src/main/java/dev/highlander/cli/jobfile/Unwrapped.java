@@ -2,6 +2,8 @@ package dev.highlander.cli.jobfile;
 
 import dev.highlander.cli.input.OptionNames;
 import dev.highlander.cli.input.Settings;
+import dev.highlander.cli.shell.ShellWord;
+import dev.highlander.internal.settings.ServiceSwitch;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,7 +19,7 @@ import java.util.regex.Pattern;
  */
 record Unwrapped(String script, Map<String, String> options, boolean isWhole) {
     /** The options of {@code run} that have no value. A test compares them with the command. */
-    static final Set<String> FLAGS = Set.of(
+    static final Set<String> FLAGS = ServiceSwitch.namesAnd(
             "allow-visible-password",
             "hide-credentials",
             "if-free",
@@ -25,13 +27,8 @@ record Unwrapped(String script, Map<String, String> options, boolean isWhole) {
             "job-records",
             "ledger",
             "local",
-            "not-replicated",
-            "portable",
-            "quiet-heartbeats",
             "quiet",
-            "stop-on-outage",
             "stored-requests-only",
-            "synchronous-heartbeats",
             "verbose");
 
     /** The options that a job has as keys. */

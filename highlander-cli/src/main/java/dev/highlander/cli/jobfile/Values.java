@@ -3,6 +3,7 @@ package dev.highlander.cli.jobfile;
 import dev.highlander.cli.input.Converters;
 import dev.highlander.cli.input.Durations;
 import dev.highlander.cli.input.PrintableText;
+import dev.highlander.cli.shell.ShellWord;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Key;
@@ -32,7 +33,7 @@ final class Values {
     /** Supplies the defaults and checks of a scheduled command. */
     static final JobSpec STANDARD = JobSpec.of("job", Schedule.cron("@daily"), run -> {});
 
-    static final Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
+    static final Pattern VARIABLE = ShellWord.VARIABLE_NAME;
     static final String VARIABLE_RULE = "Use only letters, digits and _, and do not begin with a digit.";
     static final String SH = "/bin/sh";
 

@@ -2,6 +2,7 @@ package dev.highlander.cli.place;
 
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.input.Settings;
+import dev.highlander.internal.settings.UnresolvedVariable;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -31,7 +32,9 @@ final class DatabaseVariable {
             throw FailedException.usage("No lock service is configured. Give --locks URL, set " + NAME
                     + " in the environment, or give --locks file: for this machine alone." + hintAtOthers(environment));
         }
-        return environment.getOrDefault(NAME, "");
+        String url = environment.getOrDefault(NAME, "");
+        settings.checkVariables(NAME, UnresolvedVariable.Kind.URL, url);
+        return url;
     }
 
     static FailedException invalid(IllegalArgumentException why) {

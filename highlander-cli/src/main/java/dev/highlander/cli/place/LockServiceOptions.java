@@ -4,6 +4,7 @@ import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.input.Passwords;
 import dev.highlander.cli.input.Settings;
 import dev.highlander.cli.input.Settings.Origin;
+import dev.highlander.internal.settings.ServiceSwitch;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.internal.provider.PostgresService;
@@ -87,6 +88,7 @@ public final class LockServiceOptions extends Settings.Aware {
             description = "With SQL tables: promise that the server is not a replica and has no replicas. Each new node"
                     + " then skips its first wait on MySQL, MariaDB and the untested SQL Server. If that is wrong,"
                     + " two copies may run after a failover.")
+    @SuppressWarnings("UnusedVariable") // a ServiceSwitch is read by its name
     private boolean notReplicated;
 
     @Option(
@@ -95,6 +97,7 @@ public final class LockServiceOptions extends Settings.Aware {
             description =
                     "With SQL tables: accept a database that Highlander does not know, and treat each reconnect as a possible failover. Each failover"
                             + " must then break all connections, or two copies may run.")
+    @SuppressWarnings("UnusedVariable") // a ServiceSwitch is read by its name
     private boolean portable;
 
     @Mixin
@@ -199,21 +202,19 @@ public final class LockServiceOptions extends Settings.Aware {
     public void refuseLedger(NodeOptions how) {
         if (!is("postgres")) {
             refuseIf(how.keepsLedger(), "ledger", "only Postgres with advisory locks has a ledger");
-            refuseIf(how.quietHeartbeats(), "quiet-heartbeats", "it applies only to Postgres with advisory locks");
-            refuseIf(
-                    how.synchronousHeartbeats(),
-                    "synchronous-heartbeats",
-                    "it applies only to Postgres with advisory locks");
+            for (String option : ServiceSwitch.namesOnlyOf("postgres")) {
+                refuseIf(settings.isOn(option), option, "it applies only to Postgres with advisory locks");
+            }
         }
         refuseIf(how.jobRecords().orElse(false) && is("cluster"), "job-records", "a peer cluster stores nothing");
         refuseIf(
-                how.stopsOnOutage() && !takesKeysBack(),
+                settings.isOn("stop-on-outage") && !takes(ServiceSwitch.STOP_ON_OUTAGE),
                 "stop-on-outage",
                 "with this lock service, a node never takes its key back after an outage");
     }
 
-    private boolean takesKeysBack() {
-        return provider().settings().contains("stop-on-outage");
+    private boolean takes(ServiceSwitch option) {
+        return option.appliesTo(provider().name(), provider().settings());
     }
 
     private void refuseIf(boolean isOn, String option, String why) {
@@ -239,8 +240,10 @@ public final class LockServiceOptions extends Settings.Aware {
         refuseUnrelated();
         Addresses.forgetSoon();
         LockSettings all = withOptions(LockSettings.of(url(environment)).namespace(namespace), how);
-        if (how.stopsOnOutage() && takesKeysBack()) {
-            all = all.set("stop-on-outage", "true");
+        for (ServiceSwitch option : ServiceSwitch.values()) {
+            if (settings.isOn(option.setting()) && takes(option)) {
+                all = all.set(option.setting(), "true");
+            }
         }
         LockService service =
                 configure(listen.isOn() ? all.set(Listen.SETTING, listen.toString()) : all, environment, guarded);
@@ -299,9 +302,7 @@ public final class LockServiceOptions extends Settings.Aware {
             return given.set("directory", directory.toString());
         }
         if (is("jdbc")) {
-            LockSettings all = jdbcSchema == null ? given : given.set("schema", jdbcSchema);
-            all = portable ? all.set("portable", "true") : all;
-            return notReplicated ? all.set("not-replicated", "true") : all;
+            return jdbcSchema == null ? given : given.set("schema", jdbcSchema);
         }
         if (is("cluster")) {
             return cluster.addTo(given, chosen().equals("cluster"), settings);
@@ -309,11 +310,9 @@ public final class LockServiceOptions extends Settings.Aware {
         if (!is("postgres")) {
             return given;
         }
-        LockSettings all = how.quietHeartbeats() ? given.set("quiet-heartbeats", "true") : given;
-        all = how.synchronousHeartbeats() ? all.set("synchronous-heartbeats", "true") : all;
-        all = how.jobRecords().isPresent()
-                ? all.set("job-records", how.jobRecords().get().toString())
-                : all;
+        LockSettings all = how.jobRecords()
+                .map(on -> given.set("job-records", on.toString()))
+                .orElse(given);
         return how.ledger().addTo(all);
     }
 
@@ -340,8 +339,9 @@ public final class LockServiceOptions extends Settings.Aware {
             throw FailedException.usage(settings.shown("directory")
                     + " applies only to lock files. Give --locks file: too, or leave it out.");
         }
-        for (String option :
-                is("jdbc") ? List.<String>of() : List.of("jdbc-schema", "drivers", "not-replicated", "portable")) {
+        List<String> ofTables = new ArrayList<>(List.of("jdbc-schema", "drivers"));
+        ofTables.addAll(ServiceSwitch.namesOnlyOf("jdbc"));
+        for (String option : is("jdbc") ? List.<String>of() : ofTables) {
             boolean findsLockService = option.equals("drivers") && chosen().equals("locks");
             if (settings.origin(option) == Origin.COMMAND_LINE && !findsLockService) {
                 throw FailedException.usage(settings.shown(option)

@@ -53,6 +53,7 @@ public final class NodeOptions {
             description =
                     "On Postgres, send no NOTIFY with each heartbeat. A takeover after a freeze or a network cut then takes"
                             + " about a lease longer. Other nodes need not have this option.")
+    @SuppressWarnings("UnusedVariable") // a ServiceSwitch is read by its name
     private boolean quietHeartbeats;
 
     @Option(
@@ -60,6 +61,7 @@ public final class NodeOptions {
             order = 22,
             description =
                     "On Postgres, let each heartbeat wait for the synchronous standbys. A node then loses its keys if its primary is cut off from them, and nothing runs while they are down.")
+    @SuppressWarnings("UnusedVariable") // a ServiceSwitch is read by its name
     private boolean synchronousHeartbeats;
 
     @Option(
@@ -68,6 +70,7 @@ public final class NodeOptions {
             description =
                     "Stop the command as soon as the lock service has lost this node's session or records. By default,"
                             + " the command goes on through an outage of up to 0.3 leases.")
+    @SuppressWarnings("UnusedVariable") // a ServiceSwitch is read by its name
     private boolean stopOnOutage;
 
     @Option(
@@ -115,18 +118,6 @@ public final class NodeOptions {
     /** Implies {@code --job-records}. */
     public void needJobRecords() {
         jobRecords = true;
-    }
-
-    boolean quietHeartbeats() {
-        return quietHeartbeats;
-    }
-
-    boolean synchronousHeartbeats() {
-        return synchronousHeartbeats;
-    }
-
-    boolean stopsOnOutage() {
-        return stopOnOutage;
     }
 
     public boolean keepsLedger() {

@@ -698,4 +698,62 @@ class CrontabImportTest {
         assertThatThrownBy(() -> convert("@daily a\n".repeat(20_001)))
                 .hasMessageContainingAll("20000 lines", "5000 jobs");
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ssh db work",
+                "/usr/bin/ssh -t -i key db ls -tt",
+                "ssh -lmatt db <script",
+                "ssh -tt -T db work",
+                "cd /srv && A=b flock -n /run/lock timeout 1h ssh db work",
+                "pg_dump app | ssh db 'cat >dump'",
+                "sudo -u app bash -lc 'true; docker exec -t db work'",
+                "su - app -c 'podman run image'",
+                "docker compose -f app.yaml exec db work",
+                "kubectl -n shop exec db -- work"
+            })
+    void the_clients_of_remote_work_get_one_remark(String script) {
+        assertThat(convert("@daily " + script + "\n@hourly " + script).remarks())
+                .filteredOn(remark -> remark.contains("can go on"))
+                .hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ssh -tt db work",
+                "ssh -qt -p 22 db -t work",
+                "ssh -o RequestTTY=force db work",
+                "ssh -NL 1:a:2 db",
+                "ssh -V",
+                "sudo service ssh restart",
+                "nice rsync -e ssh a db:b",
+                "echo docker run",
+                "work >/var/log/ssh now",
+                "docker system prune -f",
+                "docker logs run",
+                "kubectl get pods",
+                "grep -c 'ssh db' log",
+                "work # ssh db work"
+            })
+    void other_commands_get_no_remark_about_remote_work(String script) {
+        assertThat(convert("@daily " + script).remarks()).noneMatch(remark -> remark.contains("can go on"));
+    }
+
+    @Test
+    void a_line_that_is_dropped_for_its_colour_codes_says_so() {
+        assertThat(convert("\033[32m@daily\033[0m /a\n@daily echo '\033[31m'").remarks())
+                .filteredOn(remark -> remark.contains("colour codes"))
+                .singleElement()
+                .asString()
+                .startsWith("crontab:1:");
+    }
+
+    @Test
+    void names_that_say_little_get_one_suggestion_to_rename_them() {
+        assertThat(convert("@daily ps -o x -C a || b\n@daily ps -o x -C c || d").remarks())
+                .filteredOn(remark -> remark.contains("Rename"))
+                .hasSize(1);
+    }
 }

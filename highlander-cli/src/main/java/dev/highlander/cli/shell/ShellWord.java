@@ -1,7 +1,8 @@
-package dev.highlander.cli.jobfile;
+package dev.highlander.cli.shell;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * A word or an operator in a line for the shell.
@@ -10,8 +11,8 @@ import java.util.List;
  * @param start its first place in the line
  * @param end the place after it
  */
-record ShellWord(String text, Kind kind, int start, int end) {
-    enum Kind {
+public record ShellWord(String text, Kind kind, int start, int end) {
+    public enum Kind {
         /** A word that the shell passes on as it is. */
         LITERAL,
         /** A word with a variable, a pattern or a substitution. */
@@ -22,12 +23,14 @@ record ShellWord(String text, Kind kind, int start, int end) {
         COMMENT
     }
 
+    public static final Pattern VARIABLE_NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
+
     private static final String OPERATORS = "|&;<>()\n";
 
     /** Bounds the memory of a split. The rest of a longer line counts as a comment, so only a shell may run it. */
     private static final int MAX_WORDS = 200;
 
-    static List<ShellWord> split(String line) {
+    public static List<ShellWord> split(String line) {
         List<ShellWord> words = new ArrayList<>();
         int at = 0;
         while (at < line.length()) {
@@ -78,25 +81,25 @@ record ShellWord(String text, Kind kind, int start, int end) {
                 text.toString(), quote != 0 ? Kind.OPEN : expands ? Kind.EXPANDED : Kind.LITERAL, start, at);
     }
 
-    static boolean hasOpenQuote(String line) {
+    public static boolean hasOpenQuote(String line) {
         return split(line).stream().anyMatch(word -> word.kind == Kind.OPEN);
     }
 
-    boolean isLiteral() {
+    public boolean isLiteral() {
         return kind == Kind.LITERAL;
     }
 
-    boolean isWord() {
+    public boolean isWord() {
         return kind == Kind.LITERAL || kind == Kind.EXPANDED;
     }
 
-    boolean isAssignment() {
+    public boolean isAssignment() {
         int equals = text.indexOf('=');
-        return equals > 0 && Values.VARIABLE.matcher(text.substring(0, equals)).matches();
+        return equals > 0 && VARIABLE_NAME.matcher(text.substring(0, equals)).matches();
     }
 
     /** The part after the last slash. */
-    String fileName() {
+    public String fileName() {
         return text.substring(text.lastIndexOf('/') + 1);
     }
 }
