@@ -174,12 +174,13 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
             }
             try {
                 if (Term.current().isPresent()) {
-                    return tied(call).getConnection();
+                    return PoolDemand.borrow(Objects.requireNonNull(call.getThis()), tied(call));
                 }
                 HandlerConnections handler = HandlerCutOff.ofCurrentThread();
                 return handler == null
                         ? call.proceed()
-                        : handler.borrow((DataSource) Objects.requireNonNull(call.getThis()), rest(call)::getConnection);
+                        : handler.borrow(
+                                (DataSource) Objects.requireNonNull(call.getThis()), rest(call)::getConnection);
             } finally {
                 if (PoolWait.HIKARI) {
                     HikariField.show(call);

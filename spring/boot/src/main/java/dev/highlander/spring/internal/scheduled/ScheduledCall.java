@@ -2,6 +2,7 @@ package dev.highlander.spring.internal.scheduled;
 
 import dev.highlander.Term;
 import dev.highlander.job.Run;
+import dev.highlander.lock.Key;
 import dev.highlander.lock.Subscription;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
@@ -33,6 +34,10 @@ final class ScheduledCall implements Runnable {
         this.term = term;
         this.run = run;
         this.method = method;
+    }
+
+    Key key() {
+        return term.key();
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.highlander.spring.internal.scheduled;
 
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.internal.Beans;
+import dev.highlander.spring.internal.connections.PoolDemand;
 import io.micrometer.observation.ObservationRegistry;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ import org.springframework.scheduling.config.ScheduledTask;
 public final class ScheduledProcessor extends ScheduledAnnotationBeanPostProcessor {
     private final GuardedRegistrar registrar;
     private final Set<ScheduledJobs> singletons = new CopyOnWriteArraySet<>();
+    private final PoolDemand poolDemand = new PoolDemand();
     private @Nullable ConfigurableListableBeanFactory beans;
 
     @GuardedBy("itself")
@@ -102,6 +104,10 @@ public final class ScheduledProcessor extends ScheduledAnnotationBeanPostProcess
     /** Returns the settings of the scheduler that Spring would choose. {@code name} is empty for the default. */
     SchedulerSettings scheduler(String name) {
         return Objects.requireNonNull(schedulers).named(resolve(name));
+    }
+
+    PoolDemand poolDemand() {
+        return poolDemand;
     }
 
     String resolve(String text) {

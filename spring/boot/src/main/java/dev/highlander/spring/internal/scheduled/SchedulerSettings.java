@@ -59,6 +59,7 @@ final class SchedulerSettings {
     private ErrorHandler errorHandler = TaskUtils.getDefaultErrorHandler(true);
     private ZoneId zone = ZoneId.systemDefault();
     private Duration termination = Duration.ZERO;
+    private SchedulerLoad load = new SchedulerLoad(SchedulerLoad.UNLIMITED);
     private @Nullable TaskScheduler unreadable;
 
     private SchedulerSettings() {}
@@ -70,14 +71,15 @@ final class SchedulerSettings {
         return settings;
     }
 
-    static SchedulerSettings of(TaskScheduler scheduler) {
+    /** {@code hasChosenSize} says whether the size of its pool comes from the application, rather than from a default of Spring. */
+    static SchedulerSettings of(TaskScheduler scheduler, boolean hasChosenSize) {
         SchedulerSettings settings = new SchedulerSettings();
         settings.zone = Optional.ofNullable(scheduler.getClock()) // a mock has no clock
                 .map(Clock::getZone)
                 .orElse(settings.zone);
         try {
             settings.termination = terminationOf(scheduler);
-            if (settings.read(scheduler)) {
+            if (settings.read(scheduler, hasChosenSize)) {
                 return settings;
             }
         } catch (NoSuchFieldException e) {
@@ -104,19 +106,19 @@ final class SchedulerSettings {
     }
 
     /** Reads only Spring's own classes, because a subclass or a proxy may do anything with a task. */
-    private boolean read(TaskScheduler scheduler) throws NoSuchFieldException {
+    private boolean read(TaskScheduler scheduler, boolean hasChosenSize) throws NoSuchFieldException {
         Class<?> type = scheduler.getClass();
         if (type == SimpleAsyncTaskScheduler.class) {
             return readThreads((SimpleAsyncTaskScheduler) scheduler)
                     && readHooks(scheduler, ASYNC_DECORATOR, ASYNC_ERROR_HANDLER);
         } else if (type == ThreadPoolTaskScheduler.class) {
-            return readThreads(((ThreadPoolTaskScheduler) scheduler).getScheduledThreadPoolExecutor())
+            return readThreads(((ThreadPoolTaskScheduler) scheduler).getScheduledThreadPoolExecutor(), hasChosenSize)
                     && readHooks(scheduler, POOL_DECORATOR, POOL_ERROR_HANDLER);
         }
         return type == ConcurrentTaskScheduler.class
                 && PrivateFields.read(scheduler, CONCURRENT_EXECUTOR, ScheduledExecutorService.class)
                         .filter(executor -> executor.getClass() == ScheduledThreadPoolExecutor.class)
-                        .map(executor -> readThreads((ScheduledThreadPoolExecutor) executor))
+                        .map(executor -> readThreads((ScheduledThreadPoolExecutor) executor, hasChosenSize))
                         .orElse(false)
                 && readHooks(scheduler, CONCURRENT_DECORATOR, CONCURRENT_ERROR_HANDLER);
     }
@@ -136,9 +138,12 @@ final class SchedulerSettings {
                 : Optional.empty();
     }
 
-    private boolean readThreads(ScheduledThreadPoolExecutor pool) {
+    private boolean readThreads(ScheduledThreadPoolExecutor pool, boolean hasChosenSize) {
         threads = pool.getThreadFactory();
         inTurn = pool.getCorePoolSize() <= 1 ? InTurn.ALL : InTurn.NONE;
+        if (hasChosenSize) {
+            load = new SchedulerLoad(Math.max(1, pool.getCorePoolSize()));
+        }
         return true;
     }
 
@@ -153,6 +158,9 @@ final class SchedulerSettings {
             threads = given == null ? scheduler::createThread : given;
         }
         inTurn = scheduler.getConcurrencyLimit() == 1 ? InTurn.ALL : InTurn.DELAYS;
+        if (scheduler.getConcurrencyLimit() > 0) {
+            load = new SchedulerLoad(scheduler.getConcurrencyLimit());
+        }
         return true;
     }
 
@@ -200,12 +208,14 @@ final class SchedulerSettings {
     }
 
     private void runHere(ScheduledCall call) {
+        load.begun(call.key());
         try {
             decorator
                     .decorate(TaskUtils.decorateTaskWithErrorHandler(call, errorHandler, true))
                     .run();
         } finally {
             call.withdraw();
+            load.ended(call.key());
         }
     }
 }
