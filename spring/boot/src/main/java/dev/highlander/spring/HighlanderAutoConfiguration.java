@@ -5,7 +5,10 @@ import dev.highlander.Location;
 import dev.highlander.SingletonListener;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
+import dev.highlander.spring.internal.AddedProperties;
+import dev.highlander.spring.internal.DeclaredProperties;
 import dev.highlander.spring.internal.DurationBinding;
+import dev.highlander.spring.internal.PlaceholderCheck;
 import dev.highlander.spring.internal.PropertyNameCheck;
 import dev.highlander.spring.internal.actuator.LastTransitions;
 import dev.highlander.spring.internal.actuator.LocksWatch;
@@ -15,6 +18,7 @@ import dev.highlander.spring.internal.locks.InitializedDatabase;
 import dev.highlander.spring.internal.locks.LockProblems;
 import dev.highlander.spring.internal.locks.LocksFactory;
 import dev.highlander.spring.internal.locks.StageWatch;
+import dev.highlander.spring.internal.locks.SwitchedOffLocks;
 import dev.highlander.spring.internal.locks.WaitAdvice;
 import dev.highlander.spring.internal.messaging.Receivers;
 import dev.highlander.spring.internal.singleton.OtherContextCheck;
@@ -29,6 +33,7 @@ import dev.highlander.supervisor.ChildSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -41,13 +46,20 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
+import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
 
-/** Opens the locks, defines a {@link Highlander} on them, and runs the application's singletons. */
+/**
+ * Opens the locks, defines a {@link Highlander} on them, and runs the application's singletons.
+ *
+ * <p>Spring's ahead-of-time processing evaluates conditions in the build, so the beans check {@code highlander.enabled} again.
+ */
 @AutoConfiguration(
         afterName = {
             "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration",
@@ -57,6 +69,9 @@ import org.springframework.core.env.Environment;
 @EnableConfigurationProperties(HighlanderProperties.class)
 @Import(Receivers.class)
 public class HighlanderAutoConfiguration {
+    private static final String TERM_DATA_SOURCE = "dev.highlander.jdbc.datasource.TermDataSource";
+    private static final String ABORT_CONNECTIONS = "highlander.abort-connections";
+
     /** Called by Spring. */
     public HighlanderAutoConfiguration() {}
 
@@ -69,11 +84,15 @@ public class HighlanderAutoConfiguration {
 
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean
+    @DependsOn(PlaceholderCheck.BEAN) // its warnings may explain why the locks do not open
     Locks highlanderLocks(
             HighlanderProperties properties,
             ConfigurableListableBeanFactory beans,
             Environment environment,
             ObjectProvider<ApplicationDatabases> databases) {
+        if (!properties.enabled()) {
+            return new SwitchedOffLocks();
+        }
         List<ApplicationDatabase> all =
                 databases.stream().flatMap(each -> each.all().stream()).toList();
         return new LocksFactory(properties, beans, environment, all).open();
@@ -97,6 +116,17 @@ public class HighlanderAutoConfiguration {
         return new PropertyNameCheck(environment);
     }
 
+    /** Not a post-processor, because a test's dynamic properties may have no values that early. */
+    @Bean(PlaceholderCheck.BEAN)
+    @RegisterReflectionForBinding({HighlanderProperties.class, AddedProperties.class})
+    PlaceholderCheck highlanderPlaceholders(
+            ConfigurableEnvironment environment, ConfigurableListableBeanFactory beans) {
+        var configurers = beans.getBeansOfType(PropertySourcesPlaceholderConfigurer.class, false, false)
+                .values();
+        return new PlaceholderCheck(
+                environment, configurers.size() == 1 ? configurers.iterator().next() : null);
+    }
+
     /** Static, because Spring asks for this bean whenever it binds properties, even those of a post-processor. */
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
@@ -113,8 +143,8 @@ public class HighlanderAutoConfiguration {
 
     /** Static, because this post-processor must exist before all data sources. */
     @Bean(TermConnections.BEAN)
-    @ConditionalOnClass(name = "dev.highlander.jdbc.datasource.TermDataSource")
-    @ConditionalOnSwitch("highlander.abort-connections")
+    @ConditionalOnClass(name = TERM_DATA_SOURCE)
+    @ConditionalOnSwitch(ABORT_CONNECTIONS)
     static TermConnections highlanderTermConnections() {
         return new TermConnections();
     }
@@ -135,8 +165,8 @@ public class HighlanderAutoConfiguration {
     }
 
     @Bean(destroyMethod = "close")
-    LocksWatch highlanderLocksWatch(Locks locks, HighlanderProperties properties) {
-        return new LocksWatch(locks, properties.health().disconnectedAfter());
+    LocksWatch highlanderLocksWatch(Locks locks, HighlanderProperties properties, PlaceholderCheck placeholders) {
+        return new LocksWatch(locks, properties.health().disconnectedAfter(), placeholders.problems());
     }
 
     /**
@@ -161,21 +191,20 @@ public class HighlanderAutoConfiguration {
         if (properties.whenStuck() != null) {
             highlander = highlander.whenStuck(properties.whenStuck());
         }
-        String outlast = environment.getProperty("highlander.outlast", "").strip();
+        DeclaredProperties declared = new DeclaredProperties(environment);
+        String outlast = declared.text("highlander.outlast").orElse("");
         if (!outlast.isEmpty()) {
             Highlander before = highlander;
             highlander =
                     LockProblems.checked("highlander.outlast", () -> before.outlast(DurationBinding.parse(outlast)));
         }
-        String address = environment.getProperty("highlander.address", "").strip();
+        String address = declared.text("highlander.address").orElse("");
         if (!address.isEmpty()) {
             highlander = highlander.address(
                     LockProblems.checked("highlander.address", () -> Location.parseAddress(address)));
         }
-        Binder binder = Binder.get(environment);
-        highlander = highlander.candidate(
-                binder.bind("highlander.candidate", Boolean.class).orElse(true));
-        if (binder.bind("highlander.stored-requests-only", Boolean.class).orElse(false)) {
+        highlander = highlander.candidate(declared.isOn("highlander.candidate"));
+        if (declared.isOn("highlander.stored-requests-only")) {
             highlander = highlander.storedRequestsOnly();
         }
         for (SingletonListener listener : listeners.orderedStream().toList()) {
@@ -185,7 +214,7 @@ public class HighlanderAutoConfiguration {
             highlander = customizer.customize(highlander);
         }
         refuseWhatCannotRunAnything(highlander);
-        return highlander;
+        return properties.enabled() ? highlander : highlander.candidate(false);
     }
 
     private static void refuseWhatCannotRunAnything(Highlander highlander) {
@@ -221,6 +250,10 @@ public class HighlanderAutoConfiguration {
         Duration timeoutOfSpring = binder.bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
                 .orElse(Duration.ofSeconds(30));
         boolean hasPhase = binder.bind("highlander.phase", Integer.class).isBound();
+        if (ClassUtils.isPresent(TERM_DATA_SOURCE, beans.getBeanClassLoader())) {
+            OnSwitchCondition.warnIfChanged(
+                    environment, ABORT_CONNECTIONS, beans.containsBeanDefinition(TermConnections.BEAN));
+        }
         return new SingletonsLifecycle(
                 highlander,
                 beans,
@@ -230,7 +263,7 @@ public class HighlanderAutoConfiguration {
                 properties.phase(),
                 hasPhase ? Optional.empty() : Optional.of(runs),
                 timeoutOfSpring,
-                binder.bind("highlander.jobs.anew-each-term", Boolean.class).orElse(false),
+                new DeclaredProperties(environment).isOn("highlander.jobs.anew-each-term"),
                 locks.guarantee().lease().orElse(Lease.DEFAULT).length());
     }
 

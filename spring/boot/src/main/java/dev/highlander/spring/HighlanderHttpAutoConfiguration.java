@@ -1,7 +1,7 @@
 package dev.highlander.spring;
 
 import dev.highlander.Highlander;
-import dev.highlander.spring.internal.DurationBinding;
+import dev.highlander.spring.internal.DeclaredProperties;
 import dev.highlander.spring.internal.http.ReactiveSingletonRequestsInstaller;
 import dev.highlander.spring.internal.http.SingletonRequestsInstaller;
 import java.time.Duration;
@@ -10,10 +10,6 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
-import org.springframework.boot.context.properties.bind.BindHandler;
-import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
@@ -37,19 +33,24 @@ public class HighlanderHttpAutoConfiguration {
     }
 
     private static Duration timeout(Environment environment) {
-        return Binder.get(environment)
-                .bind("highlander.call-patience", Bindable.of(Duration.class), new DurationBinding(BindHandler.DEFAULT))
-                .orElse(Duration.ofSeconds(30));
+        return new DeclaredProperties(environment)
+                .find("highlander.call-patience", Duration.class)
+                .orElseThrow();
     }
 
     /**
-     * Applies only if instances publish addresses, because a client with an interceptor keeps each request body in memory.
-     * Static, because this post-processor must exist before all clients.
+     * Clients are changed only if instances publish addresses, because a client with an interceptor keeps each request body in memory.
+     * This is not a condition, because a build ahead of time does not know the address of an instance.
      */
+    private static boolean hasAddress(Environment environment) {
+        return environment.containsProperty("highlander.address");
+    }
+
+    /** Static, because this post-processor must exist before all clients. */
     @Bean
-    @ConditionalOnProperty("highlander.address")
-    static SingletonRequestsInstaller highlanderSingletonRequestsInstaller(ObjectProvider<SingletonRequests> requests) {
-        return new SingletonRequestsInstaller(requests);
+    static SingletonRequestsInstaller highlanderSingletonRequestsInstaller(
+            ObjectProvider<SingletonRequests> requests, Environment environment) {
+        return new SingletonRequestsInstaller(requests, hasAddress(environment));
     }
 
     /** Lets a {@link WebClient} call singletons by name. A separate class, because WebFlux may be absent. */
@@ -65,10 +66,9 @@ public class HighlanderHttpAutoConfiguration {
 
         /** Static, because this post-processor must exist before all clients. */
         @Bean
-        @ConditionalOnProperty("highlander.address")
         static ReactiveSingletonRequestsInstaller highlanderReactiveSingletonRequestsInstaller(
-                ObjectProvider<ReactiveSingletonRequests> requests) {
-            return new ReactiveSingletonRequestsInstaller(requests);
+                ObjectProvider<ReactiveSingletonRequests> requests, Environment environment) {
+            return new ReactiveSingletonRequestsInstaller(requests, hasAddress(environment));
         }
     }
 }

@@ -10,6 +10,7 @@ import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Locks;
 import dev.highlander.spring.internal.actuator.LocksWatch;
 import dev.highlander.spring.internal.actuator.SingletonReports;
+import dev.highlander.spring.internal.locks.SwitchedOffLocks;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,9 @@ public final class LocksHealth {
 
     /** Returns the present health. Does no I/O, and any thread may call it. */
     public Report report() {
+        if (locks instanceof SwitchedOffLocks) { // only a build ahead of time has this bean then
+            return new Report(true, Map.of("locks", "switched off by highlander.enabled=false"));
+        }
         Reachability.Verdict verdict = watch.verdict();
         List<Singleton> singletons = highlander.singletons();
         List<JobStatus> jobs = highlander.jobs();

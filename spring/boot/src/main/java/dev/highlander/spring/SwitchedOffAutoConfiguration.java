@@ -46,6 +46,7 @@ final class SwitchedOffAutoConfiguration implements BeanFactoryPostProcessor, Ap
 
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
+        OnSwitchCondition.warnIfChanged(context.getEnvironment(), "highlander.enabled", false);
         Supplier<Object> off = offer(
                 beans,
                 Highlander.class,

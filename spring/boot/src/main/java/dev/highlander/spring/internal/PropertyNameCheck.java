@@ -20,20 +20,16 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 /** Warns of unknown properties below {@code highlander}. It runs before the locks are opened, because a typo may keep them from opening. */
 public final class PropertyNameCheck implements BeanFactoryPostProcessor {
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
-    private static final String PREFIX = "highlander.";
+    private static final String PREFIX = DeclaredProperties.PREFIX;
 
-    /** A test compares these with the metadata for editors, which would be slow to find and is often lost in a shaded jar. */
-    public static final List<String> KNOWN = List.of("""
-            abort-connections address backoff.first backoff.longest call-patience candidate cluster.bind
-            cluster.detection cluster.insecure cluster.name cluster.peers cluster.quorum cluster.secret enabled
-            health.disconnected-after jdbc.not-replicated jdbc.portable jdbc.schema jobs.anew-each-term lease listen local.directory locks namespace node
-            outlast page.show-output phase postgres.data-source postgres.job-records postgres.ledger
-            postgres.ledger-schema postgres.password postgres.properties postgres.quiet-heartbeats
-            postgres.synchronous-heartbeats postgres.url postgres.username redis.servers stand-aside stop-on-outage
-            stored-requests-only url when-stuck
-            """.strip().split("\\s", -1));
+    /** The names of all properties, without their prefix. */
+    public static final List<String> KNOWN = DeclaredProperties.names().stream()
+            .map(name -> name.substring(PREFIX.length()))
+            .toList();
 
-    private static final List<String> WITH_ELEMENTS = List.of("cluster.peers", "postgres.properties");
+    private static final List<String> WITH_ELEMENTS = KNOWN.stream()
+            .filter(name -> DeclaredProperties.hasElements(PREFIX + name))
+            .toList();
 
     private final ConfigurableEnvironment environment;
 

@@ -7,6 +7,7 @@ import dev.highlander.page.internal.Page;
 import dev.highlander.page.internal.Page.Reply;
 import dev.highlander.page.internal.Picture.Permit;
 import dev.highlander.page.internal.Picture.Site;
+import dev.highlander.spring.internal.DeclaredProperties;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -37,8 +38,7 @@ public final class EndpointPage implements AutoCloseable {
     public EndpointPage(
             Highlander highlander, String namespace, Environment environment, EndpointAccessResolver access) {
         boolean controls = access.accessFor(ENDPOINT, Access.READ_ONLY) == Access.UNRESTRICTED;
-        boolean showsOutput =
-                Binder.get(environment).bind(SHOW_OUTPUT, Boolean.class).orElse(false);
+        boolean showsOutput = new DeclaredProperties(environment).isOn(SHOW_OUTPUT);
         Site site = new Site(
                 namespace,
                 "Seen from " + highlander.locks().node().name(),

@@ -12,8 +12,10 @@ import org.springframework.web.reactive.function.client.WebClient;
  */
 public final class ReactiveSingletonRequestsInstaller implements BeanPostProcessor {
     private final ExchangeFilterFunction filter;
+    private final boolean isOn;
 
-    public ReactiveSingletonRequestsInstaller(ObjectProvider<ReactiveSingletonRequests> requests) {
+    public ReactiveSingletonRequestsInstaller(ObjectProvider<ReactiveSingletonRequests> requests, boolean isOn) {
+        this.isOn = isOn;
         filter = (request, next) -> SingletonRoutes.keyOf(request.url()) == null
                 ? next.exchange(request)
                 : requests.getObject().filter(request, next);
@@ -28,6 +30,8 @@ public final class ReactiveSingletonRequestsInstaller implements BeanPostProcess
     }
 
     public void addTo(WebClient.Builder builder) {
-        builder.filter(filter);
+        if (isOn) {
+            builder.filter(filter);
+        }
     }
 }

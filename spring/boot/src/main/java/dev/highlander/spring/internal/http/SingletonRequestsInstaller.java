@@ -14,8 +14,10 @@ import org.springframework.web.client.RestTemplate;
 @SuppressWarnings("removal") // applications still use RestTemplate
 public final class SingletonRequestsInstaller implements BeanPostProcessor {
     private final ClientHttpRequestInterceptor interceptor;
+    private final boolean isOn;
 
-    public SingletonRequestsInstaller(ObjectProvider<SingletonRequests> requests) {
+    public SingletonRequestsInstaller(ObjectProvider<SingletonRequests> requests, boolean isOn) {
+        this.isOn = isOn;
         interceptor = (request, body, execution) -> SingletonRoutes.keyOf(request.getURI()) == null
                 ? execution.execute(request, body)
                 : requests.getObject().intercept(request, body, execution);
@@ -32,12 +34,14 @@ public final class SingletonRequestsInstaller implements BeanPostProcessor {
     }
 
     public void addTo(RestClient.Builder builder) {
-        builder.requestInterceptor(interceptor);
+        if (isOn) {
+            builder.requestInterceptor(interceptor);
+        }
     }
 
     /** Adds the interceptor only once, because a template from Boot's builder may be a bean too. */
     public void addTo(RestTemplate template) {
-        if (!template.getInterceptors().contains(interceptor)) {
+        if (isOn && !template.getInterceptors().contains(interceptor)) {
             template.getInterceptors().add(interceptor);
         }
     }

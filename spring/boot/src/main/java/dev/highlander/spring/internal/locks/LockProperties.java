@@ -1,5 +1,6 @@
 package dev.highlander.spring.internal.locks;
 
+import dev.highlander.internal.settings.ServiceSwitch;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Namespace;
@@ -10,6 +11,7 @@ import dev.highlander.spring.HighlanderProperties.Cluster;
 import dev.highlander.spring.HighlanderProperties.Cluster.Detection;
 import dev.highlander.spring.HighlanderProperties.LockService;
 import dev.highlander.spring.HighlanderProperties.Postgres;
+import dev.highlander.spring.internal.DeclaredProperties;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -18,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
@@ -27,9 +28,6 @@ import org.springframework.util.StringUtils;
  * opens nothing. It is not a record, so that {@code toString()} shows no secret.
  */
 final class LockProperties {
-    static final String PORTABLE = "highlander.jdbc.portable";
-    static final String SYNCHRONOUS = "highlander.postgres.synchronous-heartbeats";
-
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[^}]+}");
     private static final Pattern CLUSTER_WITH_NAME = Pattern.compile("^[^:]*:/*[^/?]|[?&]name=");
 
@@ -37,16 +35,15 @@ final class LockProperties {
     private final @Nullable String url;
     private final String schema;
     private final @Nullable String application;
-    private final Binder binder;
+    private final DeclaredProperties declared;
 
     /** {@code environment} has the properties that were added after the record {@code properties} was released. */
     LockProperties(HighlanderProperties properties, Environment environment) {
         this.properties = properties;
-        this.binder = Binder.get(environment);
-        // The binder leaves an unknown placeholder in place. The environment would throw, and quote the URL with its
-        // password.
+        this.declared = new DeclaredProperties(environment);
         this.url =
-                binder.bind("highlander.url", String.class).map(String::strip).orElse(null);
+                declared.find("highlander.url", String.class).map(String::strip).orElse(null);
+        // Unlike the binder, the environment refuses an unresolved placeholder.
         this.schema = environment.getProperty("highlander.jdbc.schema", "").strip();
         this.application = environment.getProperty("spring.application.name");
     }
@@ -154,13 +151,9 @@ final class LockProperties {
                 values.put("ledger", postgres.ledger());
                 values.put("ledger-schema", text(postgres.ledgerSchema()));
                 values.put("job-records", jobRecords().map(String::valueOf).orElse(null));
-                values.put("quiet-heartbeats", isOn("highlander.postgres.quiet-heartbeats"));
-                values.put("synchronous-heartbeats", isOn(SYNCHRONOUS));
             }
             case "jdbc" -> {
                 values.put("schema", text(schema));
-                values.put("portable", isOn(PORTABLE));
-                values.put("not-replicated", isOn("highlander.jdbc.not-replicated"));
                 // The log-in of highlander.postgres is sent only to Postgres.
                 if (where.startsWith("tables:jdbc:postgresql:")) {
                     values.put("user", text(postgres.username()));
@@ -180,12 +173,14 @@ final class LockProperties {
             case "redis" ->
                 values.put(
                         "servers",
-                        binder.bind("highlander.redis.servers", String.class).orElse(null));
+                        declared.find("highlander.redis.servers", String.class).orElse(null));
             case "file" -> values.put("directory", text(properties.local().directory()));
             default -> {} // its settings are parameters of its URL
         }
-        if (offered.contains("stop-on-outage")) {
-            values.put("stop-on-outage", isOn("highlander.stop-on-outage"));
+        for (ServiceSwitch each : ServiceSwitch.values()) {
+            if (each.appliesTo(provider, offered)) {
+                values.put(each.setting(), isOn(each));
+            }
         }
         if (offered.contains("application") && !where.matches(".*[?&]application=.*")) {
             values.put("application", text(application));
@@ -211,12 +206,11 @@ final class LockProperties {
 
     /** Empty by default, which differs from both true and false. */
     Optional<Boolean> jobRecords() {
-        return Optional.ofNullable(
-                binder.bind("highlander.postgres.job-records", Boolean.class).orElse(null));
+        return declared.find("highlander.postgres.job-records", Boolean.class);
     }
 
-    boolean isOn(String property) {
-        return binder.bind(property, Boolean.class).orElseGet(() -> false);
+    boolean isOn(ServiceSwitch setting) {
+        return declared.isOn(setting.property());
     }
 
     private static @Nullable String text(@Nullable String value) {

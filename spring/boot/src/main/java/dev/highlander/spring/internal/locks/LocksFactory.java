@@ -1,5 +1,6 @@
 package dev.highlander.spring.internal.locks;
 
+import dev.highlander.internal.settings.ServiceSwitch;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Locks;
 import dev.highlander.redis.RedisLocks;
@@ -11,6 +12,7 @@ import dev.highlander.spring.ApplicationDatabase;
 import dev.highlander.spring.HighlanderProperties;
 import dev.highlander.spring.HighlanderProperties.LockService;
 import dev.highlander.spring.internal.Beans;
+import dev.highlander.spring.internal.DeclaredProperties;
 import dev.highlander.spring.internal.SetupException;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -58,7 +60,7 @@ public final class LocksFactory {
         this.binder = Binder.get(environment);
         this.lockProperties = new LockProperties(properties, environment);
         this.databases = databases;
-        String where = binder.bind(LISTEN, String.class).orElse("");
+        String where = new DeclaredProperties(environment).text(LISTEN).orElse("");
         this.listen = where.isBlank() ? Listen.OFF : LockProblems.checked(LISTEN, () -> Listen.parse(where));
     }
 
@@ -240,7 +242,7 @@ public final class LocksFactory {
         if (TABLES && JdbcUrls.isInMemory(database.url())) {
             throw LockProblems.inMemory(dataSource, refusal);
         }
-        if (TABLES && TablesService.worksOn(database, lockProperties.isOn(LockProperties.PORTABLE))) {
+        if (TABLES && TablesService.worksOn(database, lockProperties.isOn(ServiceSwitch.PORTABLE))) {
             if (JdbcUrls.isFile(database.url())) {
                 LOG.log(
                         Level.WARNING,
@@ -265,11 +267,11 @@ public final class LocksFactory {
 
     /** Tables may be in Postgres too, so a user could rely on this safety setting there. */
     private void warnIfSynchronous() {
-        if (lockProperties.isOn(LockProperties.SYNCHRONOUS)) {
+        if (lockProperties.isOn(ServiceSwitch.SYNCHRONOUS_HEARTBEATS)) {
             LOG.log(
                     Level.WARNING,
                     "{0} has no effect, because the locks are kept in tables and not in advisory locks. Remove it.",
-                    LockProperties.SYNCHRONOUS);
+                    ServiceSwitch.SYNCHRONOUS_HEARTBEATS.property());
         }
     }
 

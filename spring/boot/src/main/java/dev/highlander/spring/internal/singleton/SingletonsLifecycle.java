@@ -7,6 +7,7 @@ import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.StuckChildException;
 import dev.highlander.spring.ClusterSingleton;
+import dev.highlander.spring.HighlanderProperties;
 import dev.highlander.spring.internal.actuator.LocksWatch;
 import dev.highlander.spring.internal.connections.PoolWaitCheck;
 import dev.highlander.spring.internal.messaging.Receivers;
@@ -148,6 +149,9 @@ public final class SingletonsLifecycle
     /** Finds the singletons now, while a mistake still fails the application's start. */
     @Override
     public void afterSingletonsInstantiated() {
+        if (!beans.getBean(HighlanderProperties.class).enabled()) {
+            return; // a build ahead of time has this bean even then
+        }
         ShutdownLogging.carry();
         SingletonBeans.Found all = SingletonBeans.find(beans, highlander, timeoutOfSpring, anewEachTerm);
         List<SingletonBean> found = all.singletons();
