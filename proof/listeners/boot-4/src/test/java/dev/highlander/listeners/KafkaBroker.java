@@ -9,9 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Future;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.springframework.kafka.test.EmbeddedKafkaKraftBroker;
 
@@ -79,6 +82,17 @@ final class KafkaBroker implements Broker, AutoCloseable {
             }
         }
         return topic;
+    }
+
+    /** Returns the offset of the first partition, in the group that is named after the topic, or zero if there is none. */
+    long committedOffset(String topic) throws Exception {
+        try (Admin admin = Admin.create(Map.<String, Object>of("bootstrap.servers", server.getBrokersAsString()))) {
+            var offsets = admin.listConsumerGroupOffsets(topic)
+                    .partitionsToOffsetAndMetadata()
+                    .get();
+            return offsets.getOrDefault(new TopicPartition(topic, 0), new OffsetAndMetadata(0))
+                    .offset();
+        }
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.highlander.internal.request.Trouble;
 import dev.highlander.lock.Loss;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.testkit.FakeLocks;
+import dev.highlander.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -15,10 +16,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerInterceptor;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.errors.RecordDeserializationException;
+import org.apache.kafka.common.errors.SerializationException;
+import org.apache.kafka.common.serialization.LongDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -46,6 +52,10 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.util.backoff.FixedBackOff;
 
 class KafkaListenerTest extends ListenerContract {
+    private static final String UNREADABLE =
+            "spring.kafka.consumer.value-deserializer=" + LongDeserializer.class.getName();
+    private static final String SLOW_POLLS = "spring.kafka.listener.idle-between-polls=200ms";
+
     private static KafkaBroker broker;
 
     @BeforeAll
@@ -159,6 +169,109 @@ class KafkaListenerTest extends ListenerContract {
     @Test
     void the_failure_of_a_batch_is_reported() {
         assertFailureIsReported(Batches.class, "spring.kafka.consumer.max-poll-records=10");
+    }
+
+    @Test
+    void a_poll_that_throws_is_reported_with_and_without_transactions() {
+        for (String mode : List.of("listener.ack-mode=batch", "producer.transaction-id-prefix=unreadable")) {
+            Instance instance = start(List.of(Orders.class), UNREADABLE, SLOW_POLLS, "spring.kafka." + mode);
+            instance.grant();
+
+            assertThat(awaitFailure(instance).text()).contains(SerializationException.class.getName());
+            instance.context.close();
+        }
+    }
+
+    @Test
+    void the_applications_error_handler_can_still_skip_the_records_of_a_poll_that_throws() {
+        Instance instance = start(List.of(Orders.class, Skipping.class), UNREADABLE);
+        Skipping errors = instance.context.getBean(Skipping.class);
+        instance.grant();
+
+        soon().until(() -> errors.skipped.equals(numbers(0, BACKLOG)));
+        assertThat(((ConcurrentMessageListenerContainer<?, ?>) container(instance)).getCommonErrorHandler())
+                .isSameAs(errors);
+    }
+
+    @Test
+    void a_listener_that_returns_from_a_cut_off_leaves_the_commits_of_its_successor(CapturedOutput log)
+            throws Exception {
+        try (SilentProxy wire = broker.newWire();
+                SilentDatabase database = new SilentDatabase()) {
+            Instance first = start(
+                    List.of(Assigned.class, SilentDatabase.Beans.class),
+                    database.properties(broker.propertiesThrough(wire)));
+            first.handler.holds = 3;
+            FakeLocks.FakeHold hold = database.grantUntilSilence(first);
+            wire.silence(true, true);
+
+            SilentDatabase.loseKeyUntilReleased(first, hold);
+
+            assertThat(log.getAll()).contains(queue + "-0=3");
+            database.wire.heal();
+            assertReturnUndoesNothing(first, wire);
+        }
+    }
+
+    @Test
+    void so_does_one_that_has_finished_its_record_in_the_cut() throws Exception {
+        try (SilentProxy wire = broker.newWire()) {
+            Instance first = busy(start(List.of(Assigned.class), broker.propertiesThrough(wire)), 3);
+            wire.silence(true, true);
+
+            first.loseKey();
+            goOnOnceStopped(first);
+
+            assertStopsWithoutBroker(first.locks.holds().get(0));
+            assertReturnUndoesNothing(first, wire);
+        }
+    }
+
+    /** As after a freeze. The instance only reports that it is stuck, so its stop goes on. */
+    @Test
+    void so_does_one_whose_handler_has_outlasted_the_term() throws Exception {
+        try (SilentProxy wire = broker.newWire()) {
+            Instance first = busy(start(List.of(Assigned.class), broker.propertiesThrough(wire)), 3);
+
+            first.locks.holds().get(0).deadBy(Time.system().nanos());
+            first.loseKey();
+
+            assertReturnUndoesNothing(first, wire);
+        }
+    }
+
+    private void assertReturnUndoesNothing(Instance first, SilentProxy wire) throws Exception {
+        start(List.of(Assigned.class)).grant();
+        soon().until(() -> broker.committedOffset(queue) == BACKLOG);
+
+        wire.heal();
+        first.handler.mayGoOn.countDown();
+
+        Thread consumer = first.context.getBean(Assigned.class).thread;
+        soon().until(() -> !consumer.isAlive());
+        first.context.close();
+        assertThat(broker.committedOffset(queue)).isEqualTo(BACKLOG);
+    }
+
+    @Test
+    void the_key_waits_while_a_slow_broker_takes_a_premature_commit_back() throws Exception {
+        try (SilentProxy wire = broker.newWire()) {
+            Instance instance = busy(
+                    start(List.of(Assigned.class), broker.propertiesThrough(wire)[0], "highlander.when-stuck=halt"), 3);
+            FakeLocks.FakeHold hold = instance.locks.holds().get(0);
+            instance.context.getBean(Assigned.class).commitsPosition = true;
+            wire.silence(false, true);
+            instance.handler.mayGoOn.countDown();
+            soon().until(() -> broker.committedOffset(queue) == BACKLOG);
+
+            SilentDatabase.loseKey(instance, hold);
+
+            assertKept(hold, Duration.ofSeconds(4));
+            wire.heal();
+            soon().until(hold::isReleased);
+            assertThat(broker.committedOffset(queue)).isEqualTo(3);
+            instance.context.close();
+        }
     }
 
     @Test
@@ -309,6 +422,42 @@ class KafkaListenerTest extends ListenerContract {
         @ClusterSingleton("orders")
         void receive(String order) {
             handler.handle(order);
+        }
+    }
+
+    /** Names its partition, so Kafka accepts its commits at any time. */
+    static class Assigned {
+        private final Handler handler;
+        volatile Thread thread;
+        volatile boolean commitsPosition;
+
+        Assigned(Handler handler) {
+            this.handler = handler;
+        }
+
+        @KafkaListener(
+                id = "orders",
+                idIsGroup = false,
+                topicPartitions = @TopicPartition(topic = "${queue}", partitions = "0"))
+        @ClusterSingleton("orders")
+        void receive(String order, Consumer<?, ?> consumer) {
+            thread = Thread.currentThread();
+            handler.handle(order);
+            if (commitsPosition) {
+                consumer.commitSync();
+            }
+        }
+    }
+
+    static class Skipping extends DefaultErrorHandler {
+        final List<Integer> skipped = new CopyOnWriteArrayList<>();
+
+        @Override
+        public void handleOtherException(
+                Exception failure, Consumer<?, ?> consumer, MessageListenerContainer container, boolean isBatch) {
+            RecordDeserializationException unreadable = (RecordDeserializationException) failure;
+            ((KafkaConsumer<?, ?>) consumer).seek(unreadable.topicPartition(), unreadable.offset() + 1);
+            skipped.add((int) unreadable.offset());
         }
     }
 

@@ -328,17 +328,19 @@ abstract class ListenerContract {
         instance.grant();
         Handler.pass(instance.handler.isHolding);
 
-        Trouble trouble = soon().until(
-                        () -> NodeHealth.troubleOf(instance.singleton()).orElse(Trouble.NOT_RECEIVING),
-                        each -> each.kind() == Trouble.Kind.WORK_FAILED);
-
-        assertThat(trouble.text())
+        assertThat(awaitFailure(instance).text())
                 .contains(IllegalStateException.class.getName())
                 .doesNotContain("on purpose");
         instance.handler.mayGoOn.countDown();
         // Sooner than the two minutes after which it would end by itself.
         soon().atMost(Duration.ofSeconds(90))
                 .until(() -> NodeHealth.troubleOf(instance.singleton()).isEmpty());
+    }
+
+    static Trouble awaitFailure(Instance instance) {
+        return soon().until(
+                        () -> NodeHealth.troubleOf(instance.singleton()).orElse(Trouble.NOT_RECEIVING),
+                        each -> each.kind() == Trouble.Kind.WORK_FAILED);
     }
 
     @Test

@@ -7,6 +7,7 @@ import static dev.highlander.spring.internal.LibraryName.KAFKA_FACTORY;
 import static dev.highlander.spring.internal.LibraryName.KAFKA_RECORD_INTERCEPTOR;
 
 import dev.highlander.Term;
+import dev.highlander.internal.singleton.CutOff;
 import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.internal.supervisor.StopDeadline;
 import dev.highlander.spring.internal.LibraryName;
@@ -64,14 +65,20 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
     /** How long a stop waits for the consumers after a cut-off. The halt may be only 0.6 s away. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(250);
 
+    /** How long before a halt a stop gives up the correction of a commit. */
+    private static final Duration BEFORE_HALT = Duration.ofMillis(600);
+
+    private static final double SHARE_TO_CORRECT_COMMITS = 0.9;
+
     private static final Set<Reason> FATAL_STOP_REASONS =
             Set.of(Reason.ERROR, Reason.AUTH, Reason.FENCED, Reason.NO_OFFSET);
 
     private final AbstractMessageListenerContainer<K, V> container;
     private final ConsumerFactory<?, ?> factory;
     private final HandlerGate handlerGate = new HandlerGate();
-    private final Set<KafkaPositions> allPositions = ConcurrentHashMap.newKeySet();
+    private final SkippedRecords skipped = new SkippedRecords(this::name, this::group);
     private final Map<Thread, Consumer<?, ?>> consumers = new ConcurrentHashMap<>();
+    private volatile CommitWindow window = new CommitWindow(Optional.empty());
     private volatile Optional<Term> term = Optional.empty();
     private List<Optional<Object>> ownInterceptors = List.of();
 
@@ -90,7 +97,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
                 () -> new SimpleAsyncTaskExecutor(container.getBeanName() + "-C-"))));
         container.setApplicationEventPublisher(observingPublisher(container.getApplicationEventPublisher(), event -> {
             if (event instanceof ConsumerStoppingEvent stopping) {
-                rewind(stopping.getConsumer());
+                skipped.rewind(positions(), stopping.getConsumer(), cutOff.hasBegun());
             } else if (event instanceof ConsumerStoppedEvent stopped
                     && FATAL_STOP_REASONS.contains(stopped.getReason())) {
                 fail("a consumer has stopped with the reason " + stopped.getReason(), null);
@@ -100,6 +107,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         if (!commitsAutomatically() && !settings.isFixTxOffsets()) {
             settings.setStopImmediate(true);
             installInterceptors();
+            KafkaCalls.installIn(factory);
         }
     }
 
@@ -180,8 +188,9 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
             observePolls();
         }
         prepareCutOff(isGated(), () -> {}); // the veto needs no step of its own
+        ContainerProperties settings = container.getContainerProperties();
+        window = new CommitWindow(term.filter(any -> isGated() && settings.getTopicPartitions() != null));
         if (cutOff.isPossible()) {
-            ContainerProperties settings = container.getContainerProperties();
             OffsetAndMetadataProvider own = settings.getOffsetAndMetadataProvider();
             settings.setOffsetAndMetadataProvider(
                     new CommitVeto(own instanceof CommitVeto old ? old.own : own, cutOff));
@@ -217,7 +226,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
     @Override
     void runConsumer(Runnable run) {
         try {
-            run.run();
+            new KafkaCalls(outcomes, window).watchDuring(run);
         } catch (VetoedCommitException lastCommit) {
             // Spring has skipped its own close, and an open consumer would keep its partitions from the next holder.
             Objects.requireNonNull(consumers.get(Thread.currentThread())).close();
@@ -249,49 +258,52 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         AtomicLong lastWork = new AtomicLong(System.nanoTime());
         awaitUninterruptibly(() -> {
             container.stop(false); // repeated, because it may restart itself after a failed authentication
-            endCommitsIfCutOff();
+            endLateCommits();
             if (isHandlerAtWork()) {
                 lastWork.set(System.nanoTime());
             }
             if (isKeyLost(deadline) && deadline.timeLeft().isNegative()) {
-                // Now, because a halt may follow.
-                allPositions.stream().filter(each -> !each.skipped().isEmpty()).forEach(this::reportSkipped);
+                skipped.reportKnown(); // now, because a halt may follow
             }
             Duration waited = Duration.ofNanos(System.nanoTime() - lastWork.get());
-            return haveConsumersEnded() || (mayLeaveConsumers && waited.compareTo(commitTimeout(deadline)) > 0);
+            boolean isOverdue = waited.compareTo(commitTimeout(deadline)) > 0 && !awaitsCorrection(deadline);
+            return haveConsumersEnded() || (mayLeaveConsumers && isOverdue);
         });
         handlerGate.close();
         awaitUninterruptibly(() -> {
-            endCommitsIfCutOff();
+            endLateCommits();
             return !isHandlerAtWork();
         });
+        window.stopEnds();
+        endLateCommits();
         if (!haveConsumersEnded()) {
             LOG.log(
                     Level.WARNING,
                     "The listener {0} has stopped without an answer from Kafka, so its last records may be delivered again.",
                     name());
-            if (cutOff.hasBegun()) {
-                LOG.log(
-                        Level.WARNING,
-                        "If the handler of {0} commits its consumer''s position, that commit may still arrive. Check that the group"
-                                + " does not skip these offsets: {1}.",
-                        name(),
-                        allPositions.stream()
-                                .map(KafkaPositions::firstUnhandled)
-                                .toList());
-            }
-            allPositions.forEach(this::reportSkipped);
+            skipped.reportUnfinished(cutOff.hasBegun());
         }
     }
 
     /** A stop must repeat this, because each wakeup ends only one call, and a handler may commit again. */
-    private void endCommitsIfCutOff() {
-        if (cutOff.hasBegun()) {
+    private void endLateCommits() {
+        if (!window.isOpen()) {
+            consumers.values().forEach(Consumer::wakeup);
+        } else if (cutOff.hasBegun()) {
             handlerGate.threads().stream()
                     .map(consumers::get)
                     .filter(Objects::nonNull)
                     .forEach(Consumer::wakeup);
         }
+    }
+
+    /** Whether the stop should go on, because a premature commit can't be taken back after its end. */
+    private boolean awaitsCorrection(StopDeadline deadline) {
+        boolean hasTime = term.flatMap(CutOff::of)
+                .filter(CutOff::hasBegun)
+                .map(begun -> begun.timeUntilHalt().compareTo(BEFORE_HALT) > 0)
+                .orElseGet(() -> !deadline.hasUsed(SHARE_TO_CORRECT_COMMITS));
+        return hasTime && window.isLimited() && skipped.mayExist();
     }
 
     private boolean isKeyLost(StopDeadline deadline) {
@@ -306,9 +318,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         if (isKeyLost(deadline)) {
             return Collections.min(List.of(COMMIT_TIMEOUT, deadline.timeLeft()));
         }
-        boolean wouldSkip =
-                allPositions.stream().anyMatch(each -> !each.skipped().isEmpty());
-        return wouldSkip ? Collections.max(List.of(COMMIT_TIMEOUT, deadline.timeLeft())) : COMMIT_TIMEOUT;
+        return skipped.mayExist() ? Collections.max(List.of(COMMIT_TIMEOUT, deadline.timeLeft())) : COMMIT_TIMEOUT;
     }
 
     /** Includes error handlers and rebalance listeners, but not a commit before or after them. */
@@ -321,37 +331,14 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         return term.map(each -> each.key().toString()).orElse(container.getListenerId());
     }
 
+    private Object group() {
+        return Objects.requireNonNullElse(
+                container.getGroupId(),
+                factory.getConfigurationProperties().getOrDefault(ConsumerConfig.GROUP_ID_CONFIG, ""));
+    }
+
     private KafkaPositions positions() {
-        KafkaPositions positions = KafkaPositions.OF_THREAD.get();
-        if (positions == null) {
-            positions = new KafkaPositions();
-            KafkaPositions.OF_THREAD.set(positions);
-            allPositions.add(positions);
-        }
-        return positions;
-    }
-
-    private void rewind(Consumer<?, ?> consumer) {
-        try {
-            positions().rewind(consumer, cutOff.hasBegun());
-        } catch (RuntimeException e) {
-            LOG.log(Level.WARNING, "The listener " + name() + " could not seek back.", e);
-        }
-        reportSkipped(positions());
-        KafkaPositions.OF_THREAD.remove();
-    }
-
-    private void reportSkipped(KafkaPositions positions) {
-        if (allPositions.remove(positions) && !positions.skipped().isEmpty()) {
-            LOG.log(
-                    Level.ERROR,
-                    "The listener {0} has committed records that it has not handled. To handle them, reset its group {1} to the offsets {2}.",
-                    name(),
-                    Objects.requireNonNullElse(
-                            container.getGroupId(),
-                            factory.getConfigurationProperties().getOrDefault(ConsumerConfig.GROUP_ID_CONFIG, "")),
-                    positions.skipped());
-        }
+        return skipped.ofCurrentThread(window);
     }
 
     /** Only an Error ends a consumer without a commit and without the error handler, so that the holder gets the record. */

@@ -10,6 +10,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.InvalidGroupIdException;
 import org.apache.kafka.common.errors.WakeupException;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,14 @@ public final class KafkaPositions {
     private final Map<TopicPartition, Long> firstNotBegun = new HashMap<>();
     private final Map<TopicPartition, Long> endOfPoll = new HashMap<>();
     private final Map<TopicPartition, Long> committed = new ConcurrentHashMap<>();
+    private final CommitWindow window;
+
+    /** Whether a commit of the position has ended by a wakeup or a timeout, after which it can still take effect unseen. */
+    private volatile boolean hasUnansweredCommit;
+
+    KafkaPositions(CommitWindow window) {
+        this.window = window;
+    }
 
     void forgetRevokedPartitions(Consumer<?, ?> consumer) {
         firstUnhandled.keySet().retainAll(consumer.assignment());
@@ -48,6 +57,7 @@ public final class KafkaPositions {
         if (!records.isEmpty()) {
             firstUnhandled.put(partition, records.get(0).offset());
             firstNotBegun.remove(partition);
+            hasUnansweredCommit = false;
             endOfPoll.put(partition, records.get(records.size() - 1).offset() + 1);
         }
     }
@@ -59,32 +69,61 @@ public final class KafkaPositions {
         }
     }
 
+    void onUnansweredCommit() {
+        hasUnansweredCommit = true;
+    }
+
     /**
-     * Seeks back, and takes back each commit beyond that point. Call this on the consumer's thread, before its partitions are revoked.
+     * Seeks back, and takes back each commit beyond that point while the window is open. Call this on the consumer's thread, before its
+     * partitions are revoked.
      *
-     * @param asksBroker whether a commit may have ended by a wakeup, after which it can still take effect unseen
+     * @param isCutOff whether any commit may have ended by a wakeup
      */
-    void rewind(Consumer<?, ?> consumer, boolean asksBroker) {
-        try {
-            forgetRevokedPartitions(consumer);
-            firstUnhandled.replaceAll((partition, first) -> Math.min(first, consumer.position(partition)));
-            firstUnhandled.forEach(consumer::seek);
-            if (!firstUnhandled.isEmpty()) {
-                consumer.commitSync(Map.of()); // only waits for asynchronous commits
-                if (asksBroker) {
-                    consumer.committed(firstUnhandled.keySet())
-                            .forEach((partition, commit) ->
-                                    committed.put(partition, commit == null ? 0 : commit.offset()));
-                }
-                skipped()
-                        .forEach((partition, first) ->
-                                consumer.commitSync(Map.of(partition, new OffsetAndMetadata(first))));
+    void rewind(Consumer<?, ?> consumer, boolean isCutOff) {
+        while (window.isOpen()) {
+            try {
+                tryRewind(consumer, isCutOff);
+                return;
+            } catch (WakeupException e) {
+                // It was meant for a poll or a handler, unless the window has closed.
+            } catch (InvalidGroupIdException | GroupAuthorizationException withoutGroup) {
+                return; // such a consumer has no commits to take back
             }
-        } catch (WakeupException meantForPoll) {
-            rewind(consumer, asksBroker);
-        } catch (InvalidGroupIdException withoutGroup) {
-            // Such a consumer has no commits to take back.
         }
+    }
+
+    private void tryRewind(Consumer<?, ?> consumer, boolean isCutOff) {
+        forgetRevokedPartitions(consumer);
+        firstUnhandled.replaceAll((partition, first) -> Math.min(first, consumer.position(partition)));
+        firstUnhandled.forEach(consumer::seek);
+        if (!firstUnhandled.isEmpty()) {
+            consumer.commitSync(Map.of()); // only waits for asynchronous commits
+        }
+        // A commit that is sent into a network cut arrives when the cut ends. So the broker must first answer a
+        // question, which holds back
+        // Spring's last commit too.
+        if (window.isLimited() || isCutOff || hasUnansweredCommit) {
+            askBroker(consumer, isCutOff || hasUnansweredCommit);
+        }
+        Map<TopicPartition, OffsetAndMetadata> earlier = new HashMap<>();
+        skipped().forEach((partition, first) -> earlier.put(partition, new OffsetAndMetadata(first)));
+        if (!earlier.isEmpty() && window.isOpen()) {
+            consumer.commitSync(earlier);
+        }
+    }
+
+    /** A late answer may show the commits of a successor. */
+    private void askBroker(Consumer<?, ?> consumer, boolean mayHaveMissedCommit) {
+        Map<TopicPartition, OffsetAndMetadata> answer = consumer.committed(consumer.assignment());
+        if (mayHaveMissedCommit && window.isOpen()) {
+            answer.forEach((partition, commit) -> committed.put(partition, commit == null ? 0 : commit.offset()));
+            hasUnansweredCommit = false;
+        }
+    }
+
+    /** Whether a commit lies beyond an unhandled record, or may do so. Any thread may call this. */
+    boolean maySkip() {
+        return (hasUnansweredCommit && !firstUnhandled.isEmpty()) || !skipped().isEmpty();
     }
 
     Map<TopicPartition, Long> firstUnhandled() {
@@ -100,6 +139,15 @@ public final class KafkaPositions {
 
     /** Sees whole polls and all commits, which Spring's interceptors do not. Kafka creates it by its name. */
     public static final class Observer implements ConsumerInterceptor<Object, Object> {
+        private static final ThreadLocal<Boolean> HAS_NEW_CONSUMER = ThreadLocal.withInitial(() -> false);
+
+        /** Returns true once after this thread has created a consumer with an observer, which only singletons have. */
+        static boolean claimNewConsumer() {
+            boolean hasOne = HAS_NEW_CONSUMER.get();
+            HAS_NEW_CONSUMER.remove();
+            return hasOne;
+        }
+
         @Override
         public ConsumerRecords<Object, Object> onConsume(ConsumerRecords<Object, Object> records) {
             KafkaPositions positions = OF_THREAD.get();
@@ -118,7 +166,9 @@ public final class KafkaPositions {
         }
 
         @Override
-        public void configure(Map<String, ?> settings) {}
+        public void configure(Map<String, ?> settings) {
+            HAS_NEW_CONSUMER.set(true);
+        }
 
         @Override
         public void close() {}

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class KafkaPositionsTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
-    private final KafkaPositions positions = new KafkaPositions();
+    private final KafkaPositions positions = new KafkaPositions(new CommitWindow(Optional.empty()));
     private final KafkaPositions.Observer observer = new KafkaPositions.Observer();
     private final List<ConsumerRecord<Object, Object>> poll = Stream.of(10, 11, 12)
             .map(offset -> new ConsumerRecord<Object, Object>("orders", 0, offset, "", ""))
