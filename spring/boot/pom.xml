@@ -183,6 +183,16 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-file</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>jakarta.mail</groupId>
+      <artifactId>jakarta.mail-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-jms</artifactId>
       <scope>provided</scope>
@@ -236,11 +246,6 @@
     <!-- LibraryNameTest looks for the names that the starter uses in these. -->
     <dependency>
       <groupId>org.springframework.integration</groupId>
-      <artifactId>spring-integration-file</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.integration</groupId>
       <artifactId>spring-integration-mail</artifactId>
       <scope>test</scope>
     </dependency>
@@ -281,7 +286,6 @@
         <configuration>
           <ignoredUnusedDeclaredDependencies>
             <dependency>com.fasterxml.jackson.core:jackson-annotations</dependency>
-            <dependency>org.springframework.integration:spring-integration-file</dependency>
             <dependency>org.springframework.integration:spring-integration-mail</dependency>
             <dependency>org.eclipse.angus:angus-mail</dependency>
           </ignoredUnusedDeclaredDependencies>

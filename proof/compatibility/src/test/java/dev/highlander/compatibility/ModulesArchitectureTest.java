@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class ModulesArchitectureTest {
     private static final String OURS = "dev.highlander";
+    private static final String MESSAGING = OURS + ".spring.internal.messaging";
     private static final Path FRONT_END_INTERNALS = Path.of("src/test/resources/front-end-internals.txt");
 
     private static final Predicate<JavaClass> FRONT_END = named("(cli|page|spring|micrometer)\\..*");
@@ -89,6 +90,30 @@ class ModulesArchitectureTest {
         assertThat(usedBy(LOCK_SERVICE).filter(above)).isEmpty();
     }
 
+    @Test
+    void listeners_and_pollers_share_only_the_receiver_and_sources_know_no_poller() {
+        assertThat(messagingUsedBy("receiver")).isEmpty();
+        assertThat(messagingUsedBy("listeners")).containsOnly("receiver");
+        assertThat(messagingUsedBy("pollers")).containsOnly("receiver", "pollers.sources");
+        assertThat(messagingUsedBy("pollers.sources")).containsOnly("receiver");
+    }
+
+    @Test
+    void the_sources_of_pollers_have_one_way_in() {
+        Predicate<JavaClass> sources = inMessaging("pollers.sources");
+
+        assertThat(usedBy(sources.negate()).filter(sources).map(JavaClass::getSimpleName))
+                .containsOnly("Sources", "Poller", "FileMark");
+    }
+
+    /** An application may have either library without the other, or neither. */
+    @Test
+    void only_the_sources_of_files_and_mails_need_their_libraries() {
+        assertThat(usersOf("org.springframework.integration.file."))
+                .containsOnly("Downloads", "DownloadStop", "Streams", "FileFilters");
+        assertThat(usersOf("jakarta.mail.")).containsOnly("Mailbox");
+    }
+
     /** The two exceptions are released, so they have to stay. */
     @Test
     void no_new_public_signature_names_a_type_of_spi_or_internal() {
@@ -121,6 +146,24 @@ class ModulesArchitectureTest {
     private static Predicate<JavaClass> named(String belowOurPackage) {
         Pattern name = Pattern.compile(Pattern.quote(OURS + ".") + "(" + belowOurPackage + ")");
         return type -> name.matcher(type.getBaseComponentType().getName()).matches();
+    }
+
+    private static Predicate<JavaClass> inMessaging(String part) {
+        return type -> type.getPackageName().equals(MESSAGING + "." + part);
+    }
+
+    private static Stream<String> messagingUsedBy(String part) {
+        return usedBy(inMessaging(part))
+                .filter(inMessaging(part).negate())
+                .map(JavaClass::getPackageName)
+                .filter(name -> name.startsWith(MESSAGING))
+                .map(name -> name.replace(MESSAGING + ".", ""));
+    }
+
+    private static Stream<String> usersOf(String library) {
+        return classes(type -> type.getDirectDependenciesFromSelf().stream()
+                        .anyMatch(use -> use.getTargetClass().getName().startsWith(library)))
+                .map(JavaClass::getSimpleName);
     }
 
     private static Stream<JavaClass> classes(Predicate<JavaClass> wanted) {

@@ -18,6 +18,8 @@ import org.springframework.util.ReflectionUtils;
  *
  * <p>A class's row says what happens if it or one of its members is missing. It has several names if the class has moved. A member's row
  * names a field, or a method with {@code ()}. A row that begins with a version holds from that version of Boot on.
+ *
+ * <p>This list does not grow; {@code docs/adr/0030-private-members-of-spring.md} says why.
  */
 public enum LibraryName {
     POLLER(REFUSE, "integration.endpoint.AbstractPollingEndpoint"),
@@ -54,8 +56,6 @@ public enum LibraryName {
     IMAP_MARKS_AS_READ(IMAP, "isShouldMarkMessagesAsRead()"),
     IMAP_WAITS(IMAP, "waitForNewMessages()"),
     IMAP_CLOSE(IMAP, "cancelPing()"),
-    MAIL(WARN, "jakarta.mail.Message"),
-    MAIL_SUBJECT(MAIL, "getSubject()"),
     IMAP_FOLDER(WARN, "org.eclipse.angus.mail.imap.IMAPFolder"),
     IMAP_FOLDER_IDLES(IMAP_FOLDER, "idle()"),
     IDLE(WARN, "integration.mail.inbound.ImapIdleChannelAdapter", "integration.mail.ImapIdleChannelAdapter"),
@@ -81,7 +81,6 @@ public enum LibraryName {
     SCANNER_FILTER(SCANNER, "filter"),
     DOWNLOADS(WARN, "integration.file.remote.synchronizer.AbstractInboundFileSynchronizingMessageSource"),
     DOWNLOADS_FOLDER(DOWNLOADS, "fileSource"),
-    DOWNLOADS_SYNCHRONIZER(DOWNLOADS, "getSynchronizer()"),
     SYNCHRONIZER(WARN, "integration.file.remote.synchronizer.AbstractInboundFileSynchronizer"),
     SYNCHRONIZER_FILTER(SYNCHRONIZER, "filter"),
     SYNCHRONIZER_LISTS("4.0", SYNCHRONIZER, "fetchCache"),
@@ -92,22 +91,9 @@ public enum LibraryName {
     STREAMS_FILTER(STREAMS, "filter"),
     STREAMS_TEMPLATE(STREAMS, "getRemoteFileTemplate()"),
     STREAMS_DESCRIBE(STREAMS, "asFileInfoList()"),
-    REMOTE_TEMPLATE(WARN, "integration.file.remote.RemoteFileTemplate"),
-    REMOTE_TEMPLATE_LIST(REMOTE_TEMPLATE, "list()"),
-    REMOTE_FILE(WARN, "integration.file.remote.FileInfo"),
-    REMOTE_FILE_NAME(REMOTE_FILE, "getFilename()"),
-    REMOTE_FILE_ENTRY(REMOTE_FILE, "getFileInfo()"),
 
-    FILTER(WARN, "integration.file.filters.FileListFilter"),
-    FILTER_FILES(FILTER, "filterFiles()"),
-    FILTER_TAKES_SINGLE_FILES(FILTER, "supportsSingleFileFiltering()"),
     COMPOSITE_FILTER(WARN, "integration.file.filters.CompositeFileListFilter"),
     COMPOSITE_FILTER_PARTS(COMPOSITE_FILTER, "fileFilters"),
-    RESETTABLE_FILTER(WARN, "integration.file.filters.ResettableFileListFilter"),
-    FILTER_REMOVE(RESETTABLE_FILTER, "remove()"),
-    REVERSIBLE_FILTER(WARN, "integration.file.filters.ReversibleFileListFilter"),
-    EXPRESSION_FILTER(WARN, "integration.file.filters.ExpressionFileListFilter"),
-    MEMORY_FILTER(WARN, "integration.file.filters.AcceptOnceFileListFilter"),
     PERSISTENT_FILTER(WARN, "integration.file.filters.AbstractPersistentAcceptOnceFileListFilter"),
     FILTER_STORE(PERSISTENT_FILTER, "store"),
     SIMPLE_STORE(WARN, "integration.metadata.SimpleMetadataStore"),
@@ -189,7 +175,7 @@ public enum LibraryName {
         this.ifMissing = ifMissing;
         this.owner = this;
         this.names = Stream.of(types)
-                .map(type -> type.matches("(org|jakarta)\\..*") ? type : "org.springframework." + type)
+                .map(type -> type.startsWith("org.") ? type : "org.springframework." + type)
                 .toList();
     }
 

@@ -18,6 +18,13 @@ class LibraryNameTest {
     }
 
     @Test
+    void the_list_does_not_grow() {
+        assertThat(LibraryName.values())
+                .as("Use a public hook, or add a warning, as docs/adr/0030-private-members-of-spring.md says")
+                .hasSizeLessThanOrEqualTo(122);
+    }
+
+    @Test
     void those_libraries_count_as_tested() {
         assertThat(SpringBootVersion.getVersion()).startsWith(TestedVersions.LATEST_BOOT + ".");
         TestedVersions.LATEST.forEach((library, tested) -> assertThat(Stream.of(LibraryName.values())

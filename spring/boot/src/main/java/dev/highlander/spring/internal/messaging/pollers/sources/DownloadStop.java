@@ -16,9 +16,9 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.BeanFactory;
-import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.expression.Expression;
 import org.springframework.integration.expression.FunctionExpression;
+import org.springframework.integration.file.remote.synchronizer.AbstractInboundFileSynchronizer;
 import org.springframework.messaging.MessagingException;
 
 /**
@@ -32,9 +32,9 @@ final class DownloadStop {
     /** After a lost key, the filter's store may be down. The remaining files would then be neither downloaded nor offered again. */
     private final BooleanSupplier mayEnd;
 
-    DownloadStop(
-            Poller poller, Object synchronizer, HandlerGate pollGate, BooleanSupplier holdsKey, BeanFactory beans) {
+    DownloadStop(Poller poller, Downloads source, HandlerGate pollGate, BooleanSupplier holdsKey, BeanFactory beans) {
         this.pollGate = pollGate;
+        AbstractInboundFileSynchronizer<?> synchronizer = source.synchronizer();
         boolean usesStore = FileFilters.of(synchronizer, SYNCHRONIZER_FILTER).remembersInStore();
         this.mayEnd = () -> !usesStore || holdsKey.getAsBoolean();
         // The local name is the only thing for which every version calls the application before each file.
@@ -42,12 +42,12 @@ final class DownloadStop {
         if (own.isEmpty()) {
             // A synchronizer need not be a bean. Without a factory, Spring would log a stack trace whenever it uses our
             // expression.
-            ((BeanFactoryAware) synchronizer).setBeanFactory(beans);
+            synchronizer.setBeanFactory(beans);
         }
         ProxyFactory localName = new ProxyFactory(own.orElseGet(() -> new FunctionExpression<>(name -> name)));
         localName.addAdvice((MethodInterceptor) this::beginFile);
-        PrivateFields.set(
-                synchronizer, SYNCHRONIZER_NAMING, (Expression) localName.getProxy(Expression.class.getClassLoader()));
+        synchronizer.setLocalFilenameGeneratorExpression(
+                (Expression) localName.getProxy(Expression.class.getClassLoader()));
         poller.addInnermost(this::poll);
     }
 

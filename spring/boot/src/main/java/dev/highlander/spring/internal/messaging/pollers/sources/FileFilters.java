@@ -1,16 +1,7 @@
 package dev.highlander.spring.internal.messaging.pollers.sources;
 
-import static dev.highlander.spring.internal.LibraryName.COMPOSITE_FILTER;
 import static dev.highlander.spring.internal.LibraryName.COMPOSITE_FILTER_PARTS;
-import static dev.highlander.spring.internal.LibraryName.EXPRESSION_FILTER;
-import static dev.highlander.spring.internal.LibraryName.FILTER;
-import static dev.highlander.spring.internal.LibraryName.FILTER_FILES;
-import static dev.highlander.spring.internal.LibraryName.FILTER_REMOVE;
 import static dev.highlander.spring.internal.LibraryName.FILTER_STORE;
-import static dev.highlander.spring.internal.LibraryName.MEMORY_FILTER;
-import static dev.highlander.spring.internal.LibraryName.PERSISTENT_FILTER;
-import static dev.highlander.spring.internal.LibraryName.RESETTABLE_FILTER;
-import static dev.highlander.spring.internal.LibraryName.REVERSIBLE_FILTER;
 import static dev.highlander.spring.internal.LibraryName.SIMPLE_STORE_MAP;
 
 import dev.highlander.spring.internal.LibraryName;
@@ -20,8 +11,16 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import org.springframework.integration.file.filters.AbstractPersistentAcceptOnceFileListFilter;
+import org.springframework.integration.file.filters.AcceptOnceFileListFilter;
+import org.springframework.integration.file.filters.CompositeFileListFilter;
+import org.springframework.integration.file.filters.ExpressionFileListFilter;
+import org.springframework.integration.file.filters.FileListFilter;
+import org.springframework.integration.file.filters.ResettableFileListFilter;
+import org.springframework.integration.file.filters.ReversibleFileListFilter;
 import org.springframework.integration.metadata.PropertiesPersistingMetadataStore;
 import org.springframework.integration.metadata.SimpleMetadataStore;
+import org.springframework.util.CollectionUtils;
 
 /** The filters of a source of files. Some remember each file that they have let through, and never offer it again. */
 record FileFilters(List<Object> all) {
@@ -32,7 +31,7 @@ record FileFilters(List<Object> all) {
     }
 
     private static List<Object> flatten(Object filter) {
-        if (!COMPOSITE_FILTER.isInstance(filter)) {
+        if (!(filter instanceof CompositeFileListFilter)) {
             return List.of(filter);
         }
         Collection<Object> parts = PrivateFields.require(filter, COMPOSITE_FILTER_PARTS);
@@ -70,16 +69,21 @@ record FileFilters(List<Object> all) {
 
     private boolean removeFrom(Predicate<Object> filters, Object file) {
         boolean isRemoved = false;
-        for (Object filter : resettable()) {
-            isRemoved |= filters.test(filter) && Boolean.TRUE.equals(PrivateFields.call(filter, FILTER_REMOVE, file));
+        for (ResettableFileListFilter<Object> filter : resettable()) {
+            isRemoved |= filters.test(filter) && filter.remove(file);
         }
         return isRemoved;
     }
 
     /** Whether Spring can make these filters forget the rest of a list after a failed transfer. */
     boolean canRollBack() {
-        return resettable().stream().allMatch(REVERSIBLE_FILTER::isInstance)
+        return resettable().stream().allMatch(ReversibleFileListFilter.class::isInstance)
                 && (remembersInStore() || all.stream().noneMatch(FileFilters::isOpaque));
+    }
+
+    /** Whether a streaming source can show these filters each file only when it sends that file. */
+    boolean takeSingleFiles() {
+        return all.stream().allMatch(filter -> ((FileListFilter<?>) filter).supportsSingleFileFiltering());
     }
 
     /** Whether a call to these filters may wait for a store. */
@@ -89,27 +93,31 @@ record FileFilters(List<Object> all) {
 
     /** Whether the filter runs the application's code and can't be reset. It may only match names, or claim each file in a database. */
     private static boolean isOpaque(Object filter) {
-        return !RESETTABLE_FILTER.isInstance(filter)
-                && (EXPRESSION_FILTER.isInstance(filter)
+        return !(filter instanceof ResettableFileListFilter)
+                && (filter instanceof ExpressionFileListFilter
                         || !filter.getClass().getName().startsWith("org.springframework."));
     }
 
+    @SuppressWarnings("unchecked") // the file comes from the filter's own source
     private static boolean acceptsAgain(Object filter, Object file) {
-        Object files = Array.newInstance(file.getClass(), 1);
-        Array.set(files, 0, file);
-        return FILTER.isInstance(filter)
-                && PrivateFields.call(filter, FILTER_FILES, files) instanceof List<?> accepted
-                && !accepted.isEmpty();
+        Object[] files = (Object[]) Array.newInstance(file.getClass(), 1);
+        files[0] = file;
+        return filter instanceof FileListFilter
+                && !CollectionUtils.isEmpty(((FileListFilter<Object>) filter).filterFiles(files));
     }
 
-    private List<Object> resettable() {
-        return all.stream().filter(RESETTABLE_FILTER::isInstance).toList();
+    @SuppressWarnings("unchecked") // they get only the files of their own source
+    private List<ResettableFileListFilter<Object>> resettable() {
+        return all.stream()
+                .filter(ResettableFileListFilter.class::isInstance)
+                .map(filter -> (ResettableFileListFilter<Object>) filter)
+                .toList();
     }
 
     /** A {@code SimpleMetadataStore} may wrap a distributed map. A store of properties reads its file only at the start. */
     private static boolean isInMemory(Object filter) {
-        if (!PERSISTENT_FILTER.isInstance(filter)) {
-            return MEMORY_FILTER.isInstance(filter);
+        if (!(filter instanceof AbstractPersistentAcceptOnceFileListFilter)) {
+            return filter instanceof AcceptOnceFileListFilter;
         }
         Object store = PrivateFields.require(filter, FILTER_STORE);
         return store instanceof PropertiesPersistingMetadataStore

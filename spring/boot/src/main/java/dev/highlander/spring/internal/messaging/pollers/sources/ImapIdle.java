@@ -14,7 +14,6 @@ import static dev.highlander.spring.internal.LibraryName.IMAP_CLOSE;
 import static dev.highlander.spring.internal.LibraryName.IMAP_FOLDER;
 import static dev.highlander.spring.internal.LibraryName.IMAP_FOLDER_IDLES;
 import static dev.highlander.spring.internal.LibraryName.IMAP_WAITS;
-import static dev.highlander.spring.internal.LibraryName.MAIL;
 import static dev.highlander.spring.internal.LibraryName.RECEIVER;
 import static dev.highlander.spring.internal.LibraryName.RECEIVER_FETCHES;
 
@@ -47,7 +46,7 @@ final class ImapIdle {
     static boolean isOne(AbstractEndpoint endpoint) {
         String effect = "a stop of " + endpoint.getComponentName() + " may lose the mails that it has fetched";
         return FetchingSource.isOfModule(endpoint, "mail")
-                && LibraryName.resolve(effect, IDLE, RECEIVER, IMAP, IMAP_FOLDER, MAIL)
+                && LibraryName.resolve(effect, IDLE, RECEIVER, IMAP, IMAP_FOLDER)
                 && IDLE.isInstance(endpoint);
     }
 
@@ -94,7 +93,7 @@ final class ImapIdle {
     }
 
     Leftovers leftovers(String owner, BooleanSupplier isSynchronous) {
-        FetchingSource source = new FetchingSource.Mailbox(PrivateFields.require(adapter, IDLE_RECEIVER), mails);
+        FetchingSource source = new Mailbox(PrivateFields.require(adapter, IDLE_RECEIVER), mails);
         return new Leftovers(
                 owner, source, false, () -> !hasFailedInStop && isSynchronous.getAsBoolean() && sendNext());
     }

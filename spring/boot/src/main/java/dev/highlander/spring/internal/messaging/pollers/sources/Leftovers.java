@@ -115,7 +115,7 @@ final class Leftovers {
 
     /** Call this when no poll is in progress. Does nothing if the local filter may wait for a store, unless {@code mayBlock}. */
     void findDownloads(boolean mayBlock) {
-        if (source instanceof FetchingSource.Downloads downloads) {
+        if (source instanceof Downloads downloads) {
             loggingFailure(() -> downloads.scan(mayBlock));
         }
     }

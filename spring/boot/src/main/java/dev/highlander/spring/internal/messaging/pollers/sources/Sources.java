@@ -76,8 +76,8 @@ public final class Sources {
         if (source.marksOnlyAfterwards()) {
             markingAfterwards.add(adapter);
         }
-        if (source instanceof FetchingSource.Downloads fetch && fetch.canEndEarly()) {
-            downloads.add(new DownloadStop(poller, fetch.synchronizer(), pollGate, holdsKey, beans));
+        if (source instanceof Downloads fetch && fetch.canEndEarly()) {
+            downloads.add(new DownloadStop(poller, fetch, pollGate, holdsKey, beans));
         }
     }
 
