@@ -9,8 +9,10 @@ import dev.highlander.spring.internal.messaging.receiver.HandlerGate;
 import dev.highlander.spring.internal.messaging.receiver.Stacks;
 import java.io.InterruptedIOException;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,10 @@ import org.springframework.messaging.MessagingException;
  * transfer, and removes the remaining files from its filter.
  */
 final class DownloadStop {
+    /** Apache SSHD 2.18 waits in the first, and 2.20 in the second. */
+    private static final Set<String> INTERRUPTIBLE_WAITS =
+            Set.of("java.lang.Object.wait", "java.util.concurrent.CompletableFuture.get");
+
     private final HandlerGate pollGate;
     private final HandlerGate ownPolls = new HandlerGate();
 
@@ -85,6 +91,8 @@ final class DownloadStop {
     private static boolean waitsForDownload(Thread poll) {
         StackTraceElement[] stack = poll.getStackTrace();
         return Stacks.isIn(stack, SYNCHRONIZER_COPIES)
-                && stack[0].getClassName().equals(Object.class.getName());
+                && Stream.of(stack)
+                        .map(frame -> frame.getClassName() + "." + frame.getMethodName())
+                        .anyMatch(INTERRUPTIBLE_WAITS::contains);
     }
 }
