@@ -10,6 +10,7 @@ import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.reservation.UnreservedReason;
 import dev.highlander.internal.reservation.UnreservedWarning;
 import dev.highlander.internal.singleton.OpenSingleton;
+import dev.highlander.internal.singleton.TermTrust;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Key;
@@ -94,6 +95,17 @@ class OutageGraceTest {
                 .asString()
                 .contains("at least 5 s")
                 .doesNotContain("50 s");
+    }
+
+    @Test
+    void a_lost_term_is_trusted_during_its_outage_grace() {
+        var term = start(child).term().orElseThrow();
+        stage.cutOff();
+
+        time.advance(ofSeconds(42));
+        assertThat(TermTrust.lasts(term)).isTrue();
+        time.advance(ofSeconds(3));
+        assertThat(TermTrust.lasts(term)).isFalse();
     }
 
     @Test

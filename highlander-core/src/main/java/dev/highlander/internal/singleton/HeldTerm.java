@@ -132,8 +132,15 @@ final class HeldTerm implements InterruptibleTerm, Reserver.Source {
         return !over && time.nanos() < heldUntil();
     }
 
+    /** A lost key stays safe until the deadline of its hold, unless it has no lease or another node holds it already. */
     boolean isTrusted() {
-        return !over && time.nanos() < hold.deadBy();
+        synchronized (hooks) {
+            if (stopping == StopReason.CONFLICT) {
+                return false;
+            }
+        }
+        long deadBy = hold.deadBy();
+        return deadBy == Long.MAX_VALUE ? !over : time.nanos() < deadBy;
     }
 
     private long heldUntil() {

@@ -6,7 +6,7 @@ import dev.highlander.Term;
 public final class TermTrust {
     private TermTrust() {}
 
-    /** Whether no successor of {@code term} can have started yet. */
+    /** Whether no successor of {@code term} can have started yet. Valid only until its child has ended. */
     public static boolean lasts(Term term) {
         return term instanceof HeldTerm held ? held.isTrusted() : term.isHeld();
     }

@@ -303,7 +303,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
                 .filter(CutOff::hasBegun)
                 .map(begun -> begun.timeUntilHalt().compareTo(BEFORE_HALT) > 0)
                 .orElseGet(() -> !deadline.hasUsed(SHARE_TO_CORRECT_COMMITS));
-        return hasTime && window.isLimited() && skipped.mayExist();
+        return hasTime && window.isLimited() && window.isOpen() && skipped.mayExist();
     }
 
     private boolean isKeyLost(StopDeadline deadline) {

@@ -78,18 +78,20 @@ public final class KafkaPositions {
      * partitions are revoked.
      *
      * @param isCutOff whether any commit may have ended by a wakeup
+     * @return false if the window has closed meanwhile
      */
-    void rewind(Consumer<?, ?> consumer, boolean isCutOff) {
+    boolean rewind(Consumer<?, ?> consumer, boolean isCutOff) {
         while (window.isOpen()) {
             try {
                 tryRewind(consumer, isCutOff);
-                return;
+                break;
             } catch (WakeupException e) {
                 // It was meant for a poll or a handler, unless the window has closed.
             } catch (InvalidGroupIdException | GroupAuthorizationException withoutGroup) {
-                return; // such a consumer has no commits to take back
+                return true; // such a consumer has no commits to take back
             }
         }
+        return window.isOpen();
     }
 
     private void tryRewind(Consumer<?, ?> consumer, boolean isCutOff) {

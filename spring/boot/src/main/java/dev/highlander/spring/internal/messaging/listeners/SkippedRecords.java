@@ -44,12 +44,13 @@ final class SkippedRecords {
 
     /** Call this on the thread of a consumer that stops. */
     void rewind(KafkaPositions positions, Consumer<?, ?> consumer, boolean isCutOff) {
+        boolean isComplete = false;
         try {
-            positions.rewind(consumer, isCutOff);
+            isComplete = positions.rewind(consumer, isCutOff);
         } catch (RuntimeException e) {
             Receiver.LOG.log(Level.WARNING, "The listener " + name.get() + " could not seek back.", e);
         }
-        reportOutcome(positions, positions.maySkip());
+        reportOutcome(positions, positions.maySkip() || (isCutOff && !isComplete));
         KafkaPositions.OF_THREAD.remove();
     }
 
