@@ -259,13 +259,14 @@
               <dataFile>${project.build.directory}/all.exec</dataFile>
               <includes>
                 <!-- Give the machines threads and time. -->
-                <include>dev/highlander/internal/singleton/NodeRuntime.class</include>
+                <include>dev/highlander/internal/node/NodeRuntime.class</include>
                 <include>dev/highlander/internal/singleton/ChildUnderTerm.class</include>
                 <include>dev/highlander/internal/singleton/SingletonRunner*.class</include>
                 <include>dev/highlander/internal/singleton/Reserving*.class</include>
+                <include>dev/highlander/internal/singleton/SingletonView.class</include>
                 <include>dev/highlander/internal/singleton/StuckChild.class</include>
                 <include>dev/highlander/internal/singleton/ThreadTerms.class</include>
-                <include>dev/highlander/internal/singleton/OpenSingleton.class</include>
+                <include>dev/highlander/internal/node/OpenSingleton.class</include>
                 <include>dev/highlander/internal/reservation/ReservedHold.class</include>
                 <include>dev/highlander/internal/job/JobRunner.class</include>
                 <include>dev/highlander/internal/job/RunThread.class</include>

@@ -95,6 +95,12 @@ module dev.highlander.core {
             dev.highlander.spring,
             dev.highlander.store;
     exports dev.highlander.internal.singleton to
+            dev.highlander.spring;
+    exports dev.highlander.internal.singleton.hints to
+            dev.highlander.spring;
+    exports dev.highlander.internal.singleton.report to
+            dev.highlander.spring;
+    exports dev.highlander.internal.node to
             dev.highlander.page,
             dev.highlander.spring;
     exports dev.highlander.internal.supervisor to

@@ -6,23 +6,23 @@ import dev.highlander.internal.job.request.History;
 import dev.highlander.internal.job.request.Requests;
 import dev.highlander.internal.location.LocationMessage;
 import dev.highlander.internal.log.LastingLog;
+import dev.highlander.internal.node.NodeRuntime;
+import dev.highlander.internal.node.OpenSingleton;
+import dev.highlander.internal.node.OpenSingletons;
+import dev.highlander.internal.node.OpenSingletons.Closer;
+import dev.highlander.internal.node.SingletonOpener;
 import dev.highlander.internal.placement.Mobility;
 import dev.highlander.internal.placement.Placement;
 import dev.highlander.internal.request.Requester;
 import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.singleton.Debugger;
 import dev.highlander.internal.singleton.JvmHalt;
-import dev.highlander.internal.singleton.NodeRuntime;
-import dev.highlander.internal.singleton.OpenSingleton;
-import dev.highlander.internal.singleton.OpenSingletons;
-import dev.highlander.internal.singleton.OpenSingletons.Closer;
 import dev.highlander.internal.singleton.RestartPolicy;
 import dev.highlander.internal.singleton.RestartPolicy.Intensity;
-import dev.highlander.internal.singleton.SingletonHints;
 import dev.highlander.internal.singleton.SingletonMachine.Restarts;
-import dev.highlander.internal.singleton.SingletonOpener;
 import dev.highlander.internal.singleton.SpecFromTerm;
 import dev.highlander.internal.singleton.StartWithTerm;
+import dev.highlander.internal.singleton.hints.SingletonHints;
 import dev.highlander.internal.status.StatusReader;
 import dev.highlander.internal.supervisor.CopyOnChange;
 import dev.highlander.internal.supervisor.WorkKind;
@@ -231,8 +231,7 @@ public final class Highlander implements AutoCloseable {
      */
     @Override
     public void close() {
-        List<OpenSingleton> open =
-                runtime.open().stream().map(OpenSingleton::new).toList();
+        List<OpenSingleton> open = runtime.open();
         open.forEach(OpenSingleton::beginToClose);
         StuckChildException stuck = null;
         CompletableFuture<?> closed = CompletableFuture.completedFuture(null);
@@ -710,7 +709,7 @@ public final class Highlander implements AutoCloseable {
      * {@linkplain #wrap wrapped} child is open once its supervisor has started it.
      */
     public List<Singleton> singletons() {
-        return runtime.open().stream().<Singleton>map(OpenSingleton::new).toList();
+        return List.copyOf(runtime.open());
     }
 
     /**
@@ -739,7 +738,7 @@ public final class Highlander implements AutoCloseable {
      * <p>This node need not run or claim anything. For a singleton that is open in this JVM, {@link #find} tells more.
      */
     public Locator locate(Key key) {
-        return runtime.locations().locate(Objects.requireNonNull(key, "key"));
+        return runtime.hints().locations().locate(Objects.requireNonNull(key, "key"));
     }
 
     /**

@@ -27,7 +27,10 @@ import dev.highlander.supervisor.CheckReturnValue;
 import dev.highlander.time.Time;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,6 +44,9 @@ class ArchitectureTest {
     private static final String SUPERVISOR = "dev.highlander.supervisor";
     private static final String THREAD = "dev.highlander.internal.thread";
     private static final String SINGLETON = "dev.highlander.internal.singleton";
+    private static final String NODE = "dev.highlander.internal.node";
+    private static final String HINTS = SINGLETON + ".hints";
+    private static final String REPORT = SINGLETON + ".report";
     private static final String LOCATION = "dev.highlander.internal.location";
     private static final String PLACEMENT = "dev.highlander.internal.placement";
     private static final String REQUEST = "dev.highlander.internal.request";
@@ -60,6 +66,9 @@ class ArchitectureTest {
     private static final List<String> FLOORS = List.of(
             TOP + ".internal.health",
             VERDICT,
+            NODE,
+            HINTS,
+            REPORT,
             SINGLETON,
             JOB + ".request",
             JOB,
@@ -74,7 +83,7 @@ class ArchitectureTest {
             PARALLEL);
 
     private static final String MACHINES = "dev\\.highlander\\.("
-            + "internal\\.singleton\\.(SingletonMachine|StopRules|ProgressWatch|HaltReprieve|LeaseDisturbances|FailureSeries)"
+            + "internal\\.singleton\\.(SingletonMachine|StopRules|ProgressWatch|HaltReprieve|LeaseDisturbances|report\\.FailureSeries)"
             + "|internal\\.\\w+\\.((Location|Move|Placement|Request|Standstill)Machine|StandstillRecords|PauseCopy|RollCall|WindDown|LastHolder|NodeNames|Balance|Mobility|FailingKeys|Failures)"
             + "|internal\\.shared\\.Gossip" + "|internal\\.supervisor\\.OutageStop"
             + "|internal\\.reservation\\.(Reservation(Machine|Wait|Action|Status)?|TallyMachine|WaitTally|ReclaimMachine)"
@@ -174,7 +183,8 @@ class ArchitectureTest {
         noClasses()
                 .that()
                 .haveNameMatching(
-                        SINGLETON + "\\.(Singleton(Machine|Runner)|ChildUnderTerm|Reserving|StuckChild)(\\$.*)?")
+                        SINGLETON
+                                + "\\.(Singleton(Machine|Runner|View)|ChildUnderTerm|Reserving|StuckChild|PendingRelease)(\\$.*)?")
                 .should()
                 .dependOnClassesThat(
                         resideInAnyPackage(LOCATION, PLACEMENT, REQUEST, STATUS).or(nameMatching(".*Label.*")))
@@ -184,12 +194,59 @@ class ArchitectureTest {
     @Test
     void hints_give_the_machine_only_events_that_leave_a_key_to_others() {
         assertThat(CORE.stream()
-                        .filter(assignableTo(SINGLETON + ".SingletonHints").or(assignableTo(SINGLETON + ".Role")))
+                        .filter(resideInAnyPackage(HINTS))
                         .flatMap(type -> type.getConstructorCallsFromSelf().stream())
                         .map(call -> call.getTargetOwner())
                         .filter(assignableTo(SINGLETON + ".SingletonMachine$Event"))
                         .map(JavaClass::getSimpleName))
                 .containsOnly("Standstill", "Deferral", "StepDown");
+    }
+
+    @Test
+    void only_the_node_knows_a_runner() {
+        String runner = SINGLETON + "\\.SingletonRunner(\\$.*)?";
+        noClasses()
+                .that()
+                .resideOutsideOfPackage(NODE)
+                .and()
+                .haveNameNotMatching(runner)
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching(runner)
+                .check(CORE);
+    }
+
+    @Test
+    void reports_only_read() {
+        noClasses()
+                .that()
+                .resideInAPackage(REPORT)
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching(".*\\.(HintEvents|NodeResources|JvmHalt|Hold|ReservedHold|Reserver)")
+                .orShould()
+                .callMethodWhere(target(owner(assignableTo(Locks.class)))
+                        .and(not(target(nameMatching("time|node|guarantee|condition|listen|holder")))))
+                .check(CORE);
+    }
+
+    @Test
+    void no_cycle_around_a_singleton_has_more_than_seven_classes() {
+        Map<String, Set<String>> reachable = new HashMap<>();
+        for (JavaClass type : CORE.that(resideInAnyPackage(NODE, SINGLETON + ".."))) {
+            Set<String> used = reachable.computeIfAbsent(outermost(type), any -> new HashSet<>());
+            type.getDirectDependenciesFromSelf().forEach(each -> used.add(outermost(each.getTargetClass())));
+        }
+        reachable.forEach((via, beyond) ->
+                reachable.values().stream().filter(used -> used.contains(via)).forEach(used -> used.addAll(beyond)));
+
+        reachable.forEach((type, used) -> assertThat(used)
+                .filteredOn(other -> reachable.getOrDefault(other, Set.of()).contains(type))
+                .hasSizeLessThanOrEqualTo(7));
+    }
+
+    private static String outermost(JavaClass type) {
+        return type.getName().replaceFirst("\\$.*", "");
     }
 
     /** Each such call ties a value and its reader into a cycle. These are released, so they have to stay. */
@@ -222,6 +279,9 @@ class ArchitectureTest {
                         SUPERVISOR,
                         THREAD,
                         TIME,
+                        NODE,
+                        HINTS,
+                        REPORT,
                         SINGLETON,
                         LOCATION,
                         PLACEMENT,

@@ -5,7 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.ScriptedLocks.ScriptedHold;
-import dev.highlander.internal.singleton.OpenSingletons;
+import dev.highlander.internal.node.OpenSingletons;
 import dev.highlander.lock.Loss;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Shutdown;

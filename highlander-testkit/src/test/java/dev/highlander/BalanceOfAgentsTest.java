@@ -6,7 +6,7 @@ import dev.highlander.internal.placement.Mobility;
 import dev.highlander.internal.request.MoveMessage;
 import dev.highlander.internal.request.StandstillMessage;
 import dev.highlander.internal.request.StandstillMessage.Subject;
-import dev.highlander.internal.singleton.AgentJobRecipe;
+import dev.highlander.internal.singleton.hints.AgentJobRecipe;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Key;

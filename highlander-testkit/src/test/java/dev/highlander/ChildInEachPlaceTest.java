@@ -5,8 +5,8 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.internal.node.OpenSingleton;
 import dev.highlander.internal.request.Trouble;
-import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.supervisor.Backoff;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildSpec;
@@ -164,12 +164,11 @@ class ChildInEachPlaceTest {
 
         time.advance(ofSeconds(30));
 
-        assertThat(singleton().runner().hints().signOfWork().orElseThrow().age())
-                .isGreaterThanOrEqualTo(ofSeconds(30));
+        assertThat(singleton().hints().signOfWork().orElseThrow().age()).isGreaterThanOrEqualTo(ofSeconds(30));
     }
 
     private boolean isAtWork() {
-        return singleton().runner().hints().signOfWork().isPresent();
+        return singleton().hints().signOfWork().isPresent();
     }
 
     private String stop(Event event) {
@@ -234,7 +233,7 @@ class ChildInEachPlaceTest {
     }
 
     private Optional<Trouble> trouble() {
-        return singleton().runner().hints().trouble();
+        return singleton().hints().trouble();
     }
 
     private void close() {

@@ -5,8 +5,8 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.internal.node.OpenSingleton;
 import dev.highlander.internal.request.Trouble;
-import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.ManagedComponent;
 import dev.highlander.supervisor.Shutdown;
@@ -221,22 +221,17 @@ class ComponentTest {
 
         time.advance(ofSeconds(1));
 
-        time.runUntil(() -> singleton.runner().hints().trouble().isPresent());
-        assertThat(singleton.runner().hints().trouble().orElseThrow().text())
+        time.runUntil(() -> singleton.hints().trouble().isPresent());
+        assertThat(singleton.hints().trouble().orElseThrow().text())
                 .contains("check returned false")
                 .doesNotContain("Exception");
     }
 
     private void assertStuck(OpenSingleton singleton, Class<?> cause) {
         time.advance(ofMinutes(1));
-        time.runUntil(() -> singleton
-                .runner()
-                .hints()
-                .trouble()
-                .map(Trouble::text)
-                .orElse("")
-                .contains(cause.getName()));
-        assertThat(singleton.runner().hints().trouble().orElseThrow().text()).doesNotContain(failure.getMessage());
+        time.runUntil(
+                () -> singleton.hints().trouble().map(Trouble::text).orElse("").contains(cause.getName()));
+        assertThat(singleton.hints().trouble().orElseThrow().text()).doesNotContain(failure.getMessage());
         assertThat(singleton.state()).isEqualTo(State.STUCK);
         assertThat(isReleased()).isFalse();
     }

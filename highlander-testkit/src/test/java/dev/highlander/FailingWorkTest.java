@@ -3,10 +3,11 @@ package dev.highlander;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.internal.health.NodeHealth;
+import dev.highlander.internal.node.OpenSingleton;
+import dev.highlander.internal.node.OpenSingletons;
 import dev.highlander.internal.request.Trouble;
 import dev.highlander.internal.request.Trouble.Kind;
-import dev.highlander.internal.singleton.FailureWatch;
-import dev.highlander.internal.singleton.OpenSingleton;
+import dev.highlander.internal.singleton.report.FailureWatch;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.ManagedComponent;
 import dev.highlander.testkit.FakeLocks;
@@ -25,8 +26,8 @@ class FailingWorkTest {
 
     private final ManualTime time = ManualTime.withThreads();
     private final FakeLocks locks = FakeLocks.withoutLease(time).automatic();
-    private final FailureWatch poller = new FailureWatch();
-    private final FailureWatch otherPoller = new FailureWatch();
+    private final FailureWatch poller = new FailureWatch(OpenSingletons::workOf);
+    private final FailureWatch otherPoller = new FailureWatch(OpenSingletons::workOf);
     private Singleton singleton;
 
     @BeforeEach
@@ -49,7 +50,7 @@ class FailingWorkTest {
     @Test
     void only_failures_that_last_are_a_problem_of_the_health_and_it_stays_up() {
         try (NodeHealth health = new NodeHealth(locks, Duration.ofSeconds(30))) {
-            poller.pollFailed(FAILURE, Duration.ZERO);
+            poller.pollFailed(FAILURE, Duration.ZERO, false);
             assertThat(kind()).contains(Kind.WORK_FAILED);
             assertThat(health.problems(List.of(singleton))).isEmpty();
 
@@ -70,7 +71,7 @@ class FailingWorkTest {
         keepFailing();
 
         otherPoller.messageHandled();
-        otherPoller.pollFailed(FAILURE, Duration.ZERO);
+        otherPoller.pollFailed(FAILURE, Duration.ZERO, false);
         assertThat(kind()).contains(Kind.WORK_KEEPS_FAILING);
 
         otherPoller.messageHandled();
@@ -82,7 +83,7 @@ class FailingWorkTest {
     void a_paused_listener_hides_no_problem() {
         keepFailing();
 
-        ((OpenSingleton) singleton).runner().hints().work().reportCheckOfWork(false, Trouble.NOT_RECEIVING);
+        ((OpenSingleton) singleton).hints().work().reportCheckOfWork(false, Trouble.NOT_RECEIVING);
 
         assertThat(kind()).contains(Kind.WORK_KEEPS_FAILING);
     }
@@ -113,7 +114,7 @@ class FailingWorkTest {
     private void keepFailing() {
         for (int i = 0; i < 3; i++) {
             time.advance(Duration.ofSeconds(30));
-            poller.pollFailed(FAILURE, Duration.ofSeconds(30));
+            poller.pollFailed(FAILURE, Duration.ofSeconds(30), false);
         }
     }
 

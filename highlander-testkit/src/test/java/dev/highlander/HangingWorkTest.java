@@ -3,10 +3,10 @@ package dev.highlander;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.internal.health.NodeHealth;
+import dev.highlander.internal.node.OpenSingleton;
 import dev.highlander.internal.request.Trouble;
 import dev.highlander.internal.request.Trouble.Kind;
-import dev.highlander.internal.singleton.HangWatch;
-import dev.highlander.internal.singleton.OpenSingleton;
+import dev.highlander.internal.singleton.report.HangWatch;
 import dev.highlander.lock.Condition;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.ManagedComponent;
@@ -34,11 +34,12 @@ class HangingWorkTest {
                 .withoutShutdownHook()
                 .start(ChildSpec.component("orders", () -> ManagedComponent.of(() -> {}, () -> {})));
         time.runUntil(() -> singleton.state() == State.RUNNING);
-        HangWatch.begin(singleton.term().orElseThrow(), () -> {
-            snapshots++;
-            Set<String> present = Set.copyOf(inUse);
-            return () -> present.stream().anyMatch(inUse::contains);
-        });
+        HangWatch.begin(
+                ((OpenSingleton) singleton).hints().work(), singleton.term().orElseThrow(), () -> {
+                    snapshots++;
+                    Set<String> present = Set.copyOf(inUse);
+                    return () -> present.stream().anyMatch(inUse::contains);
+                });
     }
 
     @AfterEach

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.highlander.internal.job.OpenJob;
-import dev.highlander.internal.singleton.OpenSingleton;
+import dev.highlander.internal.node.OpenSingleton;
 import dev.highlander.internal.thread.ConnectionHook;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.JobStatus;
@@ -262,7 +262,7 @@ class HungJobTest {
         if (cause.equals("limit")) {
             time.advance(ofSeconds(2));
         } else { // the time limit follows, and must not give the run more time
-            OpenJob job = ((OpenSingleton) shop).runner().jobs().get(0);
+            OpenJob job = ((OpenSingleton) shop).view().jobs().get(0);
             job.stopRun(job.presentRun().orElseThrow(), "anna", decision -> {});
         }
         time.runUntil(stopped::isKilled);

@@ -6,7 +6,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.internal.job.record.JobRecord;
-import dev.highlander.internal.singleton.OpenSingleton;
+import dev.highlander.internal.node.OpenSingleton;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;

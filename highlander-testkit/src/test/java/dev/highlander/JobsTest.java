@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.highlander.internal.job.CommandRun;
-import dev.highlander.internal.singleton.OpenSingleton;
+import dev.highlander.internal.node.OpenSingleton;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.Run;

@@ -6,8 +6,8 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.internal.node.OpenSingleton;
 import dev.highlander.internal.request.Trouble;
-import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.supervisor.Backoff;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Exit;
@@ -67,7 +67,7 @@ class KeepRestartingTest {
         assertThat(failures).as("with waits of 30 to 60 s").isBetween(49 * 60, 49 * 130);
         assertThat(healthy.all).hasSize(1);
         assertThat(healthy.last().asked).isEmpty();
-        assertThat(singleton.runner().hints().trouble().map(Trouble::kind)).contains(Trouble.Kind.CHILD_KEEPS_FAILING);
+        assertThat(singleton.hints().trouble().map(Trouble::kind)).contains(Trouble.Kind.CHILD_KEEPS_FAILING);
     }
 
     @Test

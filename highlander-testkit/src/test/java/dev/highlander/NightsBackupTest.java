@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.internal.job.record.Notice;
 import dev.highlander.internal.job.record.Suspicion;
-import dev.highlander.internal.singleton.OpenSingleton;
+import dev.highlander.internal.node.OpenSingleton;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.JobTask;
 import dev.highlander.job.Run;

@@ -6,10 +6,10 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.highlander.internal.node.OpenSingleton;
 import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.reservation.UnreservedReason;
 import dev.highlander.internal.reservation.UnreservedWarning;
-import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.internal.singleton.TermTrust;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Schedule;
@@ -266,8 +266,7 @@ class OutageGraceTest {
         time.advance(Stage.LEASE);
 
         assertThat(stage.record().isFree()).isTrue();
-        assertThat(singleton.runner().hints().exposure().map(UnreservedWarning::why))
-                .contains(UnreservedReason.VOLATILE_STORE);
+        assertThat(singleton.hints().exposure().map(UnreservedWarning::why)).contains(UnreservedReason.VOLATILE_STORE);
     }
 
     @Test
@@ -364,7 +363,7 @@ class OutageGraceTest {
         });
         OpenSingleton tree = start(ChildSpec.tree("child", Supervisor.oneForOne(orders)));
         stage.cutOff();
-        time.runUntil(() -> tree.runner().hints().trouble().isPresent());
+        time.runUntil(() -> tree.hints().trouble().isPresent());
 
         assertThat(secondsUntilHalt()).isEqualTo(43);
         assertThat(stage.halts.prepared).singleElement().asString().contains("orders", IOException.class.getName());

@@ -4,9 +4,9 @@ import static dev.highlander.supervisor.Supervisor.oneForOne;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.highlander.internal.node.OpenSingleton;
 import dev.highlander.internal.request.Trouble;
-import dev.highlander.internal.singleton.OpenSingleton;
-import dev.highlander.internal.singleton.SingletonHints;
+import dev.highlander.internal.singleton.hints.SingletonHints;
 import dev.highlander.lock.Loss;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildSpec;
@@ -46,7 +46,7 @@ class ProgressOfASingletonTest {
     @Test
     void a_node_calls_its_child_broken_at_the_second_failure_and_for_five_minutes() {
         stage.highlander = stage.highlander.restartInPlace(1, Duration.ofHours(1));
-        SingletonHints hints = ((OpenSingleton) stage.run(reporting())).runner().hints();
+        SingletonHints hints = ((OpenSingleton) stage.run(reporting())).hints();
         pass(ALLOWED);
         puppets.last().end(Exit.stopped());
         assertThat(hints.trouble().map(Trouble::kind)).contains(Trouble.Kind.FAILED_RECENTLY);
@@ -64,7 +64,7 @@ class ProgressOfASingletonTest {
     @Test
     void a_child_was_last_at_work_when_it_reported_progress() {
         OpenSingleton singleton = (OpenSingleton) stage.run(reporting());
-        SingletonHints hints = singleton.runner().hints();
+        SingletonHints hints = singleton.hints();
         assertThat(hints.signOfWork()).isEmpty();
 
         singleton.term().orElseThrow().progress();
@@ -80,8 +80,7 @@ class ProgressOfASingletonTest {
     void a_node_calls_its_child_broken_if_it_never_gets_ready() {
         Stage plain = Stage.simple();
         plain.isReady = false;
-        SingletonHints hints =
-                ((OpenSingleton) plain.start(plain.puppets().spec())).runner().hints();
+        SingletonHints hints = ((OpenSingleton) plain.start(plain.puppets().spec())).hints();
         plain.locks.grant(Stage.KEY);
         plain.time.advance(Duration.ofSeconds(119));
         assertThat(hints.trouble()).isEmpty();

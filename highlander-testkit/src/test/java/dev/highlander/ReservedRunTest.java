@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import dev.highlander.internal.health.NodeHealth;
 import dev.highlander.internal.job.CommandRun;
 import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.node.OpenSingleton;
 import dev.highlander.internal.placement.Mobility;
 import dev.highlander.internal.placement.PlacementMachine.Stage;
 import dev.highlander.internal.request.ClaimsMessage;
@@ -21,9 +22,8 @@ import dev.highlander.internal.reservation.UnreservedWarning;
 import dev.highlander.internal.reservation.WaitTally;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.Stamp;
-import dev.highlander.internal.singleton.AgentJobRecipe;
-import dev.highlander.internal.singleton.OpenSingleton;
-import dev.highlander.internal.singleton.SameMachineGroup;
+import dev.highlander.internal.singleton.hints.AgentJobRecipe;
+import dev.highlander.internal.singleton.hints.SameMachineGroup;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Run;
 import dev.highlander.job.RunRecord;
@@ -163,12 +163,12 @@ class ReservedRunTest {
     @Test
     void a_job_does_not_count_as_at_work_while_its_run_goes_on_without_the_lock() {
         OpenSingleton singleton = start(node, Schedule.fixedDelay(ofSeconds(5)));
-        assertThat(singleton.runner().hints().signOfWork()).isPresent();
+        assertThat(singleton.hints().signOfWork()).isPresent();
 
         away(ofMinutes(1));
 
         assertThat(singleton.state()).isEqualTo(State.RUNNING);
-        assertThat(singleton.runner().hints().signOfWork()).isEmpty();
+        assertThat(singleton.hints().signOfWork()).isEmpty();
     }
 
     /** The term outlasts the first outage, but not the second. */
@@ -265,7 +265,7 @@ class ReservedRunTest {
         time.advance(ofMinutes(20));
 
         assertThat(work.stops).isEmpty();
-        assertThat(job.runner().reservation().kind()).isEqualTo(Kind.WITHOUT_LOCK);
+        assertThat(job.view().reservation().kind()).isEqualTo(Kind.WITHOUT_LOCK);
         assertThat(hold.isReleased()).isFalse();
         assertThat(shelf.isUrgent).isTrue();
 
@@ -306,7 +306,7 @@ class ReservedRunTest {
             time.advance(ofSeconds(2));
             assertThat(health.problems(node.singletons())).isEmpty();
             assertThat(NodeHealth.awaitedBy(loop)).contains("other");
-            assertThat(loop.runner().hints().location()).isNull();
+            assertThat(loop.hints().location()).isNull();
         }
     }
 
@@ -414,7 +414,7 @@ class ReservedRunTest {
         shelf.unmarked = List.of("old");
         OpenSingleton job = start(node, HOURLY);
         assertThat(reservedAtStart).containsExactly(ZERO);
-        assertThat(job.runner().reservation().detail()).isEqualTo("old");
+        assertThat(job.view().reservation().detail()).isEqualTo("old");
 
         shelf.unmarked = List.of();
         time.advance(ofSeconds(2));
@@ -717,7 +717,7 @@ class ReservedRunTest {
         OpenSingleton loop = startLoop();
 
         time.advance(ofSeconds(222));
-        assertThat(loop.runner().reservation().kind()).isEqualTo(Kind.WAITS);
+        assertThat(loop.view().reservation().kind()).isEqualTo(Kind.WAITS);
         assertThat(loop.settling().orElseThrow()).isBetween(ofSeconds(1), ofSeconds(3));
         time.advance(ofSeconds(3));
 
@@ -976,8 +976,7 @@ class ReservedRunTest {
     void placement_leaves_a_startable_key_here_before_its_reservation_is_read() {
         shelf.isAway = true;
         List<Stage> stages = new ArrayList<>();
-        shelf.beforeRequest =
-                () -> stages.add(singleton("export").runner().hints().stage());
+        shelf.beforeRequest = () -> stages.add(singleton("export").hints().stage());
 
         startLoop();
 
@@ -1000,7 +999,7 @@ class ReservedRunTest {
     void a_record_that_can_not_be_read_delays_a_start_but_stops_nothing() {
         shelf.isAway = true;
         OpenSingleton loop = startLoop();
-        assertThat(loop.runner().reservation().kind()).isEqualTo(Kind.UNKNOWN);
+        assertThat(loop.view().reservation().kind()).isEqualTo(Kind.UNKNOWN);
 
         shelf.isAway = false;
         time.advance(ofSeconds(1));
@@ -1020,11 +1019,11 @@ class ReservedRunTest {
         shelf.records.clear();
 
         time.advance(ofSeconds(224));
-        assertThat(loop.runner().reservation().kind()).isEqualTo(Kind.UNKNOWN);
+        assertThat(loop.view().reservation().kind()).isEqualTo(Kind.UNKNOWN);
         time.advance(ofSeconds(4));
 
         assertThat(loop.isRunning()).isTrue();
-        assertThat(loop.runner().reservation().kind()).isEqualTo(Kind.NONE);
+        assertThat(loop.view().reservation().kind()).isEqualTo(Kind.NONE);
     }
 
     @Test

@@ -6,8 +6,8 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.node.OpenSingleton;
 import dev.highlander.internal.shared.SharedRecord;
-import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Run;
 import dev.highlander.job.RunRecord;

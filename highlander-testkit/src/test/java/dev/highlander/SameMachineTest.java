@@ -2,13 +2,13 @@ package dev.highlander;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.internal.node.OpenSingleton;
 import dev.highlander.internal.placement.Mobility;
 import dev.highlander.internal.placement.Placement;
 import dev.highlander.internal.request.StandstillMessage;
 import dev.highlander.internal.request.StandstillMessage.Subject;
-import dev.highlander.internal.singleton.AgentJobRecipe;
-import dev.highlander.internal.singleton.OpenSingleton;
-import dev.highlander.internal.singleton.SameMachineGroup;
+import dev.highlander.internal.singleton.hints.AgentJobRecipe;
+import dev.highlander.internal.singleton.hints.SameMachineGroup;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.Schedule;

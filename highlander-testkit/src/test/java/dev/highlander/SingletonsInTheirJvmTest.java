@@ -4,7 +4,7 @@ import static dev.highlander.supervisor.Supervisor.oneForOne;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
-import dev.highlander.internal.singleton.OpenSingleton;
+import dev.highlander.internal.node.OpenSingleton;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;

@@ -2,8 +2,8 @@ package dev.highlander;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.internal.node.OpenSingleton;
 import dev.highlander.internal.placement.PlacementMessage;
-import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Messages;

@@ -5,11 +5,11 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.internal.node.OpenSingleton;
 import dev.highlander.internal.request.ClaimsMessage;
 import dev.highlander.internal.request.Trouble;
 import dev.highlander.internal.request.Trouble.Kind;
 import dev.highlander.internal.shared.MessageCodec;
-import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.lock.Messages;
 import dev.highlander.lock.Subscription;
 import dev.highlander.supervisor.Backoff;
@@ -56,7 +56,7 @@ class TreeTroubleTest {
     private Optional<Trouble> trouble() {
         OpenSingleton singleton = (OpenSingleton) stage.highlander.singletons().get(0);
         assertThat(singleton.state()).isEqualTo(State.RUNNING);
-        return singleton.runner().hints().trouble();
+        return singleton.hints().trouble();
     }
 
     private void assertTrouble(Kind kind, String words) {
@@ -120,8 +120,7 @@ class TreeTroubleTest {
 
         assertThat(stage.highlander.singletons())
                 .hasSize(2)
-                .allMatch(each ->
-                        ((OpenSingleton) each).runner().hints().trouble().isEmpty());
+                .allMatch(each -> ((OpenSingleton) each).hints().trouble().isEmpty());
     }
 
     @Test

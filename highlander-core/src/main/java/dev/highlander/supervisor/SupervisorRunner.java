@@ -412,7 +412,7 @@ final class SupervisorRunner implements Child, WorkProbe {
         void reportStuck() {
             if (!(child instanceof SupervisorRunner)) {
                 boolean isComponent = WorkKind.of(spec, child) == WorkKind.COMPONENT;
-                scope.listener().stuck(path, isComponent);
+                scope.stuckChildren().stuck(path, isComponent);
                 if (isComponent || spec.type() == ChildType.SUPERVISOR) {
                     log.slowStop(spec.id());
                 } else {
@@ -430,6 +430,7 @@ final class SupervisorRunner implements Child, WorkProbe {
         @Override
         public void ended(Exit exit) {
             decisions.execute(() -> {
+                scope.stuckChildren().ended(path);
                 scope.listener().ended(path);
                 handle(new Event.Ended(slot, exit));
             });
@@ -443,7 +444,7 @@ final class SupervisorRunner implements Child, WorkProbe {
         @Override
         public void broken(Throwable why) {
             if (why instanceof StopFailedException failure) {
-                scope.listener().stopFailed(path, failure);
+                scope.stuckChildren().stopFailed(path, failure);
             }
             post(new Event.Broken(slot, why));
         }

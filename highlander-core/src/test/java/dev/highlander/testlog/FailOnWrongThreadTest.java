@@ -5,7 +5,7 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass
 
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
-import dev.highlander.internal.singleton.OpenSingleton;
+import dev.highlander.internal.node.OpenSingleton;
 import dev.highlander.lock.LocalLocks;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
@@ -64,8 +64,7 @@ class FailOnWrongThreadTest {
             try (LocalLocks locks = LocalLocks.open(directory);
                     Singleton singleton = Highlander.with(locks).run("relay", term -> new CountDownLatch(1).await());
                     Agenda stranger = Time.system().agenda("stranger")) {
-                stranger.execute(
-                        () -> ((OpenSingleton) singleton).runner().hints().defer(0));
+                stranger.execute(() -> ((OpenSingleton) singleton).hints().defer(0));
                 CompletableFuture.runAsync(() -> {}, stranger::execute).join();
             }
         }

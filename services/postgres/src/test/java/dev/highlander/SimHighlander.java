@@ -1,7 +1,7 @@
 package dev.highlander;
 
+import dev.highlander.internal.node.OpenSingletons;
 import dev.highlander.internal.singleton.JvmHalt;
-import dev.highlander.internal.singleton.OpenSingletons;
 import dev.highlander.lock.Locks;
 import java.util.function.DoubleSupplier;
 import java.util.function.Predicate;

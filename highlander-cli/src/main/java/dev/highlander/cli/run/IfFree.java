@@ -4,8 +4,8 @@ import dev.highlander.Singleton;
 import dev.highlander.Standstill;
 import dev.highlander.State;
 import dev.highlander.TermStart;
+import dev.highlander.internal.node.OpenSingleton;
 import dev.highlander.internal.reservation.ReservationStatus;
-import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
@@ -104,7 +104,7 @@ final class IfFree {
 
     /** Describes the reservation for which {@code run} waits. A damaged record names no node, and only waiting for it repairs it. */
     private static Optional<String> reservation(Singleton run) {
-        ReservationStatus status = ((OpenSingleton) run).runner().reservation();
+        ReservationStatus status = ((OpenSingleton) run).view().reservation();
         return run.state() == State.SETTLING
                         && status.kind() == ReservationStatus.Kind.WAITS
                         && !status.detail().isEmpty()

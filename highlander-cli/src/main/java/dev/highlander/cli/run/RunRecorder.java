@@ -9,7 +9,7 @@ import dev.highlander.cli.run.TimedChild.TimedOutException;
 import dev.highlander.internal.job.record.BackgroundWork;
 import dev.highlander.internal.job.record.CommandRuns;
 import dev.highlander.internal.singleton.Endings;
-import dev.highlander.internal.singleton.SingletonRunner;
+import dev.highlander.internal.singleton.HeldTerm;
 import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Lease;
@@ -81,7 +81,7 @@ public final class RunRecorder {
             Optional<String> done = earlier == null ? Optional.empty() : earlier.done(term.key());
             if (done.isPresent()) {
                 write(Duration.ZERO, () -> runs(term).ifPresent(runs -> runs.skip(term, job.tick())));
-                SingletonRunner.nameEnding(term, Endings.SKIPPED);
+                HeldTerm.nameEnding(term, Endings.SKIPPED);
                 return new SkippedChild(done.get());
             }
             Recorded recorded = new Recorded(term, hasKilledBackground);
@@ -175,7 +175,7 @@ public final class RunRecorder {
         public CompletionStage<?> ended(Exit exit, Optional<StopReason> asked) {
             Outcome outcome = outcome(exit, asked.isPresent());
             if (outcome == Outcome.TIMED_OUT) {
-                SingletonRunner.nameEnding(term, Endings.TIMED_OUT);
+                HeldTerm.nameEnding(term, Endings.TIMED_OUT);
             }
             CompletableFuture<Void> writing = new CompletableFuture<>();
             written = writing;

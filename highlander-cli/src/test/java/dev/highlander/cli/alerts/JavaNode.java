@@ -3,8 +3,8 @@ package dev.highlander.cli.alerts;
 import dev.highlander.Highlander;
 import dev.highlander.WhenStuck;
 import dev.highlander.embedded.Scrape;
+import dev.highlander.internal.node.OpenSingleton;
 import dev.highlander.internal.request.Trouble;
-import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.lock.StuckChildException;
 import dev.highlander.micrometer.HighlanderMetrics;
 import dev.highlander.supervisor.Backoff;
@@ -78,6 +78,6 @@ final class JavaNode implements ScrapedNode {
 
     /** As the starter does for a listener or a bean. */
     void reportStopOfWork(Trouble stop) {
-        ((OpenSingleton) started).runner().hints().work().reportCheckOfWork(false, stop);
+        ((OpenSingleton) started).hints().work().reportCheckOfWork(false, stop);
     }
 }

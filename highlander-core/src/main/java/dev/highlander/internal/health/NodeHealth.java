@@ -4,10 +4,10 @@ import dev.highlander.Singleton;
 import dev.highlander.Standstill;
 import dev.highlander.State;
 import dev.highlander.internal.job.record.Stall;
+import dev.highlander.internal.node.OpenSingleton;
 import dev.highlander.internal.request.Trouble;
 import dev.highlander.internal.reservation.ReservationReport;
 import dev.highlander.internal.reservation.ReservationStatus.Kind;
-import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Locks;
@@ -72,7 +72,7 @@ public class NodeHealth implements AutoCloseable {
     }
 
     public static Optional<Trouble> troubleOf(Singleton singleton) {
-        return singleton instanceof OpenSingleton open ? open.runner().hints().trouble() : Optional.empty();
+        return singleton instanceof OpenSingleton open ? open.hints().trouble() : Optional.empty();
     }
 
     public static Kind reservationOf(Singleton singleton) {
@@ -80,7 +80,7 @@ public class NodeHealth implements AutoCloseable {
     }
 
     private static Optional<ReservationReport> reportOf(Singleton singleton) {
-        return singleton instanceof OpenSingleton open ? open.runner().hints().reservationReport() : Optional.empty();
+        return singleton instanceof OpenSingleton open ? open.hints().reservationReport() : Optional.empty();
     }
 
     /** The node for whose reserved run {@code singleton} waits. */
@@ -92,9 +92,7 @@ public class NodeHealth implements AutoCloseable {
 
     /** Says why a start waits, or that a run has no lock or no reservation. The words begin in lower case. */
     public static Optional<String> reservationTextOf(Singleton singleton) {
-        return singleton instanceof OpenSingleton open
-                ? open.runner().hints().work().reservationText()
-                : Optional.empty();
+        return singleton instanceof OpenSingleton open ? open.hints().work().reservationText() : Optional.empty();
     }
 
     /** Lists each {@link #reservationTextOf} with its key. */

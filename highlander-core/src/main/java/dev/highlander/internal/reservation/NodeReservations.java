@@ -104,7 +104,7 @@ public final class NodeReservations implements AutoCloseable {
     }
 
     /** Binds this node's port for the Java jobs of {@code key}, and looks for a dead predecessor. Null if no restart can prove a death here. */
-    public @Nullable ReclaimRunner openJavaJobs(Key key) {
+    public @Nullable ReclaimRunner openReclaim(Key key) {
         String fingerprint = shelf.covers(key) ? port.acquire() : "";
         return fingerprint.isEmpty() ? null : ReclaimRunner.start(key.normal(), fingerprint, this);
     }

@@ -6,6 +6,7 @@ import dev.highlander.internal.supervisor.OutageStop;
 import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.internal.supervisor.StopFailedException;
 import dev.highlander.internal.supervisor.StopHooks;
+import dev.highlander.internal.supervisor.StuckChildren;
 import dev.highlander.internal.supervisor.TreeScope;
 import dev.highlander.internal.supervisor.WorkKind;
 import dev.highlander.internal.thread.ThreadDump;
@@ -41,7 +42,6 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
     private final Agenda decisions;
     private final Executor executor;
     private final BiConsumer<ChildUnderTerm, Event> events;
-    private final TreeWatch tree;
     private final TreeScope scope;
     private final ChildRun run;
     private volatile @Nullable ServiceChild<?> service;
@@ -59,15 +59,14 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
             Agenda decisions,
             Executor executor,
             BiConsumer<ChildUnderTerm, Event> events,
-            TreeWatch tree) {
+            TreeScope.Owner owner) {
         this.spec = spec;
         this.term = term;
         this.time = spec.threadsBy(time);
         this.decisions = decisions;
         this.executor = executor;
         this.events = events;
-        this.tree = tree;
-        this.scope = TreeScope.ofSingleton(spec, tree);
+        this.scope = TreeScope.ofSingleton(spec, owner);
         this.run = ChildRun.checked(spec.start(this), time, this, term::ensureHeld);
     }
 
@@ -160,7 +159,7 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
     void kill(StopReason why) {
         term.cutOff.expectNone();
         // A kill would abort the connections that a component's start has opened.
-        if (!isComponent() && !(isOnlyStuckLeft && tree.areOnlyComponentsStuck())) {
+        if (!isComponent() && !(isOnlyStuckLeft && scope.stuckChildren().areOnlyComponents())) {
             term.kill();
         }
         List<Consumer<StopReason>> hooks = term.takeHooks(why);
@@ -190,13 +189,9 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
         return stopFailure()
                 .map(Throwable::getMessage)
                 .or(this::lackOfCarrier)
-                .or(tree::whyStuck)
-                .or(() -> Optional.of(describeSlowStop(spec.id())).filter(any -> service != null || isComponent()));
-    }
-
-    static String describeSlowStop(String id) {
-        return "The stop of " + id
-                + " has not ended within its grace. If it hangs, take a thread dump of its node, and restart that node.";
+                .or(scope.stuckChildren()::whyStuck)
+                .or(() -> Optional.of(StuckChildren.describeSlowStop(spec.id()))
+                        .filter(any -> service != null || isComponent()));
     }
 
     Optional<String> lackOfCarrier() {

@@ -54,7 +54,7 @@ public enum Debugger {
     }
 
     /** A sentence for the report of a stuck child and for its halt, or nothing. */
-    String advice(boolean hasLostKey) {
+    public String advice(boolean hasLostKey) {
         if (this == NONE) {
             return "";
         }

@@ -28,7 +28,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link Term} that a child sees. Its answers come from the hold that the lock service has granted. */
-final class HeldTerm implements InterruptibleTerm, Reserver.Source {
+public final class HeldTerm implements InterruptibleTerm, Reserver.Source {
     private static final int MANY_HOOKS = 1000;
 
     final CutOff cutOff;
@@ -75,8 +75,11 @@ final class HeldTerm implements InterruptibleTerm, Reserver.Source {
         whenPublished = code;
     }
 
-    void nameEnding(String words) {
-        ending = words;
+    /** Gives one of the {@link Endings}, with which a ledger records the end of {@code term}, in place of the reason's name. */
+    public static void nameEnding(Term term, String words) {
+        if (term instanceof HeldTerm held) {
+            held.ending = words;
+        }
     }
 
     Optional<String> ending() {
@@ -93,7 +96,7 @@ final class HeldTerm implements InterruptibleTerm, Reserver.Source {
         return notHeld.apply(message);
     }
 
-    Optional<URI> address() {
+    public Optional<URI> address() {
         return Optional.ofNullable(address);
     }
 
@@ -242,7 +245,7 @@ final class HeldTerm implements InterruptibleTerm, Reserver.Source {
     }
 
     /** The time of the latest report of progress; {@link WorkProbe#NOT_AT_WORK} if there was none. */
-    long progressedAt() {
+    public long progressedAt() {
         return progressedAt;
     }
 

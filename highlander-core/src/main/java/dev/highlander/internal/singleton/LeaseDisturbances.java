@@ -8,7 +8,7 @@ package dev.highlander.internal.singleton;
  * But by the boot clock, an earlier deadline of the hold stays valid, minus the time that the computer has been
  * suspended since.
  */
-final class LeaseDisturbances {
+public final class LeaseDisturbances {
     /** Timers are late by less than this on a healthy machine. */
     private static final long PAUSE_NANOS = 100_000_000L;
 
@@ -19,6 +19,8 @@ final class LeaseDisturbances {
     private long step;
     private long slept;
     private long late;
+
+    LeaseDisturbances() {}
 
     /**
      * Records the present deadline of the hold, with {@code Time.leap()} and {@code Time.steps()} of the same moment.
@@ -53,17 +55,17 @@ final class LeaseDisturbances {
     }
 
     /** The size of the last step, if it still shortens the lease; otherwise zero. */
-    long step() {
+    public long step() {
         return stepped > 0 ? step : 0;
     }
 
     /** The sum of the leaps of the wall clock that may have been a suspend. */
-    long slept() {
+    public long slept() {
         return slept;
     }
 
     /** A lower bound for the time in which the process did not run. */
-    long late() {
+    public long late() {
         return late;
     }
 }

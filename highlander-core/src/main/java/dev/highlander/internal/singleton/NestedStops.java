@@ -1,32 +1,46 @@
 package dev.highlander.internal.singleton;
 
+import dev.highlander.time.Agenda;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 
 /**
  * Records which singletons of this JVM are closing, and which have lost their key. {@link StopRules} decides from these facts whether one
  * of them waits for another.
  */
 final class NestedStops {
-    private static final Set<SingletonRunner> LOSING = new HashSet<>();
-    private static final Set<SingletonRunner> CLOSING = new HashSet<>();
+    private static final Set<Party> LOSING = new HashSet<>();
+    private static final Set<Party> CLOSING = new HashSet<>();
 
     private NestedStops() {}
 
-    /** Records which threads have closed a singleton, and in which order with the stops of all children. */
-    static final class CloseCalls {
+    /** One singleton, as an inner or an outer one. It records which threads have closed it, and in which order with the stops of all children. */
+    static final class Party {
         private static final AtomicLong ORDER = new AtomicLong();
 
+        private final SingletonView view;
+        private final Agenda decisions;
+        private final BooleanSupplier hasLostLock;
+        private final Runnable hurry;
         private final Map<Thread, Long> closers = new ConcurrentHashMap<>();
         private volatile long stoppedAt;
         private volatile boolean survivesKill;
 
         /** Keeps a thousand losses from waking each of a thousand closes a thousand times. */
         private final AtomicBoolean isWaking = new AtomicBoolean();
+
+        /** {@code hasLostLock} and {@code hurry} are called on {@code decisions}. */
+        Party(SingletonView view, Agenda decisions, BooleanSupplier hasLostLock, Runnable hurry) {
+            this.view = view;
+            this.decisions = decisions;
+            this.hasLostLock = hasLostLock;
+            this.hurry = hurry;
+        }
 
         void closedBy(Thread thread) {
             closers.put(thread, ORDER.incrementAndGet());
@@ -38,18 +52,18 @@ final class NestedStops {
         }
     }
 
-    static synchronized void onClosing(SingletonRunner inner) {
+    static synchronized void onClosing(Party inner) {
         CLOSING.add(inner);
         if (!LOSING.isEmpty()) {
             wake(inner);
         }
     }
 
-    static synchronized void closed(SingletonRunner inner) {
+    static synchronized void closed(Party inner) {
         CLOSING.remove(inner);
     }
 
-    static synchronized void setLosing(SingletonRunner outer, boolean isLosing) {
+    static synchronized void setLosing(Party outer, boolean isLosing) {
         if (!isLosing) {
             LOSING.remove(outer);
         } else if (LOSING.add(outer)) {
@@ -58,31 +72,31 @@ final class NestedStops {
     }
 
     /** Call this a moment after the kill of a child that has lost its key. It does nothing if that child has ended. */
-    static synchronized void afterKill(SingletonRunner outer) {
+    static synchronized void afterKill(Party outer) {
         if (LOSING.contains(outer)) {
-            outer.nesting.survivesKill = true;
+            outer.survivesKill = true;
             CLOSING.forEach(NestedStops::wake);
         }
     }
 
-    private static void wake(SingletonRunner inner) {
-        if (!inner.nesting.isWaking.getAndSet(true)) {
-            inner.decisions().execute(() -> {
-                inner.nesting.isWaking.set(false);
+    private static void wake(Party inner) {
+        if (!inner.isWaking.getAndSet(true)) {
+            inner.decisions.execute(() -> {
+                inner.isWaking.set(false);
                 if (isAwaited(inner)) {
-                    inner.hurry();
+                    inner.hurry.run();
                 }
             });
         }
     }
 
     /** Whether a singleton may be waiting for {@code inner}, and has no time for that. Call this on the thread of {@code inner}. */
-    static synchronized boolean isAwaited(SingletonRunner inner) {
-        for (SingletonRunner outer : LOSING) {
+    static synchronized boolean isAwaited(Party inner) {
+        for (Party outer : LOSING) {
             boolean sharesLoss = StopRules.sharesLoss(
-                    inner.locks() == outer.locks(),
-                    inner.locks().time() == outer.locks().time(),
-                    inner.hasLostLock());
+                    inner.view.locks() == outer.view.locks(),
+                    inner.view.locks().time() == outer.view.locks().time(),
+                    inner.hasLostLock.getAsBoolean());
             if (outer != inner && sharesLoss && mayWaitFor(outer, inner)) {
                 return true;
             }
@@ -90,12 +104,12 @@ final class NestedStops {
         return false;
     }
 
-    private static boolean mayWaitFor(SingletonRunner outer, SingletonRunner inner) {
-        return inner.nesting.closers.entrySet().stream()
+    private static boolean mayWaitFor(Party outer, Party inner) {
+        return inner.closers.entrySet().stream()
                 .map(close -> new StopRules.CloseCall(
-                        outer.childOwns(close.getKey()),
-                        close.getValue() > outer.nesting.stoppedAt,
-                        outer.nesting.closers.containsKey(close.getKey())))
-                .anyMatch(call -> StopRules.mayWaitFor(call, outer.nesting.survivesKill));
+                        outer.view.childOwns(close.getKey()),
+                        close.getValue() > outer.stoppedAt,
+                        outer.closers.containsKey(close.getKey())))
+                .anyMatch(call -> StopRules.mayWaitFor(call, outer.survivesKill));
     }
 }

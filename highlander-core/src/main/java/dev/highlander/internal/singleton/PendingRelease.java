@@ -1,23 +1,43 @@
 package dev.highlander.internal.singleton;
 
+import dev.highlander.internal.reservation.ReservedHold;
 import dev.highlander.internal.singleton.SingletonMachine.Action;
 import dev.highlander.internal.singleton.StopRules.CleanUp;
+import dev.highlander.time.Agenda;
+import dev.highlander.time.Time;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * The release of a key, which waits for its steps of clean-up, one after the other. All later actions wait behind it. That delays no stop,
  * because there is no child meanwhile. Use it on the decisions thread.
  */
 final class PendingRelease implements Runnable {
-    private final SingletonRunner runner;
+    private final SingletonView view;
+    private final Hints hints;
+    private final Reports reports;
+    private final Agenda decisions;
+    private final Consumer<Action> perform;
     private final Iterator<CleanUp> steps;
     private final List<Action> postponedActions = new ArrayList<>();
     private boolean isDone;
 
-    PendingRelease(SingletonRunner runner, Action release, List<CleanUp> steps) {
-        this.runner = runner;
+    PendingRelease(
+            Action release,
+            List<CleanUp> steps,
+            SingletonView view,
+            Hints hints,
+            Reports reports,
+            Agenda decisions,
+            Consumer<Action> perform) {
+        this.view = view;
+        this.hints = hints;
+        this.reports = reports;
+        this.decisions = decisions;
+        this.perform = perform;
         this.steps = steps.iterator();
         postponedActions.add(release);
     }
@@ -27,14 +47,34 @@ final class PendingRelease implements Runnable {
     public void run() {
         try {
             while (steps.hasNext()) {
-                if (isDone || runner.awaits(steps.next(), this)) {
+                if (isDone || awaits(steps.next())) {
                     return;
                 }
             }
         } catch (Throwable t) {
-            runner.reporter().broken(postponedActions.get(0), t);
+            reports.broken(postponedActions.get(0), t);
         }
         releaseNow();
+    }
+
+    /** Begins {@code step}, which calls {@link #run} when it is over. Returns false instead if there is nothing to wait for. */
+    private boolean awaits(CleanUp step) {
+        return switch (step) {
+            case REMOVE_LABEL -> hints.awaitsRemovalOfLabel(this);
+            case STORE_OUTCOMES -> awaitsOutcomesOfKilledRuns();
+            case FREE_RESERVATION -> view.hold instanceof ReservedHold hold && hold.awaitsFreeing(this);
+        };
+    }
+
+    private boolean awaitsOutcomesOfKilledRuns() {
+        if (view.jobs().isEmpty()) {
+            return false;
+        }
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        var unused = over.thenRun(this);
+        decisions.at(Time.plus(view.locks().time().nanos(), view.lease().margin()), () -> over.complete(null));
+        view.jobs().get(0).afterWrites(() -> decisions.execute(() -> over.complete(null)));
+        return true;
     }
 
     /** Queues {@code action} behind the release. Returns false if the release is over. */
@@ -47,7 +87,7 @@ final class PendingRelease implements Runnable {
         if (!isDone) {
             isDone = true;
             for (Action action : postponedActions) {
-                runner.tryToPerform(action);
+                perform.accept(action);
             }
         }
     }

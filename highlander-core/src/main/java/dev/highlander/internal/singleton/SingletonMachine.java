@@ -50,7 +50,10 @@ public final class SingletonMachine {
 
     private static final long NO_GRACE = Long.MIN_VALUE;
 
-    sealed interface Event {
+    public sealed interface Event {
+        /** An event that can only leave the key to other nodes. */
+        sealed interface Hint extends Event {}
+
         record Granted() implements Event {}
 
         record Startable() implements Event {}
@@ -97,16 +100,16 @@ public final class SingletonMachine {
         /** The stop that is under way has to fit into the time that another singleton has after its loss. */
         record Hurry() implements Event {}
 
-        record StepDown(long until) implements Event {}
+        record StepDown(long until) implements Hint {}
 
         /** A standstill begins or ends. During it, this node may not have the key. */
-        record Standstill(boolean begins) implements Event {}
+        record Standstill(boolean begins) implements Hint {}
 
         /**
          * This node leaves the key to another node until {@code until}, unless a child is here. A deferral replaces the
          * previous deferral.
          */
-        record Deferral(long until) implements Event {}
+        record Deferral(long until) implements Hint {}
 
         record Progressed(long at) implements Event {}
 
@@ -114,7 +117,7 @@ public final class SingletonMachine {
     }
 
     /** An order to the runner. Actions are carried out in order. */
-    sealed interface Action {
+    public sealed interface Action {
         record Claim() implements Action {}
 
         record Withdraw() implements Action {}
@@ -172,7 +175,7 @@ public final class SingletonMachine {
             @Nullable LongFunction<Throwable> noProgress,
             long cleanUpNanos) {
         /** Makes the policy of a child that reports no progress. */
-        Policy(long graceNanos, long stopBudgetNanos, long marginNanos, boolean halt, Restarts restarts) {
+        public Policy(long graceNanos, long stopBudgetNanos, long marginNanos, boolean halt, Restarts restarts) {
             this(graceNanos, stopBudgetNanos, marginNanos, halt, restarts, NEVER, null, 0);
         }
     }

@@ -2,26 +2,39 @@ package dev.highlander.internal.singleton;
 
 import dev.highlander.internal.reservation.OutageGrace;
 import dev.highlander.internal.reservation.ReservedHold;
+import dev.highlander.internal.singleton.StuckReport.Fate;
 import dev.highlander.internal.supervisor.StopFailedException;
+import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.util.Optional;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Reports a child that ignores its kill, and halts the JVM when the machine orders that. Use it on the decisions thread. */
 final class StuckChild {
-    private final SingletonRunner runner;
-    private final SingletonMachine machine;
+    private final SingletonView view;
+    private final Agenda decisions;
+    private final StuckReport.Listener listener;
+    private final LongUnaryOperator lastCallAt;
     private final JvmHalt halt;
     private final Time time;
     private long killCommandsAt = Long.MAX_VALUE;
     private long stopBeganAt;
     private @Nullable Runnable announcement;
 
-    StuckChild(SingletonRunner runner, SingletonMachine machine, JvmHalt halt) {
-        this.runner = runner;
-        this.machine = machine;
+    /** {@code lastCallAt} is {@link SingletonMachine#killCommandsAt}: a moment shortly before the halt, as seen from a given time. */
+    StuckChild(
+            SingletonView view,
+            Agenda decisions,
+            JvmHalt halt,
+            StuckReport.Listener listener,
+            LongUnaryOperator lastCallAt) {
+        this.view = view;
+        this.decisions = decisions;
         this.halt = halt;
-        this.time = runner.locks().time();
+        this.listener = listener;
+        this.lastCallAt = lastCallAt;
+        this.time = view.locks().time();
     }
 
     void stopBegins() {
@@ -31,37 +44,37 @@ final class StuckChild {
 
     /** Sets the timer that kills the commands of this JVM ahead of a halt. */
     void watchCommands() {
-        long at = halt.hasCommands() ? machine.killCommandsAt(time.nanos()) : Long.MAX_VALUE;
-        ChildUnderTerm killed = runner.child();
+        long at = halt.hasCommands() ? lastCallAt.applyAsLong(time.nanos()) : Long.MAX_VALUE;
+        ChildUnderTerm killed = view.child;
         if (at == Long.MAX_VALUE || at == killCommandsAt || killed == null) {
             return;
         }
         killCommandsAt = at;
-        runner.decisions().at(at, () -> {
-            if (!killed.hasEnded() && machine.killCommandsAt(time.nanos()) == at) {
+        decisions.at(at, () -> {
+            if (!killed.hasEnded() && lastCallAt.applyAsLong(time.nanos()) == at) {
                 halt.killCommands();
-                runner.reporter().killingCommands();
+                listener.killingCommands();
             }
         });
     }
 
-    void halt(@Nullable HaltReprieve reprieve) {
-        ChildUnderTerm killed = runner.child();
+    void halt(@Nullable HaltReprieve reprieve, LeaseDisturbances disturbances) {
+        ChildUnderTerm killed = view.child;
         if (reprieve == null) {
             announce(); // a suspend may have brought the halt forward
         }
-        if (runner.reserving.outageGrace.isEmpty()
+        if (view.reserving.outageGrace().isEmpty()
                 && stopFailure().filter(StopFailedException::isExit).isPresent()) {
-            runner.decisions().at(StopRules.haltDuringExitAt(runner.deadBy(), time.nanos(), runner.lease()), halt::now);
+            decisions.at(StopRules.haltDuringExitAt(view.deadBy(), time.nanos(), view.lease()), halt::now);
         } else if (reprieve != null && killed != null) {
-            haltLater(killed, reprieve);
+            haltLater(killed, reprieve, disturbances);
         } else if (killed == null || !killed.hasEnded()) {
             halt.now();
         }
     }
 
-    private void haltLater(ChildUnderTerm killed, HaltReprieve reprieve) {
-        runner.decisions().at(Time.plus(time.nanos(), HaltReprieve.SLICE_NANOS), () -> {
+    private void haltLater(ChildUnderTerm killed, HaltReprieve reprieve, LeaseDisturbances disturbances) {
+        decisions.at(Time.plus(time.nanos(), HaltReprieve.SLICE_NANOS), () -> {
             if (killed.hasEnded()) {
                 return;
             }
@@ -70,33 +83,25 @@ final class StuckChild {
                 halt.now();
                 return;
             }
-            haltLater(killed, reprieve); // first, because the warning may fail
+            haltLater(killed, reprieve, disturbances); // first, because the warning may fail
             if (verdict == HaltReprieve.Verdict.WARN) {
-                report(true, true);
+                report(Fate.JVM_HALTS, disturbances);
             }
         });
     }
 
-    void report(boolean lost, boolean halting) {
-        ChildUnderTerm present = runner.child();
-        String breakpoint = Debugger.OF_THIS_JVM.advice(lost);
-        Optional<String> failure = stopFailure()
-                .or(runner.tree::stopFailure)
+    void report(Fate fate, LeaseDisturbances disturbances) {
+        ChildUnderTerm present = view.child;
+        Optional<String> obstacle = stopFailure()
+                .or(view.stuckChildren::stopFailure)
                 .map(Throwable::getMessage)
-                .or(() -> Optional.ofNullable(present).flatMap(ChildUnderTerm::lackOfCarrier))
-                .map(" "::concat);
-        boolean wasFrozen = lost && failure.isEmpty() && hasFreezeCutOutageGrace();
-        String advice = wasFrozen ? LogLines.FROZEN : runner.reserving.advice();
-        String cause = lost && failure.isEmpty()
-                ? LogLines.disturbed(runner.disturbances()) + breakpoint + " " + advice
-                : breakpoint;
-        String consequence = LogLines.fateOfKey(machine.isLost(), lost, halting) + cause;
-        runner.reporter()
-                .stuck(wasFrozen ? consequence : LogLines.stuck(runner.spec().id(), runner.whyStuck(), consequence));
-        if (halting) {
-            String why =
-                    runner.key() + " lost its key and did not stop in time, and another node may be about to start it."
-                            + failure.orElse(cause);
+                .or(() -> Optional.ofNullable(present).flatMap(ChildUnderTerm::lackOfCarrier));
+        boolean wasFrozen = fate.isOutOfTime() && obstacle.isEmpty() && hasFreezeCutOutageGrace(disturbances);
+        StuckReport report = new StuckReport(
+                fate, view.whyStuck(), obstacle, wasFrozen, view.reserving.advice(view.reservedHold()), disturbances);
+        listener.stuck(report);
+        if (fate == Fate.JVM_HALTS) {
+            String why = listener.describeHalt(report);
             announcement = () -> halt.prepare(why, thread -> present != null && present.owns(thread));
             announceShortlyBeforeHalt(present);
         }
@@ -104,12 +109,12 @@ final class StuckChild {
 
     /** A child can be stuck seconds before its halt, and often ends in that time, as after a cut-off. */
     private void announceShortlyBeforeHalt(@Nullable ChildUnderTerm stuck) {
-        long at = machine.killCommandsAt(time.nanos());
+        long at = lastCallAt.applyAsLong(time.nanos());
         if (stuck == null || at == Long.MAX_VALUE) {
             announce();
             return;
         }
-        runner.decisions().at(at, () -> {
+        decisions.at(at, () -> {
             if (!stuck.hasEnded()) {
                 announce();
             }
@@ -124,15 +129,15 @@ final class StuckChild {
         }
     }
 
-    private boolean hasFreezeCutOutageGrace() {
-        long awakeNanos = time.nanos() - stopBeganAt - runner.disturbances().late();
-        Optional<OutageGrace> grace = runner.reserving.outageGrace;
-        Optional<ReservedHold> hold = runner.reservedHold();
+    private boolean hasFreezeCutOutageGrace(LeaseDisturbances disturbances) {
+        long awakeNanos = time.nanos() - stopBeganAt - disturbances.late();
+        Optional<OutageGrace> grace = view.reserving.outageGrace();
+        Optional<ReservedHold> hold = view.reservedHold();
         return grace.isPresent() && hold.isPresent() && grace.get().hasExpiredEarly(hold.get(), awakeNanos);
     }
 
     private Optional<StopFailedException> stopFailure() {
-        ChildUnderTerm present = runner.child();
+        ChildUnderTerm present = view.child;
         return present == null ? Optional.empty() : present.stopFailure();
     }
 }

@@ -15,24 +15,24 @@ import org.jspecify.annotations.Nullable;
 
 /** Knows which term a thread works under: that of its child, or one that is lent to it. */
 public final class ThreadTerms {
-    private static final Set<SingletonRunner> WITH_CHILD = ConcurrentHashMap.newKeySet();
+    private static final Set<SingletonView> WITH_CHILD = ConcurrentHashMap.newKeySet();
     private static final Map<Thread, Term> LENT = new ConcurrentHashMap<>();
 
     private ThreadTerms() {}
 
-    /** Leaves out a runner on a test's clock, because that clock runs its threads. */
-    static void add(SingletonRunner withChild) {
+    /** Leaves out a singleton on a test's clock, because that clock runs its threads. */
+    static void add(SingletonView withChild) {
         if (withChild.locks().time() == Time.system()) {
             WITH_CHILD.add(withChild);
         }
     }
 
-    static void remove(SingletonRunner runner) {
-        WITH_CHILD.remove(runner);
+    static void remove(SingletonView singleton) {
+        WITH_CHILD.remove(singleton);
     }
 
-    static Stream<SingletonRunner> ownersOf(Thread thread) {
-        return WITH_CHILD.stream().filter(runner -> runner.childOwns(thread));
+    public static Stream<SingletonView> ownersOf(Thread thread) {
+        return WITH_CHILD.stream().filter(singleton -> singleton.childOwns(thread));
     }
 
     /** The stop of a component has no term, like its own threads. Otherwise it would get no connection after a loss, and would fail. */
@@ -42,7 +42,7 @@ public final class ThreadTerms {
         if (lent != null || ServiceChild.isInStopOfComponent()) {
             return Optional.ofNullable(lent);
         }
-        for (SingletonRunner each : WITH_CHILD) {
+        for (SingletonView each : WITH_CHILD) {
             // Ask the jobs first, because a run can begin before the start of their child has returned.
             for (OpenJob job : each.jobs()) {
                 Optional<Term> ofRun = job.termOf(thread);
@@ -50,7 +50,7 @@ public final class ThreadTerms {
                     return ofRun;
                 }
             }
-            ChildUnderTerm present = each.child();
+            ChildUnderTerm present = each.child;
             if (present != null && present.owns(thread)) {
                 return Optional.of(present.term());
             }

@@ -1,13 +1,8 @@
 /**
- * Runs the singletons of one node: the machine that decides, its runner, the terms and the log.
+ * Runs one singleton: the machine that decides, its runner, the term, the reservation and the halt.
  *
- * <p>Safety rests on {@code SingletonMachine} and {@code SingletonRunner}, so read these two first.
- * {@code SingletonHints} connects a singleton to requests, placement, location and the pod label. {@code WorkCondition}
- * describes its troubles and its signs of work.
- *
- * <p>The singletons of a node share the three threads of {@code NodeRuntime}. The decisions thread runs the machines
- * and watches deadlines, so it must never block. A second thread starts and stops children, and a third logs and calls
- * listeners.
+ * <p>Safety rests on {@code SingletonMachine} and {@code SingletonRunner}, so read these two first. No other class here knows the runner.
+ * It publishes its state in a {@code SingletonView}, and calls the packages above through {@code Reports} and {@code Hints}.
  *
  * <p>One term goes like this:
  *

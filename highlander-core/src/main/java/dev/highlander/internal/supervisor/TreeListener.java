@@ -30,9 +30,5 @@ public interface TreeListener {
 
     default void failed(String path, Throwable cause) {}
 
-    default void stuck(String path, boolean isComponent) {}
-
-    default void stopFailed(String path, StopFailedException failure) {}
-
     default void ended(String path) {}
 }

@@ -20,7 +20,14 @@ public final class TreeScope {
     private static final ThreadLocal<@Nullable TreeScope> CURRENT = new ThreadLocal<>();
     private static final ThreadLocal<@Nullable TreeScope> OF_TASK = new ThreadLocal<>();
 
-    private final TreeListener listener;
+    /**
+     * The parts of the singleton above that all scopes of its tree share.
+     *
+     * @param reserveKeyFor gives the singleton the outage grace of a child that is starting
+     */
+    public record Owner(TreeListener listener, StuckChildren stuckChildren, Consumer<ChildSpec> reserveKeyFor) {}
+
+    private final Owner owner;
     private final String path;
 
     /** The shortest outage grace that is set on this child or a tree around it. */
@@ -30,18 +37,18 @@ public final class TreeScope {
     private final CompletableFuture<Void> shutdown = new CompletableFuture<>();
     private final List<Consumer<OutageStop>> outageListeners = new CopyOnWriteArrayList<>();
 
-    private TreeScope(TreeListener listener, String path, @Nullable Duration outageLimit) {
-        this.listener = listener;
+    private TreeScope(Owner owner, String path, @Nullable Duration outageLimit) {
+        this.owner = owner;
         this.path = path;
         this.outageLimit = outageLimit;
     }
 
     public static TreeScope ofRootSupervisor() {
-        return new TreeScope(TreeListener.NONE, "", null);
+        return new TreeScope(new Owner(TreeListener.NONE, new StuckChildren(), child -> {}), "", null);
     }
 
-    public static TreeScope ofSingleton(ChildSpec child, TreeListener listener) {
-        return new TreeScope(listener, "", child.outageGrace().orElse(null));
+    public static TreeScope ofSingleton(ChildSpec child, Owner owner) {
+        return new TreeScope(owner, "", child.outageGrace().orElse(null));
     }
 
     /** The scope of the child that the current thread is starting, if a supervisor or a singleton starts it. */
@@ -74,14 +81,14 @@ public final class TreeScope {
     public static void reportCommand() {
         TreeScope scope = CURRENT.get() != null ? CURRENT.get() : OF_TASK.get();
         if (scope != null) {
-            scope.listener.startsCommand(scope.path);
+            scope.listener().startsCommand(scope.path);
         }
     }
 
     public TreeScope forChild(ChildSpec child) {
         Duration own = child.outageGrace().orElse(null);
         boolean isShorter = own != null && (outageLimit == null || own.compareTo(outageLimit) < 0);
-        return new TreeScope(listener, pathOf(child.id()), isShorter ? own : outageLimit);
+        return new TreeScope(owner, pathOf(child.id()), isShorter ? own : outageLimit);
     }
 
     public String pathOf(String childId) {
@@ -89,13 +96,20 @@ public final class TreeScope {
     }
 
     public TreeListener listener() {
-        return listener;
+        return owner.listener;
+    }
+
+    public StuckChildren stuckChildren() {
+        return owner.stuckChildren;
     }
 
     /** Asks the singleton above for the outage grace of a child that starts inside this scope. */
     public void requestOutageGrace(ChildSpec child) {
         if (child.outageGrace().isPresent()) {
-            listener.needsOutageGrace(child, outageLimit);
+            owner.listener.needsOutageGrace(child, outageLimit);
+            if (outageLimit == null) {
+                owner.reserveKeyFor.accept(child);
+            }
         }
     }
 

@@ -6,7 +6,7 @@ import dev.highlander.Request;
 import dev.highlander.Singleton;
 import dev.highlander.internal.access.NodeAccess;
 import dev.highlander.internal.job.record.LastOutput;
-import dev.highlander.internal.singleton.OpenSingleton;
+import dev.highlander.internal.node.OpenSingleton;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;

@@ -8,8 +8,8 @@ import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.WhenStuck;
 import dev.highlander.embedded.PostgresServer;
+import dev.highlander.internal.node.OpenSingleton;
 import dev.highlander.internal.reservation.ReservationStatus.Kind;
-import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.jdbc.JdbcLocks;
 import dev.highlander.jdbc.datasource.TermDataSource;
 import dev.highlander.job.JobSpec;
@@ -71,10 +71,10 @@ final class GoneServerTest {
                 eventually(() -> nodes.ask("select count(*) from pg_stat_activity where datname = '" + database
                                 + "' and query = '" + BLOCKS + "' and state = 'active'")
                         .equals("2"));
-                eventually(() -> jobs.runner().reservation().kind() == Kind.RESERVED);
+                eventually(() -> jobs.view().reservation().kind() == Kind.RESERVED);
 
                 way.fallSilent();
-                eventually(() -> jobs.runner().reservation().kind() == Kind.WITHOUT_LOCK);
+                eventually(() -> jobs.view().reservation().kind() == Kind.WITHOUT_LOCK);
                 assertThat(aborted).isNotDone();
                 way.admitNew();
 

@@ -10,8 +10,8 @@ import dev.highlander.SingletonListener;
 import dev.highlander.State;
 import dev.highlander.drills.fault.SilentProxy;
 import dev.highlander.internal.health.NodeHealth;
+import dev.highlander.internal.node.OpenSingleton;
 import dev.highlander.internal.request.Trouble;
-import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
@@ -493,7 +493,7 @@ abstract class ListenerContract {
         }
 
         boolean isAtWork() {
-            return ((OpenSingleton) singleton()).runner().hints().signOfWork().isPresent();
+            return ((OpenSingleton) singleton()).hints().signOfWork().isPresent();
         }
 
         Singleton singleton() {

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.State;
-import dev.highlander.internal.singleton.OpenSingleton;
+import dev.highlander.internal.node.OpenSingleton;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
@@ -80,7 +80,7 @@ abstract class ScheduledFixture {
         closing.start();
         await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(10)).until(() -> singleton.state() == State.STOPPING);
         // The state changes just before the jobs are asked to stop, so wait for the end of that decision too.
-        Agenda decisions = ReflectionTestUtils.invokeMethod(((OpenSingleton) singleton).runner(), "decisions");
+        Agenda decisions = (Agenda) ReflectionTestUtils.getField(((OpenSingleton) singleton).runner(), "decisions");
         await().atMost(TIMEOUT).until(CompletableFuture.runAsync(() -> {}, decisions::execute)::isDone);
         return closing;
     }

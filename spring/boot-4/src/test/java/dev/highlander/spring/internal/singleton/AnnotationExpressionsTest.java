@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.Highlander;
 import dev.highlander.Term;
+import dev.highlander.internal.node.OpenSingleton;
 import dev.highlander.internal.placement.Placement;
-import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.Fakes;
 import dev.highlander.spring.Log;
@@ -98,7 +98,6 @@ class AnnotationExpressionsTest {
             assertThat(singleton.child().expectedProgress()).contains(Duration.ofMinutes(5));
             Placement placement = ((OpenSingleton)
                             Highlander.find(singleton.key()).orElseThrow())
-                    .runner()
                     .hints()
                     .placement();
             assertThat(placement.preferred()).containsExactly("a", "b", "web-eu");

@@ -1,9 +1,10 @@
 package dev.highlander.spring.internal.connections;
 
 import dev.highlander.Term;
+import dev.highlander.internal.node.OpenSingletons;
 import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.singleton.CutOff;
-import dev.highlander.internal.singleton.HangWatch;
+import dev.highlander.internal.singleton.report.HangWatch;
 import dev.highlander.lock.Subscription;
 import java.lang.System.Logger.Level;
 import java.util.List;
@@ -74,7 +75,11 @@ public final class HandlerCutOff {
 
     private static HandlerCutOff watched(Term term, @Nullable CutOff decision, boolean keepsInterrupt) {
         HandlerCutOff cutOff = new HandlerCutOff(term, decision, keepsInterrupt);
-        Reserver.of(term).jdbcUrl().ifPresent(url -> HangWatch.begin(term, () -> cutOff.snapshot(url)));
+        Optional<String> url = Reserver.of(term).jdbcUrl();
+        if (url.isPresent()) {
+            OpenSingletons.workOf(term)
+                    .ifPresent(work -> HangWatch.begin(work, term, () -> cutOff.snapshot(url.get())));
+        }
         return cutOff;
     }
 

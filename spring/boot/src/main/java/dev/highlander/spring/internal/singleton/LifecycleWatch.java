@@ -2,8 +2,8 @@ package dev.highlander.spring.internal.singleton;
 
 import dev.highlander.Singleton;
 import dev.highlander.State;
+import dev.highlander.internal.node.OpenSingleton;
 import dev.highlander.internal.request.Trouble;
-import dev.highlander.internal.singleton.OpenSingleton;
 import dev.highlander.spring.internal.actuator.LocksWatch;
 import dev.highlander.spring.internal.messaging.receiver.Receiver;
 import java.lang.System.Logger.Level;
@@ -54,7 +54,7 @@ final class LifecycleWatch {
 
     private static void report(Singleton singleton, boolean isAtWork, @Nullable Trouble trouble) {
         if (singleton instanceof OpenSingleton open) {
-            open.runner().hints().work().reportCheckOfWork(isAtWork, trouble);
+            open.hints().work().reportCheckOfWork(isAtWork, trouble);
         }
     }
 

@@ -1,7 +1,7 @@
 package dev.highlander.spring.internal.singleton;
 
 import dev.highlander.Singleton;
-import dev.highlander.internal.singleton.OpenSingleton;
+import dev.highlander.internal.node.OpenSingleton;
 import java.util.List;
 import java.util.function.Supplier;
 import org.springframework.context.ApplicationContext;

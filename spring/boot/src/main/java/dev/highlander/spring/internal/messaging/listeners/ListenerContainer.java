@@ -1,7 +1,8 @@
 package dev.highlander.spring.internal.messaging.listeners;
 
 import dev.highlander.Term;
-import dev.highlander.internal.singleton.FailureWatch;
+import dev.highlander.internal.node.OpenSingletons;
+import dev.highlander.internal.singleton.report.FailureWatch;
 import dev.highlander.internal.supervisor.DeadComponentException;
 import dev.highlander.lock.Subscription;
 import dev.highlander.spring.internal.connections.HandlerCutOff;
@@ -37,7 +38,7 @@ public abstract class ListenerContainer extends Receiver {
     volatile HandlerCutOff cutOff = HandlerCutOff.NEVER;
 
     /** Hears the outcome of each message that passes the gate. */
-    final FailureWatch outcomes = new FailureWatch();
+    final FailureWatch outcomes = new FailureWatch(OpenSingletons::workOf);
 
     ListenerContainer(Lifecycle container, BeanFactory beans) {
         super(container);

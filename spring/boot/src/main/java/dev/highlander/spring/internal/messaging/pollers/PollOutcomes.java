@@ -1,6 +1,7 @@
 package dev.highlander.spring.internal.messaging.pollers;
 
-import dev.highlander.internal.singleton.FailureWatch;
+import dev.highlander.internal.node.OpenSingletons;
+import dev.highlander.internal.singleton.report.FailureWatch;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.aopalliance.intercept.MethodInvocation;
@@ -9,7 +10,7 @@ import org.springframework.messaging.MessagingException;
 
 /** Tells a {@link FailureWatch} how each poll of one endpoint has ended. */
 final class PollOutcomes {
-    private final FailureWatch failures = new FailureWatch();
+    private final FailureWatch failures = new FailureWatch(OpenSingletons::workOf);
     private final Set<Thread> pollsWithMessage = ConcurrentHashMap.newKeySet();
     private final PollerSettings poller;
 

@@ -1,7 +1,7 @@
 package dev.highlander.spring.internal.messaging.pollers;
 
 import dev.highlander.Term;
-import dev.highlander.internal.singleton.FailureWatch;
+import dev.highlander.internal.singleton.report.FailureWatch;
 import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.internal.supervisor.StopDeadline;
 import dev.highlander.lock.Subscription;

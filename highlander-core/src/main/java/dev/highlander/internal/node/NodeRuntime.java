@@ -1,20 +1,20 @@
-package dev.highlander.internal.singleton;
+package dev.highlander.internal.node;
 
 import dev.highlander.Highlander;
 import dev.highlander.NotHeldException;
-import dev.highlander.Standstill;
-import dev.highlander.internal.access.OptionalRecords;
 import dev.highlander.internal.job.JobsStart;
 import dev.highlander.internal.job.NodeJobs;
 import dev.highlander.internal.job.OpenJob;
-import dev.highlander.internal.location.LocationRunner;
 import dev.highlander.internal.placement.PlacementRunner;
-import dev.highlander.internal.request.LocalSingleton;
-import dev.highlander.internal.request.MoveHandler;
-import dev.highlander.internal.request.StandstillRunner;
 import dev.highlander.internal.reservation.HiddenShelf;
 import dev.highlander.internal.reservation.NodeReservations;
 import dev.highlander.internal.shared.ReservationShelf;
+import dev.highlander.internal.singleton.NodeResources;
+import dev.highlander.internal.singleton.hints.AgentJobRecipe;
+import dev.highlander.internal.singleton.hints.NodeHints;
+import dev.highlander.internal.singleton.hints.SameMachineGroup;
+import dev.highlander.internal.singleton.hints.SingletonHints;
+import dev.highlander.internal.singleton.report.NodeLog;
 import dev.highlander.internal.supervisor.ChildExecutor;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Key;
@@ -22,14 +22,13 @@ import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,36 +49,16 @@ public final class NodeRuntime {
     private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
 
     private final Function<String, RuntimeException> notHeld;
-    private final LocationRunner locations;
-    private final MoveHandler moves;
-    private final StandstillRunner standstills;
-    private final Set<SingletonRunner> open = new HashSet<>();
-    private final Set<String> graceWarnings = new HashSet<>();
+    private final NodeHints hints;
+    private final Set<OpenSingleton> open = new HashSet<>();
+    private final Set<String> graceWarnings = ConcurrentHashMap.newKeySet();
     private @Nullable Threads threads;
     private @Nullable NodeJobs jobs;
     private long leap;
     private long steps;
 
-    /**
-     * The shared threads, and the parts that run on them.
-     *
-     * @param decisions decides and watches deadlines
-     * @param executor starts and stops children
-     * @param events logs and calls listeners
-     * @param placements decides who gets the keys of this node
-     * @param reservations null if the locks show none
-     */
-    public record Threads(
-            Agenda decisions,
-            ChildExecutor executor,
-            Agenda events,
-            PlacementRunner placements,
-            @Nullable NodeReservations reservations,
-            HiddenShelf hiddenShelf) {
-        Optional<NodeReservations> reservationsInUse() {
-            return reservations != null ? Optional.of(reservations) : hiddenShelf.found();
-        }
-    }
+    /** The shared threads, and the parts that run on them. */
+    record Threads(NodeResources ofRunners, NodeLog log, PlacementRunner placements) {}
 
     /**
      * @param log gets the log lines of the singletons
@@ -90,33 +69,18 @@ public final class NodeRuntime {
         this.time = locks.time();
         this.log = log;
         this.notHeld = notHeld;
-        this.locations = new LocationRunner(locks, () -> List.copyOf(hints()));
-        Supplier<List<LocalSingleton>> singletons = () -> List.copyOf(hints());
-        this.moves = new MoveHandler(locks, singletons);
-        this.standstills = new StandstillRunner(locks, singletons);
+        this.hints = new NodeHints(locks, this::hintsOfSingletons);
     }
 
-    System.Logger log() {
-        return log;
+    public NodeHints hints() {
+        return hints;
     }
 
-    /** Logs why an outage grace does not apply. Each reason is logged once, because it may hold for a thousand keys. */
+    /** See {@link NodeLog#warnOfOutageGrace}. */
     synchronized void warnOfOutageGrace(String id, String why) {
-        if (threads != null && graceWarnings.add(why)) {
-            boolean canLoseKey = locks.guarantee().lease().isPresent();
-            String text = id + " does not get its outageGrace"
-                    + (canLoseKey ? ", so a slow stop in an outage can halt the JVM. " : ". ") + why
-                    + " This is logged only for the first such key.";
-            threads.events.execute(() -> log.log(canLoseKey ? Level.WARNING : Level.INFO, text));
+        if (threads != null) {
+            threads.log.warnOfOutageGrace(id, why);
         }
-    }
-
-    Function<String, RuntimeException> notHeld() {
-        return notHeld;
-    }
-
-    public LocationRunner locations() {
-        return locations;
     }
 
     /** The jobs of this node. A program without jobs loads none of their classes. */
@@ -133,7 +97,7 @@ public final class NodeRuntime {
             boolean obeysOnlyStored,
             Optional<AgentJobRecipe> ofAgent,
             Optional<Duration> outlast) {
-        copyPauses();
+        hints.copyPauses();
         Optional<SameMachineGroup> machine = ofAgent.flatMap(AgentJobRecipe::machine);
         OpenJob.Settings settings = new OpenJob.Settings(
                 graceNanos,
@@ -141,7 +105,7 @@ public final class NodeRuntime {
                 obeysOnlyStored,
                 ofAgent.map(AgentJobRecipe::file),
                 outlast,
-                () -> standstillOf(key, machine, obeysOnlyStored));
+                () -> hints.standstillOf(key, machine.map(SameMachineGroup::key), obeysOnlyStored));
         return Daemons.callWith(loader, () -> jobs().open(key, recipe, settings));
     }
 
@@ -151,36 +115,12 @@ public final class NodeRuntime {
         }
     }
 
-    /** A pause of a shared key pauses all its jobs. It comes before a drain, during which these jobs may go on. */
-    Optional<Standstill> standstillOf(Key key, Optional<SameMachineGroup> machine, boolean onlyStored) {
-        Optional<Standstill> own = standstills.of(key, onlyStored);
-        boolean isPaused = own.isPresent() && own.get().kind() == Standstill.Kind.KEY;
-        return isPaused || machine.isEmpty()
-                ? own
-                : standstills.of(machine.get().key(), onlyStored);
-    }
-
-    /** Makes pauses outlast a restart, if the lock service keeps no notes but can store the records of jobs. */
-    void copyPauses() {
-        if (locks.notes().isEmpty()) {
-            OptionalRecords.of(locks).ifPresent(standstills::copyPausesTo);
-        }
-    }
-
-    MoveHandler moves() {
-        return moves;
-    }
-
-    StandstillRunner standstills() {
-        return standstills;
-    }
-
-    /** Creates a runner and adds it to the open runners. Other threads see the runner only when it is fully constructed. */
-    public SingletonRunner enter(Function<Threads, SingletonRunner> make) {
+    /** Creates a singleton and adds it to the open singletons. Other threads see the singleton only when it is fully constructed. */
+    OpenSingleton enter(Function<Threads, OpenSingleton> make) {
         return Daemons.callWith(loader, () -> add(make));
     }
 
-    private synchronized SingletonRunner add(Function<Threads, SingletonRunner> make) {
+    private synchronized OpenSingleton add(Function<Threads, OpenSingleton> make) {
         Threads shared = threads;
         if (shared == null) {
             String node = locks.node().name();
@@ -189,16 +129,15 @@ public final class NodeRuntime {
             Agenda events = time.agenda("highlander-events " + node);
             Function<ReservationShelf, NodeReservations> opener = shelf -> {
                 NodeReservations opened = new NodeReservations(locks, shelf, decisions, events);
-                opened.keepLooking(() -> hints().stream().anyMatch(SingletonHints::runsJobs));
+                opened.keepLooking(() -> hintsOfSingletons().stream().anyMatch(SingletonHints::runsJobs));
                 return opened;
             };
+            NodeReservations reservations =
+                    ReservationShelf.of(locks).map(opener).orElse(null);
             shared = new Threads(
-                    decisions,
-                    executor,
-                    events,
-                    new PlacementRunner(locks, () -> List.copyOf(hints()), decisions),
-                    ReservationShelf.of(locks).map(opener).orElse(null),
-                    new HiddenShelf(opener));
+                    new NodeResources(decisions, executor, reservations, new HiddenShelf(opener), notHeld),
+                    new NodeLog(log, events, locks, this::size, graceWarnings),
+                    new PlacementRunner(locks, () -> List.copyOf(hintsOfSingletons()), decisions));
             threads = shared;
             leap = time.leap();
             steps = time.steps();
@@ -207,23 +146,21 @@ public final class NodeRuntime {
                 JvmWarmUp.once(time, false);
             });
         }
-        SingletonRunner runner = make.apply(shared);
+        OpenSingleton singleton = make.apply(shared);
         if (open.isEmpty()) {
-            locations.haveSingletons(true);
-            moves.haveSingletons(true);
-            standstills.begin(shared.decisions);
+            hints.begin(shared.ofRunners.decisions());
         }
-        open.add(runner);
-        return runner;
+        open.add(singleton);
+        return singleton;
     }
 
-    public synchronized List<SingletonRunner> open() {
-        return open.stream().filter(SingletonRunner::isListed).toList();
+    public synchronized List<OpenSingleton> open() {
+        return open.stream().filter(OpenSingleton::isListed).toList();
     }
 
     /** Throws {@link IllegalArgumentException} if the singleton of another key sets a pod label called {@code name}. */
     void refuseSharedLabel(String name, Key key) {
-        for (SingletonRunner other : open()) {
+        for (OpenSingleton other : open()) {
             if (other.hints().hasLabel(name) && !other.key().normal().equals(key.normal())) {
                 throw new IllegalArgumentException("The keys " + other.key() + " and " + key
                         + " both have a pod label called " + name
@@ -232,37 +169,36 @@ public final class NodeRuntime {
         }
     }
 
-    private synchronized List<SingletonHints> hints() {
-        return open.stream().map(SingletonRunner::hints).toList();
+    private synchronized List<SingletonHints> hintsOfSingletons() {
+        return open.stream().map(OpenSingleton::hints).toList();
     }
 
-    synchronized int size() {
+    private synchronized int size() {
         return open.size();
     }
 
-    synchronized void leave(SingletonRunner runner) {
+    synchronized void leave(OpenSingleton singleton) {
         Threads shared = threads;
-        Optional<NodeReservations> reservations = shared == null ? Optional.empty() : shared.reservationsInUse();
-        reservations.ifPresent(node -> node.forget(runner.key()));
-        if (open.remove(runner) && open.isEmpty() && shared != null) {
+        Optional<NodeReservations> reservations =
+                shared == null ? Optional.empty() : shared.ofRunners.reservationsInUse();
+        reservations.ifPresent(node -> node.forget(singleton.key()));
+        if (open.remove(singleton) && open.isEmpty() && shared != null) {
             threads = null;
             shared.placements.end();
             reservations.ifPresent(NodeReservations::close);
             // Close after the queued work, because a hold that was granted meanwhile has to be released.
-            shared.decisions.execute(() -> {
-                shared.executor.close();
-                shared.decisions.close();
+            shared.ofRunners.decisions().execute(() -> {
+                shared.ofRunners.executor().close();
+                shared.ofRunners.decisions().close();
             });
-            shared.events.execute(shared.events::close);
-            locations.haveSingletons(false);
-            moves.haveSingletons(false);
-            standstills.end();
+            shared.log.close();
+            hints.end();
         }
     }
 
     private void tickAfterLeap(Lease lease) {
         long seen = time.leap();
-        Set<SingletonRunner> all;
+        Set<OpenSingleton> all;
         synchronized (this) {
             if (seen == leap) {
                 return;
@@ -273,11 +209,11 @@ public final class NodeRuntime {
             steps = time.steps();
             boolean isStep = steps - stepsBefore > by / 2;
             if (by >= lease.margin() && threads != null) {
-                threads.events.execute(() -> log.log(Level.WARNING, LogLines.leapt(by, isStep)));
+                threads.log.clockLeapt(by, isStep);
             }
             all = Set.copyOf(open);
         }
-        all.forEach(SingletonRunner::tick);
+        all.forEach(each -> each.runner().tick());
     }
 
     /**

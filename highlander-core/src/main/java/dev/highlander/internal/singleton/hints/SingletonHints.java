@@ -1,4 +1,4 @@
-package dev.highlander.internal.singleton;
+package dev.highlander.internal.singleton.hints;
 
 import dev.highlander.Reason;
 import dev.highlander.Standstill;
@@ -18,10 +18,16 @@ import dev.highlander.internal.request.Trouble;
 import dev.highlander.internal.request.WorkReport;
 import dev.highlander.internal.reservation.ReservationReport;
 import dev.highlander.internal.reservation.ReservationStatus;
-import dev.highlander.internal.reservation.ReservedHold;
+import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.reservation.UnreservedWarning;
+import dev.highlander.internal.singleton.HintEvents;
+import dev.highlander.internal.singleton.Hints;
+import dev.highlander.internal.singleton.NodeResources;
 import dev.highlander.internal.singleton.SingletonMachine.Action;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
+import dev.highlander.internal.singleton.SingletonView;
+import dev.highlander.internal.singleton.report.SingletonReporter;
+import dev.highlander.internal.singleton.report.WorkCondition;
 import dev.highlander.internal.supervisor.TreeScope;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
@@ -34,15 +40,15 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Connects one singleton to the features that safety does not depend on: requests, placement, location and the pod label.
  *
- * <p>This class reads the state of its runner, and gives the machine only three events: {@link Event.Standstill}, {@link Event.Deferral}
- * and {@link Event.StepDown}. None of them grants a key or extends a lease, so a wrong hint never causes a second copy.
+ * <p>This class reads the singleton's view, and acts only through {@link HintEvents}.
  */
-public final class SingletonHints implements LocalSingleton, Placeable, Locatable {
+public final class SingletonHints implements Hints, RoleOwner, LocalSingleton, Placeable, Locatable {
     /** A daemon of an agent claims its key after this time, even if it was not dealt. */
     private static final long MAX_OPENING_NANOS = 60_000_000_000L;
 
@@ -60,18 +66,20 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
             boolean obeysOnlyStored,
             @Nullable PodLabel label,
             Optional<SameMachineGroup> machine) {
-        static final Settings NONE =
+        public static final Settings NONE =
                 new Settings(null, Placement.ANYWHERE, Mobility.NONE, false, null, Optional.empty());
 
-        Settings with(AgentJobRecipe job) {
+        public Settings with(AgentJobRecipe job) {
             return new Settings(address, placement, job.mobility(), obeysOnlyStored, label, job.machine());
         }
     }
 
-    private final SingletonRunner runner;
+    private final SingletonView view;
+    private final Supplier<HintEvents> events;
+    private final SingletonReporter reporter;
     private final Settings settings;
     private final Locks locks;
-    private final NodeRuntime runtime;
+    private final NodeHints node;
     private final Agenda decisions;
     private final PlacementRunner placements;
     private final @Nullable LabelKeeper label;
@@ -87,40 +95,61 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     private volatile long makesWayUntil = Long.MIN_VALUE;
     private volatile boolean opened;
 
-    SingletonHints(SingletonRunner runner, Settings settings, NodeRuntime runtime, NodeRuntime.Threads threads) {
-        this.runner = runner;
+    /** {@code events} is not asked before this constructor has returned, because the runner is made with these hints. */
+    public SingletonHints(
+            SingletonView view,
+            Supplier<HintEvents> events,
+            SingletonReporter reporter,
+            Settings settings,
+            NodeHints node,
+            PlacementRunner placements,
+            NodeResources threads) {
+        this.view = view;
+        this.events = events;
+        this.reporter = reporter;
         this.settings = settings;
-        this.locks = runner.locks();
-        this.runtime = runtime;
+        this.locks = view.locks();
+        this.node = node;
         this.decisions = threads.decisions();
-        this.placements = threads.placements();
+        this.placements = placements;
         this.role = settings.machine().isPresent()
-                ? settings.machine().get().roleOf(runner)
-                : new Role(runner, settings.placement());
-        this.work = new WorkCondition(runner);
+                ? settings.machine().get().roleOf(this, decisions, reporter)
+                : new Role(this, settings.placement());
+        this.work = reporter.newWorkCondition(this::labelProblem);
         PodLabel wanted = settings.label();
-        this.label = wanted == null ? null : new LabelKeeper(wanted, key(), locks.time(), threads, runner.reporter());
+        this.label =
+                wanted == null ? null : new LabelKeeper(wanted, key(), locks.time(), threads, reporter::labelProblem);
+    }
+
+    @Override
+    public SingletonView view() {
+        return view;
+    }
+
+    @Override
+    public HintEvents events() {
+        return events.get();
     }
 
     @Override
     public Key key() {
-        return runner.key();
+        return view.key();
     }
 
     @Override
     public State state() {
-        return runner.state();
+        return view.state();
     }
 
     // Calls from the runner.
 
     /** Gives the machine its first events, after which it claims the key unless it has to leave it to others. */
-    void open() {
+    public void open() {
         if (label != null) {
             decisions.execute(label::begin);
         }
         role.opened();
-        runner.jobs().forEach(job -> job.whenFailed(this::placementChanged));
+        view.jobs().forEach(job -> job.whenFailed(this::placementChanged));
         opened = true;
         int betterRanks = placement().rank(locks.node().name());
         Mobility first = settings.mobility();
@@ -137,19 +166,19 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         standstillsChanged();
     }
 
-    /** Called on the decisions thread, while the runner still shows its old state and child. */
-    void beforeChange(Action.Changed changed) {
+    @Override
+    public void beforeChange(Action.Changed changed) {
         work.stateChanges();
         endOpening();
         if (!changed.to().hasChild()) {
-            isMovedByHand &= !runner.hasChild();
+            isMovedByHand &= !view.hasChild();
         }
     }
 
-    /** Called on the decisions thread, once the runner shows its new state. */
-    void afterChange(Action.Changed changed) {
+    @Override
+    public void afterChange(Action.Changed changed) {
         if (label != null) {
-            label.follow(changed.to() == State.RUNNING ? runner.term().orElse(null) : null);
+            label.follow(changed.to() == State.RUNNING ? view.term().orElse(null) : null);
         }
         locationChanged();
         role.stateChanged();
@@ -163,31 +192,46 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         }
     }
 
-    void reservationChanged() {
+    @Override
+    public void reservationChanged() {
         role.reservationChanged();
     }
 
-    void locationChanged() {
-        runtime.locations().changed(this);
+    @Override
+    public Reserver sharedKey() {
+        return settings.machine().map(group -> group.reserverFor(this)).orElse(Reserver.NONE);
+    }
+
+    @Override
+    public void locationChanged() {
+        node.locations().changed(this);
     }
 
     /** Delays a start until this node has had the chance to learn of drains and pauses. A shared key may give way instead. */
-    void beforeStart(Runnable start) {
-        runtime.standstills().whenInformed(() -> {
+    @Override
+    public void beforeStart(Runnable start) {
+        node.standstills.whenInformed(() -> {
             decisions.execute(role::beforeStart);
             start.run();
         });
     }
 
-    void close() {
+    @Override
+    public void close() {
         if (label != null) {
             label.cancel();
         }
     }
 
-    void reportUntilRestart(TreeScope scope) {
-        runtime.moves().reportUntilRestart(this);
-        scope.onShutdown(() -> runtime.moves().forget(this));
+    @Override
+    public void reportUntilRestart(TreeScope scope) {
+        node.moves.reportUntilRestart(this);
+        scope.onShutdown(this::stopReporting);
+    }
+
+    /** Undoes {@link #reportUntilRestart}. */
+    public void stopReporting() {
+        node.moves.forget(this);
     }
 
     // Drains, pauses and moves.
@@ -196,18 +240,13 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
     public void standstillsChanged() {
         if (opened) { // otherwise open() calls this later
             decisions.execute(() -> {
-                for (OpenJob job : runner.jobs()) {
+                for (OpenJob job : view.jobs()) {
                     job.standstillsChanged();
                 }
                 role.standstillsChanged();
                 placements.lookSoon(); // or other nodes might name this one as the next holder
             });
         }
-    }
-
-    /** Call this on the decisions thread. */
-    void standStill(boolean begins) {
-        runner.handle(new Event.Standstill(begins));
     }
 
     @Override
@@ -220,8 +259,9 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         return role instanceof FollowerRole;
     }
 
-    Optional<Standstill> standstill() {
-        return runtime.standstillOf(key(), settings.machine(), obeysOnlyStored());
+    @Override
+    public Optional<Standstill> standstill() {
+        return node.standstillOf(key(), settings.machine().map(SameMachineGroup::key), obeysOnlyStored());
     }
 
     @Override
@@ -231,7 +271,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
 
     @Override
     public void stepDown(long nanos) {
-        handOver(() -> runner.handle(new Event.StepDown(Time.plus(locks.time().nanos(), nanos))));
+        handOver(() -> events().send(new Event.StepDown(Time.plus(locks.time().nanos(), nanos))));
     }
 
     @Override
@@ -252,7 +292,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
                 makesWayUntil = Time.plus(locks.time().nanos(), nanos);
             }
             defer(nanos);
-            runner.handle(new Event.StepDown(locks.time().nanos()));
+            events().send(new Event.StepDown(locks.time().nanos()));
         });
     }
 
@@ -277,7 +317,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
 
     /** Then a request is meant for the node of that run. */
     private boolean waitsForRun() {
-        return runner.reservation().kind() == ReservationStatus.Kind.WAITS;
+        return view.reservation().kind() == ReservationStatus.Kind.WAITS;
     }
 
     private boolean makesWay() {
@@ -290,7 +330,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
             case SETTLING -> waitsForRun() ? MoveMessage.Share.WAITS : MoveMessage.Share.HAS;
             case STARTING, RUNNING, STUCK -> role.windsDown() ? MoveMessage.Share.LEAVES : MoveMessage.Share.HAS;
             case STANDBY ->
-                runner.standingAside().isPresent() || makesWay() || role.mayNotRun()
+                view.standingAside().isPresent() || makesWay() || role.mayNotRun()
                         ? MoveMessage.Share.LEAVES
                         : MoveMessage.Share.WAITS;
             case STOPPING -> MoveMessage.Share.LEAVES;
@@ -312,7 +352,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         }
         return standstill()
                 .map(what -> "It obeys this: " + what + ".")
-                .or(() -> runner.standingAside()
+                .or(() -> view.standingAside()
                         .map(time -> "It stands aside for other nodes after a step-down or a failure. Try again in "
                                 + (time.toSeconds() + 1) + " s."));
     }
@@ -336,18 +376,18 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         return work.reservationReport();
     }
 
-    boolean runsJobs() {
-        return state().hasChild() && !runner.jobs().isEmpty();
+    public boolean runsJobs() {
+        return state().hasChild() && !view.jobs().isEmpty();
     }
 
     @Override
     public Optional<UnreservedWarning> exposure() {
-        return runner.reservedHold().filter(any -> state().hasChild()).flatMap(runner.reserving::exposure);
+        return view.exposure();
     }
 
     @Override
     public void report(Runnable logging) {
-        runner.reporter().execute(logging);
+        reporter.execute(logging);
     }
 
     // Placement, and the balance of agents.
@@ -357,15 +397,19 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         return role.placement();
     }
 
-    void placementChanged() {
+    @Override
+    public void placementChanged() {
         decisions.execute(placements::lookSoon);
     }
 
+    /** Placement must leave a lock here while it awaits a reservation, because the proof of a death ends that wait only in this hold. */
     @Override
     public PlacementMachine.Stage stage() {
         return switch (state()) {
             case SETTLING ->
-                awaitsReservation() || role.wantsBack() ? PlacementMachine.Stage.RUNS : PlacementMachine.Stage.SETTLES;
+                view.awaitsReservation() || role.wantsBack()
+                        ? PlacementMachine.Stage.RUNS
+                        : PlacementMachine.Stage.SETTLES;
             case STOPPING -> gives ? PlacementMachine.Stage.GIVES : PlacementMachine.Stage.RUNS;
             case STARTING, RUNNING, STUCK -> PlacementMachine.Stage.RUNS;
             case STANDBY, CLOSED ->
@@ -373,15 +417,10 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         };
     }
 
-    /** Placement must then leave the lock here, because the proof of a death ends the wait for a reservation only in this hold. */
-    private boolean awaitsReservation() {
-        return runner.reservedHold().filter(ReservedHold::awaitsReservation).isPresent();
-    }
-
     @Override
     public void defer(long nanos) {
         endOpening();
-        runner.handle(new Event.Deferral(Time.plus(locks.time().nanos(), nanos)));
+        events().send(new Event.Deferral(Time.plus(locks.time().nanos(), nanos)));
     }
 
     private void endOpening() {
@@ -410,7 +449,7 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
 
     @Override
     public void leaveWhenIdle(long nanos) {
-        Runnable leave = runner.reporter().because("a job keeps failing on this node", () -> stepDown(nanos));
+        Runnable leave = reporter.because("a job keeps failing on this node", () -> stepDown(nanos));
         role.leaveWhenIdle(nanos == 0 ? null : leave);
     }
 
@@ -427,24 +466,22 @@ public final class SingletonHints implements LocalSingleton, Placeable, Locatabl
         return work.location(settings.address());
     }
 
-    Optional<Problem> labelProblem() {
+    public Optional<Problem> labelProblem() {
         return label == null ? Optional.empty() : label.problem();
     }
 
     /** Whether this singleton sets a pod label called {@code name}. */
-    boolean hasLabel(String name) {
+    public boolean hasLabel(String name) {
         return label != null && label.name().equals(name);
     }
 
-    boolean hasLabel() {
+    @Override
+    public boolean hasLabel() {
         return label != null;
     }
 
-    /**
-     * Takes the label off this pod. Returns false if it is off already. Otherwise {@code then} runs on the decisions thread after the
-     * removal, or after a tenth of the lease if that comes first.
-     */
-    boolean awaitsRemovalOfLabel(Runnable then) {
-        return Objects.requireNonNull(label).awaitsRemoval(runner.lease().margin(), then);
+    @Override
+    public boolean awaitsRemovalOfLabel(Runnable then) {
+        return Objects.requireNonNull(label).awaitsRemoval(view.lease().margin(), then);
     }
 }

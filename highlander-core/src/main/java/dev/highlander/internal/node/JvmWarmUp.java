@@ -1,4 +1,4 @@
-package dev.highlander.internal.singleton;
+package dev.highlander.internal.node;
 
 import dev.highlander.SingletonListener;
 import dev.highlander.State;
@@ -6,8 +6,15 @@ import dev.highlander.TermTask;
 import dev.highlander.Transition;
 import dev.highlander.internal.reservation.OutageGrace;
 import dev.highlander.internal.shared.ReservationShelf;
+import dev.highlander.internal.singleton.JvmHalt;
+import dev.highlander.internal.singleton.RestartPolicy;
 import dev.highlander.internal.singleton.RestartPolicy.Intensity;
 import dev.highlander.internal.singleton.SingletonMachine.Policy;
+import dev.highlander.internal.singleton.SingletonRunner;
+import dev.highlander.internal.singleton.SingletonView;
+import dev.highlander.internal.singleton.SpecFromTerm;
+import dev.highlander.internal.singleton.StartWithTerm;
+import dev.highlander.internal.singleton.hints.SingletonHints;
 import dev.highlander.lock.Bounds;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Claimant;
@@ -27,6 +34,7 @@ import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.Restart;
 import dev.highlander.time.Time;
+import java.lang.System.Logger.Level;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +64,7 @@ final class JvmWarmUp implements Locks, ReservationShelf.Source, SingletonListen
     private final Node node = Node.named(NAME);
     private final Listeners<Condition> conditions = new Listeners<>();
     private final NodeRuntime control;
-    private final SingletonRunner runner;
+    private final OpenSingleton singleton;
     private @Nullable Claimant claimant;
     private volatile @Nullable Rehearsed hold;
     private int terms;
@@ -75,18 +83,15 @@ final class JvmWarmUp implements Locks, ReservationShelf.Source, SingletonListen
         ChildSpec child = hasComponent
                 ? ChildSpec.component(NAME, () -> {}, () -> {})
                 : ChildSpec.of(NAME, new StartWithTerm(NAME, SpecFromTerm.task(NAME, body)));
-        this.runner = control.enter(threads -> new SingletonRunner(
+        SingletonView view = new SingletonView(
                 Key.of(NAME),
                 child,
                 this,
-                policy,
-                control,
-                threads,
-                JvmHalt.real(),
-                SingletonHints.Settings.NONE,
                 each -> each.outageGrace()
-                        .map(grace -> new OutageGrace(grace, Lease.DEFAULT, Optional.empty(), grace, why -> {})),
-                false));
+                        .map(grace -> new OutageGrace(grace, Lease.DEFAULT, Optional.empty(), grace, why -> {})));
+        var settings = new SingletonRunner.Settings(policy, JvmHalt.real(), false, null);
+        this.singleton = control.enter(
+                threads -> new OpenSingleton(view, settings, SingletonHints.Settings.NONE, control, threads));
     }
 
     /** Starts the rehearsal with a task or a component, unless this JVM has had it. Does nothing on a test's clock. */
@@ -104,8 +109,8 @@ final class JvmWarmUp implements Locks, ReservationShelf.Source, SingletonListen
 
     /** Returns at once. The future completes when the singleton is closed. */
     CompletableFuture<Exit> run() {
-        runner.open(new OpenSingleton(runner), List.of(this));
-        return runner.ended();
+        singleton.open(List.of(this));
+        return singleton.runner().ended();
     }
 
     /** Ends each term in a different way: by lease expiry, by a loss, by a step-down and by a stop. */
@@ -118,14 +123,14 @@ final class JvmWarmUp implements Locks, ReservationShelf.Source, SingletonListen
         switch (++terms) {
             case 1 -> {
                 present.deadBy = 0;
-                runner.tick();
+                singleton.runner().tick();
             }
             case 2 -> present.claimant.lost(present, Loss.DISCONNECTED);
-            case 3 -> runner.hints().stepDown(1);
+            case 3 -> singleton.hints().stepDown(1);
             default -> {
-                runner.expectClose();
+                singleton.expectClose();
                 // Close from another thread, as a shutdown hook does.
-                var unused = time.fork("highlander-rehearsal", new OpenSingleton(runner)::close);
+                var unused = time.fork("highlander-rehearsal", singleton::close);
             }
         }
     }
@@ -161,7 +166,7 @@ final class JvmWarmUp implements Locks, ReservationShelf.Source, SingletonListen
 
         @Override
         public Key key() {
-            return runner.key();
+            return singleton.key();
         }
 
         @Override

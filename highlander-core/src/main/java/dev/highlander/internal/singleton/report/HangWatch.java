@@ -1,4 +1,4 @@
-package dev.highlander.internal.singleton;
+package dev.highlander.internal.singleton.report;
 
 import dev.highlander.Term;
 import dev.highlander.internal.log.LastingLog;
@@ -58,13 +58,11 @@ public final class HangWatch {
     }
 
     /** Watches {@code connections} until the child of {@code term} has ended. */
-    public static void begin(Term term, Connections connections) {
-        OpenSingletons.runnerOf(term).ifPresent(runner -> {
-            Locks locks = runner.locks();
-            HangWatch watch = new HangWatch(term, connections, locks.time());
-            watch.conditions = locks.listen(watch::become);
-            runner.hints().work().hangWatches.add(watch);
-        });
+    public static void begin(WorkCondition work, Term term, Connections connections) {
+        Locks locks = work.view.locks();
+        HangWatch watch = new HangWatch(term, connections, locks.time());
+        watch.conditions = locks.listen(watch::become);
+        work.hangWatches.add(watch);
     }
 
     /** Stops listening if the term is over, and returns whether it is. */

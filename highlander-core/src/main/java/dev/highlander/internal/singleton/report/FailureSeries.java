@@ -1,4 +1,4 @@
-package dev.highlander.internal.singleton;
+package dev.highlander.internal.singleton.report;
 
 import dev.highlander.internal.request.Trouble;
 import java.time.Duration;

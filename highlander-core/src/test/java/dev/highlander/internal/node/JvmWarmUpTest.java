@@ -1,4 +1,4 @@
-package dev.highlander.internal.singleton;
+package dev.highlander.internal.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,6 +1,7 @@
-package dev.highlander.internal.singleton;
+package dev.highlander.internal.singleton.hints;
 
 import dev.highlander.Term;
+import dev.highlander.internal.singleton.NodeResources;
 import dev.highlander.internal.thread.WrongThread;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
@@ -11,6 +12,7 @@ import dev.highlander.time.Time;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +31,7 @@ final class LabelKeeper {
     private final Time time;
     private final Agenda decisions;
     private final Executor forks;
-    private final SingletonReporter reporter;
+    private final Consumer<@Nullable Problem> problems;
 
     /** The term whose child runs; null while the label should be off. */
     private @Nullable Term running;
@@ -43,13 +45,13 @@ final class LabelKeeper {
     private @Nullable Runnable waiting;
     private volatile @Nullable Problem problem;
 
-    LabelKeeper(PodLabel label, Key key, Time time, NodeRuntime.Threads threads, SingletonReporter reporter) {
+    LabelKeeper(PodLabel label, Key key, Time time, NodeResources threads, Consumer<@Nullable Problem> problems) {
         this.label = label;
         this.key = key;
         this.time = time;
         this.decisions = threads.decisions();
         this.forks = threads.executor();
-        this.reporter = reporter;
+        this.problems = problems;
     }
 
     String name() {
@@ -183,7 +185,7 @@ final class LabelKeeper {
     private void report(@Nullable Problem found) {
         if (found == null ? problem != null : !found.equals(problem)) {
             problem = found;
-            reporter.labelProblem(found);
+            problems.accept(found);
         }
     }
 }

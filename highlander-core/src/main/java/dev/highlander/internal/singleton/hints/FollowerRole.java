@@ -1,4 +1,4 @@
-package dev.highlander.internal.singleton;
+package dev.highlander.internal.singleton.hints;
 
 import dev.highlander.Standstill;
 import dev.highlander.internal.placement.Placement;
@@ -9,27 +9,26 @@ import java.util.Optional;
 final class FollowerRole extends Role {
     private final SameMachineGroup group;
 
-    FollowerRole(SameMachineGroup group, SingletonRunner runner) {
-        super(runner, Placement.ANYWHERE);
+    FollowerRole(SameMachineGroup group, RoleOwner owner) {
+        super(owner, Placement.ANYWHERE);
         this.group = group;
     }
 
     @Override
     void opened() {
-        group.opened(runner);
+        group.opened(owner);
     }
 
     @Override
     void stateChanged() {
-        group.changed(runner);
+        group.changed(owner);
     }
 
     /** Only a pause counts here, because the group decides when a drain stops the job. */
     @Override
     boolean mayNotRun() {
-        return !group.admits(runner.key())
-                || runner.hints()
-                        .standstill()
+        return !group.admits(view.key())
+                || owner.standstill()
                         .filter(what -> what.kind() == Standstill.Kind.KEY)
                         .isPresent();
     }

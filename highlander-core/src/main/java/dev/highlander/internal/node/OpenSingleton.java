@@ -1,4 +1,4 @@
-package dev.highlander.internal.singleton;
+package dev.highlander.internal.node;
 
 import dev.highlander.Singleton;
 import dev.highlander.SingletonListener;
@@ -8,6 +8,13 @@ import dev.highlander.Term;
 import dev.highlander.internal.job.OpenJob;
 import dev.highlander.internal.job.record.LastOutput;
 import dev.highlander.internal.reservation.ReservationStatus;
+import dev.highlander.internal.singleton.HeldTerm;
+import dev.highlander.internal.singleton.NodeResources;
+import dev.highlander.internal.singleton.RestartPolicy;
+import dev.highlander.internal.singleton.SingletonRunner;
+import dev.highlander.internal.singleton.SingletonView;
+import dev.highlander.internal.singleton.hints.SingletonHints;
+import dev.highlander.internal.singleton.report.SingletonReporter;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
@@ -25,28 +32,81 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
-/** The public view of a {@link SingletonRunner}. */
-public record OpenSingleton(SingletonRunner runner) implements Singleton {
+/** Joins the runner, the reports and the hints of one singleton, and is that singleton for the application. */
+public final class OpenSingleton implements Singleton {
+    private final NodeRuntime node;
+    private final SingletonView view;
+    private final SingletonReporter reporter;
+    private final SingletonHints hints;
+    private final SingletonRunner runner;
+    private volatile boolean isListed = true;
+
+    OpenSingleton(
+            SingletonView view,
+            SingletonRunner.Settings ofRunner,
+            SingletonHints.Settings ofHints,
+            NodeRuntime node,
+            NodeRuntime.Threads threads) {
+        NodeResources shared = threads.ofRunners();
+        this.node = node;
+        this.view = view;
+        this.reporter = new SingletonReporter(view, threads.log(), shared.decisions());
+        this.hints =
+                new SingletonHints(view, this::runner, reporter, ofHints, node.hints(), threads.placements(), shared);
+        this.runner =
+                new SingletonRunner(view, ofRunner, shared, reporter, hints, this::unlist, () -> node.leave(this));
+    }
+
+    void open(List<SingletonListener> listeners) {
+        reporter.opened(this, listeners);
+        hints.open();
+    }
+
+    private void unlist() {
+        isListed = false;
+        OpenSingletons.forget(this);
+        node.closeJobs(view.jobs());
+    }
+
+    boolean isListed() {
+        return isListed;
+    }
+
+    public SingletonView view() {
+        return view;
+    }
+
+    public SingletonRunner runner() {
+        return runner;
+    }
+
+    public SingletonHints hints() {
+        return hints;
+    }
+
+    SingletonReporter reporter() {
+        return reporter;
+    }
+
     @Override
     public Key key() {
-        return runner.key();
+        return view.key();
     }
 
     @Override
     public State state() {
-        return runner.state();
+        return view.state();
     }
 
     @Override
     public boolean isHoldInterrupted() {
-        return runner.term().filter(HeldTerm::isInterrupted).isPresent();
+        return view.term().filter(HeldTerm::isInterrupted).isPresent();
     }
 
     @Override
     public Optional<Term> term() {
-        return runner.term().map(term -> term);
+        return view.term().map(term -> term);
     }
 
     @Override
@@ -56,7 +116,7 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
 
     @Override
     public List<JobStatus> jobs() {
-        return runner.jobs().stream().map(OpenJob::status).toList();
+        return view.jobs().stream().map(OpenJob::status).toList();
     }
 
     @Override
@@ -65,21 +125,20 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
     }
 
     private Optional<OpenJob> openJob(String name) {
-        return runner.jobs().stream()
+        return view.jobs().stream()
                 .filter(job -> job.spec().name().equals(name))
                 .findFirst();
     }
 
     /** See {@link OpenJob#keyRecords}, which all jobs of a node share. */
     public Map<String, String> keyRecords() {
-        return runner.jobs().stream().findFirst().map(OpenJob::keyRecords).orElse(Map.of());
+        return view.jobs().stream().findFirst().map(OpenJob::keyRecords).orElse(Map.of());
     }
 
     /** The stack trace of the latest failure on this node: of the named job, or else of the child. It may hold secrets. */
     public Optional<LastOutput> lastTrace(String job) {
-        if (runner.jobs().isEmpty()) {
-            return runner.reporter()
-                    .lastFailure()
+        if (view.jobs().isEmpty()) {
+            return reporter.lastFailure()
                     .map(last -> LastOutput.of(
                             last.node(),
                             last.token().orElse(0),
@@ -101,34 +160,34 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
 
     @Override
     public Optional<Duration> settling() {
-        return runner.settling();
+        return view.settling();
     }
 
     @Override
     public Optional<Duration> standingAside() {
-        return runner.standingAside();
+        return view.standingAside();
     }
 
     @Override
     public Optional<Standstill> standstill() {
-        return runner.hints().standstill();
+        return hints.standstill();
     }
 
     @Override
     public Optional<Problem> labelProblem() {
-        return runner.hints().labelProblem();
+        return hints.labelProblem();
     }
 
     @Override
     public boolean isCandidate() {
-        return runner.hints().placement().isCandidate();
+        return hints.placement().isCandidate();
     }
 
     @Override
     public boolean awaitRunning(Duration max) throws InterruptedException {
         long nanos = TimeUnit.NANOSECONDS.convert(max);
         return runner.await(state -> state == State.RUNNING || state == State.CLOSED, nanos)
-                && runner.state() == State.RUNNING;
+                && view.state() == State.RUNNING;
     }
 
     @Override
@@ -145,7 +204,7 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
             }
             awaitChange(seen);
         }
-        runner.reporter().awaitEndReported(); // or a main method could end the JVM before a failure is logged
+        reporter.awaitEndReported(); // or a main method could end the JVM before a failure is logged
         return runner.ended().join();
     }
 
@@ -160,7 +219,7 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
     public CompletionStage<Exit> closed() {
         CompletableFuture<Exit> closed = runner.ended();
         // Dependent actions must not run on the decisions thread, which watches the deadlines of all singletons.
-        CompletableFuture<Exit> told = closed.thenApplyAsync(exit -> exit, runner.reporter()::execute);
+        CompletableFuture<Exit> told = closed.thenApplyAsync(exit -> exit, reporter::execute);
         if (closed.isDone()) { // the listener thread may have ended
             told.complete(closed.join());
         }
@@ -170,26 +229,16 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
     @Override
     public void stepDown(Duration standAside) {
         Objects.requireNonNull(standAside, "standAside");
-        runner.hints().stepDown(RestartPolicy.nanosAside(standAside));
+        hints.stepDown(RestartPolicy.nanosAside(standAside));
     }
 
     @Override
     public Subscription listen(SingletonListener listener) {
-        return runner.reporter().listen(listener);
-    }
-
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof OpenSingleton singleton && singleton.runner == runner;
-    }
-
-    @Override
-    public int hashCode() {
-        return runner.hashCode();
+        return reporter.listen(listener);
     }
 
     public boolean runsWithoutLock() {
-        return runner.reservation().kind() == ReservationStatus.Kind.WITHOUT_LOCK;
+        return view.reservation().kind() == ReservationStatus.Kind.WITHOUT_LOCK;
     }
 
     /** See {@link SingletonRunner#expectClose}. */
@@ -204,7 +253,7 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
 
     /** Begins to close because the whole node ends, and does not wait. */
     public void beginToClose() {
-        for (OpenJob job : runner.jobs()) {
+        for (OpenJob job : view.jobs()) {
             job.nodeEnds();
         }
         runner.close(StopReason.SHUTDOWN, Long.MAX_VALUE);
@@ -233,14 +282,14 @@ public record OpenSingleton(SingletonRunner runner) implements Singleton {
                 Thread.currentThread().interrupt();
             }
         }
-        if (runner.state() == State.STUCK) {
+        if (view.state() == State.STUCK) {
             throw stuckChild();
         }
     }
 
     private StuckChildException stuckChild() {
         return new StuckChildException("The singleton " + key()
-                + runner.whyStuck()
+                + view.whyStuck()
                         .map(why -> " is stuck, so its key is not released. " + why)
                         .orElse(
                                 " has ignored its kill and still runs, so its key is not released. Make it end when interrupted, or"

@@ -1,4 +1,4 @@
-package dev.highlander.internal.singleton;
+package dev.highlander.internal.singleton.hints;
 
 import dev.highlander.Standstill;
 import dev.highlander.State;
@@ -11,6 +11,7 @@ import dev.highlander.internal.request.WindDown.Plan;
 import dev.highlander.internal.request.WindDown.Request;
 import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.internal.shared.MessageCodec;
+import dev.highlander.internal.singleton.report.SingletonReporter;
 import dev.highlander.internal.thread.WrongThread;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
@@ -28,6 +29,8 @@ final class SharedKeyRunner extends Role {
     private static final long LOOK_AGAIN_NANOS = 100_000_000L;
 
     private final SameMachineGroup group;
+    final Agenda decisions;
+    private final SingletonReporter reporter;
     private final Locks locks;
     private final WindDown windDown = new WindDown();
     private final LastHolder lastHolder;
@@ -43,12 +46,14 @@ final class SharedKeyRunner extends Role {
     /** A move or a step-down that waits. */
     private record Handover(Instant asked, Runnable action) {}
 
-    SharedKeyRunner(SameMachineGroup group, SingletonRunner runner) {
-        super(runner, Placement.ANYWHERE);
+    SharedKeyRunner(SameMachineGroup group, RoleOwner owner, Agenda decisions, SingletonReporter reporter) {
+        super(owner, Placement.ANYWHERE);
         this.group = group;
-        this.locks = runner.locks();
+        this.decisions = decisions;
+        this.reporter = reporter;
+        this.locks = view.locks();
         this.lastHolder = new LastHolder(
-                runner.key().normal(),
+                view.key().normal(),
                 locks.guarantee().lease().orElse(Lease.DEFAULT).settle());
     }
 
@@ -59,15 +64,15 @@ final class SharedKeyRunner extends Role {
 
     @Override
     void opened() {
-        group.opened(runner);
+        group.opened(owner);
     }
 
     @Override
     void stateChanged() {
-        if (!runner.state().hasChild()) {
+        if (!view.state().hasChild()) {
             target = "";
         }
-        group.changed(runner);
+        group.changed(owner);
     }
 
     @Override
@@ -77,7 +82,7 @@ final class SharedKeyRunner extends Role {
 
     @Override
     boolean movesTo(String node) {
-        boolean isHolder = runner.state().hasChild();
+        boolean isHolder = view.state().hasChild();
         target = isHolder ? node : "";
         return isHolder;
     }
@@ -122,12 +127,11 @@ final class SharedKeyRunner extends Role {
 
     @Override
     void standstillsChanged() {
-        standstill = runner.hints()
-                .standstill()
+        standstill = owner.standstill()
                 .map(what -> what.kind() == Standstill.Kind.KEY ? Request.PAUSE : Request.LEAVE)
                 .orElse(Request.NONE);
         if (standstill == Request.NONE) {
-            runner.hints().standStill(false);
+            standStill(false);
         }
         step();
     }
@@ -166,26 +170,25 @@ final class SharedKeyRunner extends Role {
 
     @Override
     void beforeStart() {
-        if (runner.state() == State.SETTLING && lastHolder.givesWay(locks.time().nanos())) {
-            runner.reporter()
-                    .placement(
-                            "not taking the key yet, so that the machine that ran its jobs before the outage can get it back.");
-            runner.hints().defer(LastHolder.TURN_NANOS);
+        if (view.state() == State.SETTLING && lastHolder.givesWay(locks.time().nanos())) {
+            reporter.placement(
+                    "not taking the key yet, so that the machine that ran its jobs before the outage can get it back.");
+            owner.defer(LastHolder.TURN_NANOS);
         }
     }
 
     /** Takes a step of its own, because the caller may be in the middle of the singleton's actions. */
     void changed() {
-        runner.decisions().execute(this::step);
+        decisions.execute(this::step);
     }
 
     private void step() {
-        assert runner.decisions().isCurrent() : WrongThread.record();
+        assert decisions.isCurrent() : WrongThread.record();
         timer.cancel();
         stepWindDown();
         stepLastHolder();
         if (plan.waits() || lastHolder.wantsBack()) {
-            timer = runner.decisions().at(Time.plus(locks.time().nanos(), LOOK_AGAIN_NANOS), this::step);
+            timer = decisions.at(Time.plus(locks.time().nanos(), LOOK_AGAIN_NANOS), this::step);
         }
     }
 
@@ -197,23 +200,23 @@ final class SharedKeyRunner extends Role {
                 request, group.isHere(), request == Request.NONE ? Map.of() : group.openRuns(), group.isReleased());
         if (plan.phase() == Phase.LEAVES) {
             handover = null;
-            runner.hints().standStill(standstill != Request.NONE);
+            standStill(standstill != Request.NONE);
             if (asked != null) {
                 asked.action.run();
             }
         }
         if (plan.phase() != before.phase() || plan.stopsAwaited() != before.stopsAwaited()) {
             group.admitJobs();
-            LogLines.windDown(before, plan).ifPresent(runner.reporter()::placement);
+            reporter.windsDown(before, plan);
         }
     }
 
     private void stepLastHolder() {
-        if (plan.phase() != Phase.STAYS || runner.isClosing() || runner.state() == State.CLOSED) {
+        if (plan.phase() != Phase.STAYS || view.isClosing() || view.state() == State.CLOSED) {
             lastHolder.leaves();
         } else if (group.isHere()) {
-            boolean hasLock = runner.reservation().kind() != ReservationStatus.Kind.WITHOUT_LOCK;
-            lastHolder.runs(runner.term().orElseThrow().token(), hasLock);
+            boolean hasLock = view.reservation().kind() != ReservationStatus.Kind.WITHOUT_LOCK;
+            lastHolder.runs(view.term().orElseThrow().token(), hasLock);
         } else {
             lastHolder.standsBy();
         }

@@ -1,10 +1,11 @@
-package dev.highlander.internal.singleton;
+package dev.highlander.internal.singleton.report;
 
 import dev.highlander.Term;
 import dev.highlander.internal.request.Trouble;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -15,8 +16,13 @@ public final class FailureWatch {
     /** A chain of causes may have a cycle. */
     private static final int MAX_CAUSES = 100;
 
+    private final Function<Term, Optional<WorkCondition>> workOfTerm;
     private volatile FailureSeries series = FailureSeries.NONE;
     private volatile @Nullable Term term;
+
+    public FailureWatch(Function<Term, Optional<WorkCondition>> workOfTerm) {
+        this.workOfTerm = workOfTerm;
+    }
 
     /** Forgets all failures, and reports further ones as long as {@code present} is held. */
     public synchronized void begin(Optional<Term> present) {
@@ -51,10 +57,10 @@ public final class FailureWatch {
         Throwable root = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(MAX_CAUSES)
                 .reduce(failure, (outer, inner) -> inner);
-        heldTerm().flatMap(OpenSingletons::runnerOf).ifPresent(runner -> {
+        heldTerm().flatMap(workOfTerm).ifPresent(work -> {
             series = series.afterFailure(
-                    runner.locks().time().nanos(), root.getClass().getName(), interval, isOfHandler);
-            runner.hints().work().failureWatches.add(this);
+                    work.view.locks().time().nanos(), root.getClass().getName(), interval, isOfHandler);
+            work.failureWatches.add(this);
         });
     }
 

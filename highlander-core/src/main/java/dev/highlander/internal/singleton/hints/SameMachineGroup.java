@@ -1,4 +1,4 @@
-package dev.highlander.internal.singleton;
+package dev.highlander.internal.singleton.hints;
 
 import dev.highlander.State;
 import dev.highlander.Term;
@@ -7,10 +7,13 @@ import dev.highlander.internal.job.OpenJob;
 import dev.highlander.internal.placement.Placement;
 import dev.highlander.internal.request.WindDown;
 import dev.highlander.internal.reservation.Reserver;
+import dev.highlander.internal.singleton.HeldTerm;
+import dev.highlander.internal.singleton.report.SingletonReporter;
 import dev.highlander.lock.Key;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.StopReason;
+import dev.highlander.time.Agenda;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SameMachineGroup implements TermStart {
     private final Key key;
-    private final List<SingletonRunner> jobs = new CopyOnWriteArrayList<>();
-    private volatile @Nullable SingletonRunner shared;
+    private final List<RoleOwner> jobs = new CopyOnWriteArrayList<>();
+    private volatile @Nullable RoleOwner shared;
     private volatile @Nullable SharedKeyRunner sharedKey;
     private volatile Placement placement = Placement.ANYWHERE;
 
@@ -54,9 +57,9 @@ public final class SameMachineGroup implements TermStart {
     /** Says where the shared key should go. A change stops nothing. */
     public void place(Placement where) {
         placement = where;
-        SingletonRunner present = shared;
+        RoleOwner present = shared;
         if (present != null) {
-            present.hints().placementChanged();
+            present.placementChanged();
         }
     }
 
@@ -65,34 +68,34 @@ public final class SameMachineGroup implements TermStart {
     }
 
     /** Called by the singleton of the shared key, and by that of each job, before it opens. */
-    Role roleOf(SingletonRunner runner) {
-        if (!runner.key().equals(key)) {
-            return new FollowerRole(this, runner);
+    Role roleOf(RoleOwner member, Agenda decisions, SingletonReporter reporter) {
+        if (!member.view().key().equals(key)) {
+            return new FollowerRole(this, member);
         }
-        SharedKeyRunner made = new SharedKeyRunner(this, runner);
+        SharedKeyRunner made = new SharedKeyRunner(this, member, decisions, reporter);
         sharedKey = made;
         return made;
     }
 
-    void opened(SingletonRunner runner) {
-        if (runner.key().equals(key)) {
-            shared = runner;
+    void opened(RoleOwner member) {
+        if (member.view().key().equals(key)) {
+            shared = member;
         } else {
-            jobs.add(runner);
+            jobs.add(member);
         }
     }
 
     /** A run reserves the shared key too, because the loss of that key would stop it. */
-    Reserver reserverFor(SingletonRunner job) {
-        SingletonRunner present = shared;
+    Reserver reserverFor(RoleOwner job) {
+        RoleOwner present = shared;
         return present == null || present == job
                 ? Reserver.NONE
-                : present.term().map(HeldTerm::reserver).orElse(Reserver.NONE);
+                : present.view().term().map(HeldTerm::reserver).orElse(Reserver.NONE);
     }
 
     boolean isHere() {
-        SingletonRunner present = shared;
-        return present != null && present.state() == State.RUNNING;
+        RoleOwner present = shared;
+        return present != null && present.view().state() == State.RUNNING;
     }
 
     /**
@@ -115,43 +118,43 @@ public final class SameMachineGroup implements TermStart {
 
     /** Makes each job ask {@link #admits} again. */
     void admitJobs() {
-        jobs.forEach(job -> job.hints().standstillsChanged());
+        jobs.forEach(job -> job.standstillsChanged());
     }
 
     /** The open runs by their keys. The key of an agent has one job at most. */
     Map<String, WindDown.Run> openRuns() {
         Map<String, WindDown.Run> open = new HashMap<>();
-        for (SingletonRunner runner : jobs) {
-            for (OpenJob job : runner.jobs()) {
+        for (RoleOwner member : jobs) {
+            for (OpenJob job : member.view().jobs()) {
                 job.runsSince()
-                        .ifPresent(began ->
-                                open.put(runner.key().toString(), new WindDown.Run(began, job.hasWaitingTick())));
+                        .ifPresent(began -> open.put(
+                                member.view().key().toString(), new WindDown.Run(began, job.hasWaitingTick())));
             }
         }
         return open;
     }
 
     boolean isReleased() {
-        return jobs.stream().allMatch(job -> job.state() == State.STANDBY);
+        return jobs.stream().allMatch(job -> job.view().state() == State.STANDBY);
     }
 
     boolean isIdle() {
         return jobs.stream()
-                .filter(job -> job.state() != State.STANDBY)
-                .flatMap(job -> job.jobs().stream())
+                .filter(job -> job.view().state() != State.STANDBY)
+                .flatMap(job -> job.view().jobs().stream())
                 .allMatch(OpenJob::isIdle);
     }
 
-    /** Called on the decisions thread, once {@code runner} shows its new state. */
-    void changed(SingletonRunner runner) {
-        if (runner.state() == State.CLOSED) {
-            jobs.remove(runner);
-        } else if (runner == shared && isHere()) {
+    /** Called on the decisions thread, once {@code member} shows its new state. */
+    void changed(RoleOwner member) {
+        if (member.view().state() == State.CLOSED) {
+            jobs.remove(member);
+        } else if (member == shared && isHere()) {
             beganAsLastResort = placement.isLastResort();
             admitJobs();
         }
         SharedKeyRunner present = sharedKey;
-        if (present != null && (runner == shared || isReleased())) {
+        if (present != null && (member == shared || isReleased())) {
             present.changed();
         }
         endIfReleased();
@@ -167,7 +170,7 @@ public final class SameMachineGroup implements TermStart {
 
     @Override
     public Child start(Term term) {
-        return new Jobs(Objects.requireNonNull(shared));
+        return new Jobs(Objects.requireNonNull(sharedKey));
     }
 
     @Override
@@ -177,11 +180,11 @@ public final class SameMachineGroup implements TermStart {
 
     /** The child of the shared key. */
     private final class Jobs implements Child {
-        private final SingletonRunner runner;
+        private final SharedKeyRunner role;
         private final CompletableFuture<Exit> ended = new CompletableFuture<>();
 
-        Jobs(SingletonRunner runner) {
-            this.runner = runner;
+        Jobs(SharedKeyRunner role) {
+            this.role = role;
         }
 
         @Override
@@ -192,18 +195,17 @@ public final class SameMachineGroup implements TermStart {
         /** The grace has no limit, so only a loss sets a time for the kill. */
         @Override
         public void stop(StopReason why, long killBy) {
-            for (SingletonRunner job : jobs) {
+            for (RoleOwner job : jobs) {
                 if (killBy != Long.MAX_VALUE && !ended.isDone()) {
-                    job.loseWith(runner);
+                    job.events().lose(role.owner.events().loss());
                 }
-                job.hints().standstillsChanged();
+                job.standstillsChanged();
             }
-            runner.decisions()
-                    .execute(
-                            () -> { // after the events above, so no job still has a claim
-                                stopping = ended;
-                                endIfReleased();
-                            });
+            role.decisions.execute(
+                    () -> { // after the events above, so no job still has a claim
+                        stopping = ended;
+                        endIfReleased();
+                    });
         }
 
         @Override

@@ -1,4 +1,4 @@
-package dev.highlander.internal.singleton;
+package dev.highlander.internal.singleton.report;
 
 import dev.highlander.State;
 import dev.highlander.internal.location.ReportedLocation;
@@ -7,8 +7,10 @@ import dev.highlander.internal.request.Trouble.Kind;
 import dev.highlander.internal.request.WorkReport;
 import dev.highlander.internal.reservation.ReservationReport;
 import dev.highlander.internal.reservation.ReservationStatus;
-import dev.highlander.internal.reservation.ReservedHold;
+import dev.highlander.internal.singleton.HeldTerm;
+import dev.highlander.internal.singleton.SingletonView;
 import dev.highlander.internal.supervisor.WorkProbe;
+import dev.highlander.lock.Condition.Problem;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,12 +21,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Describes the work of one singleton for the status, the page, the metrics and the health: its trouble, its last sign of work, its
- * reservation and its location. This class only reads its runner, and any thread may call it.
+ * reservation and its location. Any thread may call it.
  */
 public final class WorkCondition {
     private static final Comparator<Trouble> GRAVE_FIRST =
@@ -35,18 +38,25 @@ public final class WorkCondition {
 
     final Set<HangWatch> hangWatches = ConcurrentHashMap.newKeySet();
 
-    private final SingletonRunner runner;
+    final SingletonView view;
+    private final RecentFailures ofChild;
+    private final TreeWatch tree;
+    private final Supplier<Optional<Problem>> labelProblem;
     private volatile Optional<Trouble> stopOfWork = Optional.empty();
 
     /** See {@link #reportCheckOfWork}. It stays {@code NOW} if nothing checks the work. */
     private volatile long checkedAt = WorkProbe.NOW;
 
-    WorkCondition(SingletonRunner runner) {
-        this.runner = runner;
+    WorkCondition(
+            SingletonView view, RecentFailures ofChild, TreeWatch tree, Supplier<Optional<Problem>> labelProblem) {
+        this.view = view;
+        this.ofChild = ofChild;
+        this.tree = tree;
+        this.labelProblem = labelProblem;
     }
 
     /** Forgets the checks, because they say nothing about the next state. */
-    void stateChanges() {
+    public void stateChanges() {
         hangWatches.removeIf(HangWatch::closeIfOver);
         stopOfWork = Optional.empty();
         if (checkedAt != WorkProbe.NOW) {
@@ -54,12 +64,12 @@ public final class WorkCondition {
         }
     }
 
-    Optional<Trouble> trouble() {
+    public Optional<Trouble> trouble() {
         Optional<Trouble> failures = failuresOfWork();
         Optional<Trouble> fault = Stream.concat(
                         fault().stream(), failures.filter(it -> it.kind().isGrave()).stream())
                 .min(GRAVE_FIRST);
-        Optional<Trouble> stop = runner.state() == State.RUNNING ? stopOfWork : Optional.empty();
+        Optional<Trouble> stop = view.state() == State.RUNNING ? stopOfWork : Optional.empty();
         if (stop.isEmpty()) {
             return fault.or(() -> failures);
         }
@@ -73,32 +83,31 @@ public final class WorkCondition {
     }
 
     private Optional<Trouble> failuresOfWork() {
-        long now = runner.locks().time().nanos();
+        long now = view.locks().time().nanos();
         return Stream.concat(
                         hangWatches.stream().map(HangWatch::trouble),
                         failureWatches.stream().map(each -> each.trouble(now)))
-                .filter(any -> runner.state() == State.RUNNING)
+                .filter(any -> view.state() == State.RUNNING)
                 .flatMap(Optional::stream)
                 .min(GRAVE_FIRST);
     }
 
     private Optional<Trouble> fault() {
-        SingletonReporter reporter = runner.reporter();
-        if (runner.state() == State.STUCK) {
+        if (view.state() == State.STUCK) {
             return troubleOf(
                     Kind.STUCK,
                     "it does not stop although it was told to. "
-                            + runner.whyStuck().orElse("Restart that node."));
+                            + view.whyStuck().orElse("Restart that node."));
         }
-        Optional<Trouble> ofTree = runner.tree.trouble();
+        Optional<Trouble> ofTree = tree.trouble();
         if (ofTree.isPresent() && ofTree.get().kind().isGrave()) {
             return ofTree;
         }
-        if (reporter.isNeverReady()) {
+        if (ofChild.isNeverReady()) {
             return troubleOf(Kind.NEVER_READY, "it has started, but does not get ready.");
         }
-        Optional<String> failure = reporter.recentFailure();
-        if (reporter.keepsEnding()) {
+        Optional<String> failure = ofChild.recentFailure();
+        if (ofChild.keepsEnding()) {
             return troubleOf(Kind.KEEPS_ENDING, failure.orElse("it keeps ending without an error."));
         }
         if (failure.isPresent()) {
@@ -107,9 +116,7 @@ public final class WorkCondition {
         if (ofTree.isPresent()) {
             return ofTree;
         }
-        return runner.hints()
-                .labelProblem()
-                .flatMap(problem -> troubleOf(Kind.WRONG_LABEL, "its label is wrong. " + problem));
+        return labelProblem.get().flatMap(problem -> troubleOf(Kind.WRONG_LABEL, "its label is wrong. " + problem));
     }
 
     private static Optional<Trouble> troubleOf(Kind kind, String text) {
@@ -122,37 +129,37 @@ public final class WorkCondition {
      */
     public void reportCheckOfWork(boolean isAtWork, @Nullable Trouble stop) {
         stopOfWork = Optional.ofNullable(stop);
-        checkedAt = isAtWork ? runner.locks().time().nanos() : WorkProbe.NOT_AT_WORK;
+        checkedAt = isAtWork ? view.locks().time().nanos() : WorkProbe.NOT_AT_WORK;
     }
 
-    Optional<WorkReport.Sign> signOfWork() {
+    public Optional<WorkReport.Sign> signOfWork() {
         // A job begins no run without its lock, although the present run may go on.
-        boolean hasLock = runner.reservation().kind() != ReservationStatus.Kind.WITHOUT_LOCK;
-        HeldTerm term = runner.term().filter(HeldTerm::isHeld).orElse(null);
-        if (term == null || !hasLock || runner.state() != State.RUNNING) {
+        boolean hasLock = view.reservation().kind() != ReservationStatus.Kind.WITHOUT_LOCK;
+        HeldTerm term = view.term().filter(HeldTerm::isHeld).orElse(null);
+        if (term == null || !hasLock || view.state() != State.RUNNING) {
             return Optional.empty();
         }
-        long now = runner.locks().time().nanos();
-        long progressedAt = runner.spec().expectedProgress().isPresent() ? term.progressedAt() : now;
-        long workedAt = Collections.min(List.of(now, progressedAt, checkedAt, runner.tree.workedAt()));
+        long now = view.locks().time().nanos();
+        long progressedAt = view.spec().expectedProgress().isPresent() ? term.progressedAt() : now;
+        long workedAt = Collections.min(List.of(now, progressedAt, checkedAt, tree.workedAt()));
         return workedAt == WorkProbe.NOT_AT_WORK
                 ? Optional.empty()
-                : Optional.of(new WorkReport.Sign(runner.key(), term.token(), Duration.ofNanos(now - workedAt)));
+                : Optional.of(new WorkReport.Sign(view.key(), term.token(), Duration.ofNanos(now - workedAt)));
     }
 
-    Optional<ReservationReport> reservationReport() {
-        ReservationStatus status = runner.reservation();
+    public Optional<ReservationReport> reservationReport() {
+        ReservationStatus status = view.reservation();
         if (status.kind() == ReservationStatus.Kind.NONE
-                || !(runner.state() == State.SETTLING || runner.state().hasChild())) {
+                || !(view.state() == State.SETTLING || view.state().hasChild())) {
             return Optional.empty();
         }
-        Optional<HeldTerm> term = runner.term();
+        Optional<HeldTerm> term = view.term();
         return Optional.of(new ReservationReport(
-                runner.key().normal(),
-                runner.locks().node().name(),
+                view.key().normal(),
+                view.locks().node().name(),
                 status.kind(),
                 status.detail(),
-                runner.settling().orElse(Duration.ZERO),
+                view.settling().orElse(Duration.ZERO),
                 term.map(HeldTerm::token).orElse(0L),
                 term.map(HeldTerm::since).orElse(Instant.EPOCH)));
     }
@@ -163,23 +170,22 @@ public final class WorkCondition {
                 .flatMap(report -> LogLines.reservation(
                         report.node(),
                         new ReservationStatus(report.kind(), report.detail()),
-                        runner.reservedHold().map(ReservedHold::timeLeft).orElse(Duration.ZERO),
-                        runner.reserving.isForStop()))
+                        view.timeLeftOfReservation(),
+                        view.reservesForStop()))
                 .map(LogLines.Line::text);
     }
 
     /** {@code address} is reported unless the term publishes its own. */
-    @Nullable
-    ReportedLocation location(@Nullable URI address) {
-        State present = runner.state();
-        boolean mayRunElsewhere = runner.reservation().kind() == ReservationStatus.Kind.WAITS;
+    public @Nullable ReportedLocation location(@Nullable URI address) {
+        State present = view.state();
+        boolean mayRunElsewhere = view.reservation().kind() == ReservationStatus.Kind.WAITS;
         if (present == State.STANDBY || present == State.CLOSED || mayRunElsewhere) {
             return null;
         }
-        Optional<HeldTerm> term = runner.term();
+        Optional<HeldTerm> term = view.term();
         return ReportedLocation.at(
-                runner.key().normal(),
-                runner.locks().node().name(),
+                view.key().normal(),
+                view.locks().node().name(),
                 present == State.RUNNING,
                 term.flatMap(HeldTerm::address).or(() -> Optional.ofNullable(address)),
                 term.map(each -> OptionalLong.of(each.token())).orElse(OptionalLong.empty()),

@@ -1,15 +1,18 @@
-package dev.highlander.internal.singleton;
+package dev.highlander.internal.singleton.report;
 
-import static dev.highlander.internal.singleton.SingletonReporter.MAX_START;
-import static dev.highlander.internal.singleton.SingletonReporter.RECENT;
+import static dev.highlander.internal.singleton.report.RecentFailures.MAX_START;
+import static dev.highlander.internal.singleton.report.RecentFailures.RECENT;
 
 import dev.highlander.internal.parallel.AwaitedWorkers;
 import dev.highlander.internal.request.Trouble;
 import dev.highlander.internal.request.Trouble.Kind;
-import dev.highlander.internal.supervisor.StopFailedException;
+import dev.highlander.internal.singleton.HeldTerm;
+import dev.highlander.internal.singleton.SingletonView;
 import dev.highlander.internal.supervisor.TreeListener;
+import dev.highlander.internal.supervisor.TreeRecipe;
 import dev.highlander.internal.supervisor.WorkProbe;
 import dev.highlander.supervisor.ChildSpec;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -18,7 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
@@ -27,20 +30,13 @@ import org.jspecify.annotations.Nullable;
  * of that, because it would kill the whole tree, and so cut the graces of the siblings short.
  */
 final class TreeWatch implements TreeListener {
-    /** Keeps the text short enough for a message to other nodes. */
-    private static final int MAX_NAMES = 3;
-
     /** The last two failures of a child. */
     private record Failures(Instant previous, Instant latest, String cause) {}
 
-    private final SingletonRunner runner;
+    private final SingletonView view;
+    private final NodeLog log;
+    private final AtomicBoolean hasWarnedOfCommand = new AtomicBoolean();
     private final Set<WorkProbe> probes = ConcurrentHashMap.newKeySet();
-
-    @GuardedBy("this")
-    private final Map<String, Boolean> isComponentByStuckPath = new LinkedHashMap<>();
-
-    @GuardedBy("this")
-    private final Map<String, StopFailedException> failedStops = new LinkedHashMap<>();
 
     @GuardedBy("this")
     private final Map<String, Instant> startingSince = new LinkedHashMap<>();
@@ -48,16 +44,14 @@ final class TreeWatch implements TreeListener {
     @GuardedBy("this")
     private final Map<String, Failures> failures = new LinkedHashMap<>();
 
-    TreeWatch(SingletonRunner runner) {
-        this.runner = runner;
+    TreeWatch(SingletonView view, NodeLog log) {
+        this.view = view;
+        this.log = log;
     }
 
     @Override
     public void needsOutageGrace(ChildSpec child, @Nullable Duration limit) {
-        runner.reporter().checkOutageGrace(child, limit);
-        if (limit == null) {
-            runner.reserving.inherit(child);
-        }
+        log.checkOutageGrace(child, limit);
     }
 
     @Override
@@ -68,12 +62,17 @@ final class TreeWatch implements TreeListener {
 
     @Override
     public void interrupting(Thread thread) {
-        AwaitedWorkers.checkLoop(runner.key(), thread, runner.reporter()::execute);
+        AwaitedWorkers.checkLoop(view.key(), thread, log.events::execute);
     }
 
+    /** Warns once, if other nodes take the death of this process as the end of the tree. */
     @Override
     public void startsCommand(String path) {
-        runner.reporter().startsCommand(path);
+        if (view.spec().start() instanceof TreeRecipe tree
+                && tree.diesWithProcess()
+                && !hasWarnedOfCommand.getAndSet(true)) {
+            log.post(Level.WARNING, view.key() + ": " + LogLines.unseenCommand(path));
+        }
     }
 
     /** See {@link WorkProbe#workedAt}. */
@@ -93,30 +92,17 @@ final class TreeWatch implements TreeListener {
 
     @Override
     public synchronized void failed(String path, Throwable cause) {
-        if (runner.term().filter(HeldTerm::isHeld).isPresent()) { // or else the loss may be the cause
+        if (view.term().filter(HeldTerm::isHeld).isPresent()) { // or else the loss may be the cause
             Failures before = failures.get(path);
             failures.put(
                     path,
-                    new Failures(
-                            before == null ? Instant.MIN : before.latest, now(), SingletonReporter.describe(cause)));
+                    new Failures(before == null ? Instant.MIN : before.latest, now(), RecentFailures.describe(cause)));
         }
-    }
-
-    @Override
-    public synchronized void stuck(String path, boolean isComponent) {
-        isComponentByStuckPath.put(path, isComponent);
-    }
-
-    @Override
-    public synchronized void stopFailed(String path, StopFailedException failure) {
-        failedStops.put(path, failure);
     }
 
     @Override
     public synchronized void ended(String path) {
         startingSince.remove(path);
-        isComponentByStuckPath.remove(path);
-        failedStops.remove(path);
         forgetOldFailures();
     }
 
@@ -126,29 +112,9 @@ final class TreeWatch implements TreeListener {
         }
     }
 
-    synchronized boolean areOnlyComponentsStuck() {
-        return !isComponentByStuckPath.isEmpty() && !isComponentByStuckPath.containsValue(false);
-    }
-
-    synchronized Optional<StopFailedException> stopFailure() {
-        return failedStops.values().stream().findFirst();
-    }
-
-    /** Names the stuck children, and says what to do. */
-    synchronized Optional<String> whyStuck() {
-        if (!failedStops.isEmpty()) {
-            return stopFailure().map(Throwable::getMessage);
-        }
-        if (isComponentByStuckPath.isEmpty()) {
-            return Optional.empty();
-        }
-        String names = isComponentByStuckPath.keySet().stream().limit(MAX_NAMES).collect(Collectors.joining(", "));
-        return Optional.of(ChildUnderTerm.describeSlowStop(names));
-    }
-
     /** The worst trouble of any child. */
     synchronized Optional<Trouble> trouble() {
-        Optional<String> stuck = whyStuck();
+        Optional<String> stuck = view.whyTreeIsStuck();
         if (stuck.isPresent()) {
             return Optional.of(new Trouble(Kind.CHILD_STUCK, "a child in its tree is stuck. " + stuck.get()));
         }
@@ -183,6 +149,6 @@ final class TreeWatch implements TreeListener {
     }
 
     private Instant now() {
-        return runner.locks().time().instant();
+        return view.locks().time().instant();
     }
 }

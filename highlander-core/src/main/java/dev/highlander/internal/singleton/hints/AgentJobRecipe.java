@@ -1,8 +1,9 @@
-package dev.highlander.internal.singleton;
+package dev.highlander.internal.singleton.hints;
 
 import dev.highlander.Term;
 import dev.highlander.TermStart;
 import dev.highlander.internal.placement.Mobility;
+import dev.highlander.internal.singleton.StartWithTerm;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Shutdown;

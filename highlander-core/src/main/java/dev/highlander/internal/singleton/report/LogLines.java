@@ -1,4 +1,4 @@
-package dev.highlander.internal.singleton;
+package dev.highlander.internal.singleton.report;
 
 import dev.highlander.NotHeldException;
 import dev.highlander.Reason;
@@ -6,8 +6,12 @@ import dev.highlander.Transition;
 import dev.highlander.internal.request.Sentences;
 import dev.highlander.internal.request.WindDown;
 import dev.highlander.internal.reservation.ReservationStatus;
+import dev.highlander.internal.singleton.Debugger;
+import dev.highlander.internal.singleton.LeaseDisturbances;
+import dev.highlander.internal.singleton.StuckReport;
 import dev.highlander.internal.supervisor.TreeRecipe;
 import dev.highlander.lock.Holder;
+import dev.highlander.lock.Key;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.ChildType;
 import dev.highlander.supervisor.Command;
@@ -27,7 +31,7 @@ final class LogLines {
         }
     }
 
-    static final String FROZEN =
+    private static final String FROZEN =
             "The stop did not get its whole outageGrace, because this process was frozen or its clock jumped. Look for a paused machine or a long garbage collection.";
 
     private LogLines() {}
@@ -108,7 +112,7 @@ final class LogLines {
      * Describes what clock steps and pauses have cost the lease, in sentences to append to a line. Empty if they cost
      * nothing.
      */
-    static String disturbed(LeaseDisturbances seen) {
+    private static String disturbed(LeaseDisturbances seen) {
         String text = "";
         if (seen.step() > 0) {
             text += " The wall clock was set forward by " + text(seen.step()) + ", which counts against the lease.";
@@ -135,24 +139,40 @@ final class LogLines {
         return DurationText.of(Duration.ofNanos(nanos));
     }
 
-    /** {@code why} is empty if the child has simply ignored its kill. */
-    static String stuck(String child, Optional<String> why, String consequence) {
-        return why.map(text -> text + " " + consequence)
+    static String stuck(String child, StuckReport report) {
+        String consequence = fateOfKey(report.fate()) + whyOutOfTime(report);
+        if (report.wasFrozen()) {
+            return consequence;
+        }
+        return report.why()
+                .map(text -> text + " " + consequence)
                 .orElse(
                         "the task " + child + " ignored its kill. " + consequence
                                 + " Make the task end when it is interrupted, or close what it waits for in a Term.onStop hook.");
     }
 
-    /** Describes the consequence of a stuck child. A loss is not urgent during an outage grace. */
-    static String fateOfKey(boolean isLost, boolean isUrgent, boolean halting) {
-        if (!isUrgent) {
-            return isLost
-                    ? "The key is lost, and other nodes wait only for its outageGrace."
-                    : "This node keeps the key, so no other node runs it until it has stopped or this process ends.";
-        }
-        return halting
-                ? "The key is lost, so this JVM halts before another node may start it, unless the task ends first."
-                : "The key is lost, so another node may start a second copy.";
+    static String halting(Key key, StuckReport report) {
+        return key + " lost its key and did not stop in time, and another node may be about to start it."
+                + report.obstacle().map(" "::concat).orElse(whyOutOfTime(report));
+    }
+
+    /** Returns sentences to append to a line, or an empty text. */
+    private static String whyOutOfTime(StuckReport report) {
+        String breakpoint = Debugger.OF_THIS_JVM.advice(report.fate().isOutOfTime());
+        return report.fate().isOutOfTime() && report.obstacle().isEmpty()
+                ? disturbed(report.disturbances()) + breakpoint + " " + (report.wasFrozen() ? FROZEN : report.advice())
+                : breakpoint;
+    }
+
+    private static String fateOfKey(StuckReport.Fate fate) {
+        return switch (fate) {
+            case KEY_IS_KEPT ->
+                "This node keeps the key, so no other node runs it until it has stopped or this process ends.";
+            case OTHERS_WAIT -> "The key is lost, and other nodes wait only for its outageGrace.";
+            case JVM_HALTS ->
+                "The key is lost, so this JVM halts before another node may start it, unless the task ends first.";
+            case SECOND_COPY -> "The key is lost, so another node may start a second copy.";
+        };
     }
 
     /**

@@ -1,4 +1,4 @@
-package dev.highlander.internal.singleton;
+package dev.highlander.internal.node;
 
 import dev.highlander.SingletonListener;
 import dev.highlander.TermStart;
@@ -6,10 +6,16 @@ import dev.highlander.WhenStuck;
 import dev.highlander.internal.job.JobsStart;
 import dev.highlander.internal.job.OpenJob;
 import dev.highlander.internal.job.schedule.Outlast;
+import dev.highlander.internal.node.OpenSingletons.Closer;
 import dev.highlander.internal.reservation.OutageGrace;
-import dev.highlander.internal.singleton.OpenSingletons.Closer;
+import dev.highlander.internal.singleton.JvmHalt;
 import dev.highlander.internal.singleton.SingletonMachine.Policy;
 import dev.highlander.internal.singleton.SingletonMachine.Restarts;
+import dev.highlander.internal.singleton.SingletonRunner;
+import dev.highlander.internal.singleton.SingletonView;
+import dev.highlander.internal.singleton.StartWithTerm;
+import dev.highlander.internal.singleton.hints.AgentJobRecipe;
+import dev.highlander.internal.singleton.hints.SingletonHints;
 import dev.highlander.internal.supervisor.ComponentRecipe;
 import dev.highlander.internal.supervisor.TreeRecipe;
 import dev.highlander.internal.supervisor.TreeScope;
@@ -50,24 +56,19 @@ public record SingletonOpener(
 
     /** The recipe with which a supervisor opens the singleton anew for each restart. */
     public Start wrapper(Key key, ChildSpec child, Restarts restarts) {
-        AtomicReference<@Nullable SingletonRunner> latest = new AtomicReference<>();
+        AtomicReference<@Nullable OpenSingleton> latest = new AtomicReference<>();
         return () -> {
-            SingletonRunner runner = open(key, child, restarts, TreeScope.current(), latest.get())
-                    .runner();
-            latest.set(runner);
-            return runner;
+            OpenSingleton singleton = open(key, child, restarts, TreeScope.current(), latest.get());
+            latest.set(singleton);
+            return singleton.runner();
         };
     }
 
     private OpenSingleton open(
-            Key key,
-            ChildSpec given,
-            Restarts restarts,
-            @Nullable TreeScope scope,
-            @Nullable SingletonRunner previous) {
+            Key key, ChildSpec given, Restarts restarts, @Nullable TreeScope scope, @Nullable OpenSingleton previous) {
         check(given);
         Optional<AgentJobRecipe> ofAgent = recipeOf(given, AgentJobRecipe.class);
-        ofAgent.ifPresent(any -> runtime.copyPauses());
+        ofAgent.ifPresent(any -> runtime.hints().copyPauses());
         if (hints.label() != null) {
             runtime.refuseSharedLabel(hints.label().name(), key);
         }
@@ -81,7 +82,8 @@ public record SingletonOpener(
         Policy policy = policy(child, restarts, jobs.isPresent() ? WorkKind.JOB.cleanUp.toNanos() : 0);
         SingletonHints.Settings allHints = ofAgent.isPresent() ? hints.with(ofAgent.get()) : hints;
         if (outageGraceOf(child).isPresent() && scope == null) {
-            ThreadTerms.ownersOf(Thread.currentThread()).forEach(outer -> outer.reserving.checkNested(child));
+            OpenSingletons.ownersOf(Thread.currentThread())
+                    .forEach(outer -> outer.reporter().checkNested(child));
         }
         // The commands of an agent can outlive the process, so its death proves nothing.
         boolean isFreedByRestart = jobs.isPresent()
@@ -89,28 +91,27 @@ public record SingletonOpener(
                 : child.start().diesWithProcess()
                         && TreeRecipe.bottomUp(child)
                                 .anyMatch(each -> outageGraceOf(each).isPresent());
-        SingletonRunner runner = runtime.enter(threads -> new SingletonRunner(
-                key, child, locks, policy, runtime, threads, halt, allHints, this::outageGraceOf, isFreedByRestart));
-        runner.outerScope = scope;
+        SingletonView view = new SingletonView(key, child, locks, this::outageGraceOf);
+        var settings = new SingletonRunner.Settings(policy, halt, isFreedByRestart, scope);
+        OpenSingleton singleton =
+                runtime.enter(threads -> new OpenSingleton(view, settings, allHints, runtime, threads));
         if (scope != null) {
-            scope.onExpectedClose(runner::expectClose);
+            scope.onExpectedClose(singleton::expectClose);
         }
         if (previous != null) {
-            runner.reporter().inheritFailures(previous.reporter());
-            runner.tree.inheritFailures(previous.tree);
-            runtime.moves().forget(previous.hints());
+            singleton.reporter().inheritFailures(previous.reporter());
+            previous.hints().stopReporting();
         }
         if (child.start() instanceof ComponentRecipe
                 && locks.guarantee().lease().isPresent()) {
             JvmWarmUp.once(locks.time(), true);
         }
-        OpenSingleton singleton = new OpenSingleton(runner);
-        for (OpenJob job : runner.jobs()) {
+        for (OpenJob job : view.jobs()) {
             Runnable stepDown = () -> singleton.stepDown(Duration.ZERO);
-            job.renewTermBy(runner.reporter().because("its jobs need a new term to save their state", stepDown));
+            job.renewTermBy(singleton.reporter().because("its jobs need a new term to save their state", stepDown));
         }
         OpenSingletons.add(singleton, closer);
-        runner.open(singleton, listeners);
+        singleton.open(listeners);
         return singleton;
     }
 

@@ -1,4 +1,4 @@
-package dev.highlander.internal.singleton;
+package dev.highlander.internal.singleton.report;
 
 import static dev.highlander.internal.request.Trouble.Kind.WORK_FAILED;
 import static dev.highlander.internal.request.Trouble.Kind.WORK_KEEPS_FAILING;

@@ -1,8 +1,10 @@
-package dev.highlander.internal.singleton;
+package dev.highlander.internal.node;
 
 import dev.highlander.Singleton;
 import dev.highlander.Term;
 import dev.highlander.internal.log.LastingLog;
+import dev.highlander.internal.singleton.ThreadTerms;
+import dev.highlander.internal.singleton.report.WorkCondition;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The singletons that are open in this JVM, and the shutdown hook that closes them and their locks. A wrapped singleton
@@ -76,11 +79,16 @@ public final class OpenSingletons {
         }
     }
 
-    static Optional<SingletonRunner> runnerOf(Term term) {
+    public static Optional<WorkCondition> workOf(Term term) {
         return all().stream()
-                .map(OpenSingleton::runner)
-                .filter(runner -> runner.term().filter(term::equals).isPresent())
-                .findFirst();
+                .filter(each -> each.term().filter(term::equals).isPresent())
+                .findFirst()
+                .map(owner -> owner.hints().work());
+    }
+
+    /** The singletons whose child runs on {@code thread}. */
+    static Stream<OpenSingleton> ownersOf(Thread thread) {
+        return ThreadTerms.ownersOf(thread).flatMap(owner -> all().stream().filter(each -> each.view() == owner));
     }
 
     public static Optional<Singleton> find(Key key) {
@@ -124,7 +132,7 @@ public final class OpenSingletons {
     private static Set<Locks> locksOf(List<OpenSingleton> singletons) {
         Set<Locks> locks = new LinkedHashSet<>();
         for (OpenSingleton singleton : singletons) {
-            locks.add(singleton.runner().locks());
+            locks.add(singleton.view().locks());
         }
         return locks;
     }
@@ -148,7 +156,7 @@ public final class OpenSingletons {
             String text = "Closing has failed during the shutdown of the JVM: " + e.getMessage();
             boolean isLogged = e instanceof StuckChildException
                     && closeable instanceof OpenSingleton stuck
-                    && stuck.runner().reporter().flush();
+                    && stuck.reporter().flush();
             if (!isLogged) {
                 LOG.log(Level.ERROR, text);
             }

@@ -1,9 +1,11 @@
-package dev.highlander.internal.singleton;
+package dev.highlander.internal.singleton.hints;
 
 import dev.highlander.internal.job.OpenJob;
 import dev.highlander.internal.placement.Failures;
 import dev.highlander.internal.placement.Placement;
 import dev.highlander.internal.request.MoveMessage;
+import dev.highlander.internal.singleton.SingletonMachine.Event;
+import dev.highlander.internal.singleton.SingletonView;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -15,11 +17,13 @@ import org.jspecify.annotations.Nullable;
  * serves a shared key, and {@link FollowerRole} a job that follows one.
  */
 sealed class Role permits SharedKeyRunner, FollowerRole {
-    final SingletonRunner runner;
+    final RoleOwner owner;
+    final SingletonView view;
     private final Placement placement;
 
-    Role(SingletonRunner runner, Placement placement) {
-        this.runner = runner;
+    Role(RoleOwner owner, Placement placement) {
+        this.owner = owner;
+        this.view = owner.view();
         this.placement = placement;
     }
 
@@ -34,7 +38,11 @@ sealed class Role permits SharedKeyRunner, FollowerRole {
     void beforeStart() {}
 
     void standstillsChanged() {
-        runner.hints().standStill(mayNotRun());
+        standStill(mayNotRun());
+    }
+
+    final void standStill(boolean begins) {
+        owner.events().send(new Event.Standstill(begins));
     }
 
     /** Runs {@code action}, which gives the key up, as soon as the role allows that. */
@@ -44,7 +52,7 @@ sealed class Role permits SharedKeyRunner, FollowerRole {
 
     /** See {@link OpenJob#leaveWhenIdle}. */
     void leaveWhenIdle(@Nullable Runnable stepDown) {
-        runner.jobs().stream().findFirst().ifPresent(any -> any.leaveWhenIdle(stepDown));
+        view.jobs().stream().findFirst().ifPresent(any -> any.leaveWhenIdle(stepDown));
     }
 
     void cancelHandover(Instant askedBy) {}
@@ -63,7 +71,7 @@ sealed class Role permits SharedKeyRunner, FollowerRole {
     }
 
     boolean mayNotRun() {
-        return !placement().isCandidate() || runner.hints().standstill().isPresent();
+        return !placement().isCandidate() || owner.standstill().isPresent();
     }
 
     /** Why the role keeps this node from claiming the key. */
@@ -72,19 +80,19 @@ sealed class Role permits SharedKeyRunner, FollowerRole {
     }
 
     List<String> awaitedJobs() {
-        return runner.jobs().stream()
+        return view.jobs().stream()
                 .filter(job -> job.runsSince().isPresent())
                 .map(OpenJob::label)
                 .toList();
     }
 
     boolean isIdle() {
-        return runner.jobs().stream().allMatch(OpenJob::isIdle);
+        return view.jobs().stream().allMatch(OpenJob::isIdle);
     }
 
     /** None unless the jobs could move to another node without a loss. */
     Failures failures() {
-        List<OpenJob> jobs = runner.jobs();
+        List<OpenJob> jobs = view.jobs();
         if (jobs.isEmpty() || !jobs.stream().allMatch(OpenJob::movesWithoutLoss)) {
             return Failures.NONE;
         }

@@ -1,6 +1,5 @@
-package dev.highlander.internal.singleton;
+package dev.highlander.internal.singleton.report;
 
-import dev.highlander.Reason;
 import dev.highlander.Singleton;
 import dev.highlander.SingletonListener;
 import dev.highlander.State;
@@ -8,10 +7,13 @@ import dev.highlander.Transition;
 import dev.highlander.internal.lifeline.ProcessLifelines;
 import dev.highlander.internal.log.LastingLog;
 import dev.highlander.internal.log.TypedLog;
-import dev.highlander.internal.request.Sentences;
+import dev.highlander.internal.request.WindDown;
 import dev.highlander.internal.reservation.ReservationStatus;
-import dev.highlander.internal.supervisor.DeadComponentException;
-import dev.highlander.internal.supervisor.TreeRecipe;
+import dev.highlander.internal.singleton.Reports;
+import dev.highlander.internal.singleton.SingletonMachine.Action;
+import dev.highlander.internal.singleton.SingletonView;
+import dev.highlander.internal.singleton.StuckReport;
+import dev.highlander.internal.supervisor.TreeListener;
 import dev.highlander.lock.Condition.Phase;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Holder;
@@ -20,28 +22,21 @@ import dev.highlander.lock.Listeners;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Subscription;
 import dev.highlander.supervisor.ChildSpec;
-import dev.highlander.supervisor.Command;
-import dev.highlander.supervisor.CommandFailedException;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reports the changes of a singleton to the log and to listeners. Both may block, so they run on the listener thread. */
-final class SingletonReporter {
+public final class SingletonReporter implements Reports {
     /** The command {@code highlander} shows this log even without {@code -v}. */
     private static final System.Logger OUTAGES = LastingLog.named("dev.highlander.lock.outage");
 
@@ -56,41 +51,22 @@ final class SingletonReporter {
     /** How often a standby asks the lock service for a holder that it does not know yet. */
     private static final long ASK_AGAIN_NANOS = 10_000_000_000L;
 
-    /** With more singletons than this, standbys are not logged: their lines would flood the log, and each line costs a query. */
-    private static final int MAX_STANDBYS_TOLD = 100;
-
-    /** A child in a crash loop may run whenever somebody looks, so a failure is reported for this long. */
-    static final Duration RECENT = Duration.ofMinutes(5);
-
-    /** The alert for a key without a running copy waits equally long. */
-    static final Duration MAX_START = Duration.ofMinutes(2);
-
-    private static final Set<Reason> FAILURES =
-            EnumSet.of(Reason.START_FAILED, Reason.FAILED, Reason.NO_PROGRESS, Reason.CRASH_LOOP);
-
     private static final String ASKED = "this node was asked to give up the key";
 
+    private final SingletonView view;
     private final Key key;
     private final ChildSpec spec;
     private final Locks locks;
     private final String node;
-    private final NodeRuntime runtime;
+    private final NodeLog nodeLog;
     private final System.Logger log;
     private final Agenda decisions;
     private final Agenda events;
     private final Listeners<Transition> listeners = new Listeners<>();
     private final CountDownLatch endReported = new CountDownLatch(1);
-    private final AtomicBoolean hasWarnedOfCommand = new AtomicBoolean();
-    private volatile @Nullable Transition lastFailure;
-    private volatile Instant lastEnd = Instant.MIN;
-    private volatile Instant loopsUntil = Instant.MIN;
-    private volatile Instant readyBy = Instant.MAX;
+    private final RecentFailures failures;
+    private final TreeWatch tree;
     private volatile String whyStepDown = ASKED;
-
-    /** The present settle, once it has proved not to be brief and until it is logged. Used on the thread of listeners. */
-    private @Nullable Settle unloggedSettle;
-
-    private record Settle(Key key, Duration length, boolean mayBeLonger) {}
 
     /**
      * Counts changes of state, so that a delayed line about an earlier state is dropped. Used on the thread of
@@ -104,31 +80,56 @@ final class SingletonReporter {
     /** Used on the thread of listeners. */
     private boolean hasCheckedFastTakeover;
 
-    SingletonReporter(Key key, ChildSpec spec, Locks locks, NodeRuntime runtime, NodeRuntime.Threads threads) {
-        this.key = key;
-        this.spec = spec;
-        this.locks = locks;
+    /** {@code decisions} only orders lines after the decisions that are under way. */
+    public SingletonReporter(SingletonView view, NodeLog nodeLog, Agenda decisions) {
+        this.view = view;
+        this.key = view.key();
+        this.spec = view.spec();
+        this.locks = view.locks();
         this.node = locks.node().name();
-        this.runtime = runtime;
-        this.log = runtime.log();
-        this.decisions = threads.decisions();
-        this.events = threads.events();
+        this.nodeLog = nodeLog;
+        this.log = nodeLog.log;
+        this.decisions = decisions;
+        this.events = nodeLog.events;
+        this.failures = new RecentFailures(locks.time());
+        this.tree = new TreeWatch(view, nodeLog);
     }
 
-    boolean isCurrent() {
+    @Override
+    public TreeListener tree() {
+        return tree;
+    }
+
+    /** Makes the description of this singleton's work. {@code labelProblem} says what is wrong with its pod label. */
+    public WorkCondition newWorkCondition(Supplier<Optional<Problem>> labelProblem) {
+        return new WorkCondition(view, failures, tree, labelProblem);
+    }
+
+    /** Goes on with the reports of a wrapped singleton that its supervisor has restarted. */
+    public void inheritFailures(SingletonReporter previous) {
+        failures.inheritFailures(previous.failures);
+        tree.inheritFailures(previous.tree);
+    }
+
+    public Optional<Transition> lastFailure() {
+        return failures.lastFailure();
+    }
+
+    @Override
+    public boolean isCurrent() {
         return events.isCurrent();
     }
 
     /** Runs {@code work} on the thread of listeners, after the events that are already queued. */
-    void execute(Runnable work) {
+    public void execute(Runnable work) {
         events.execute(work);
     }
 
-    Subscription listen(SingletonListener listener) {
+    public Subscription listen(SingletonListener listener) {
         return listeners.listen(listener::changed);
     }
 
-    void opened(Singleton singleton, List<SingletonListener> fromTheBeginning) {
+    public void opened(Singleton singleton, List<SingletonListener> fromTheBeginning) {
         Listeners<Singleton> told = new Listeners<>();
         for (SingletonListener one : fromTheBeginning) {
             told.listen(one::opened);
@@ -141,17 +142,10 @@ final class SingletonReporter {
         });
     }
 
-    /**
-     * Reports a change of state.
-     *
-     * @param wait how long this node settles or stands aside from now on, if it does
-     * @param mayBeReserved whether an earlier copy with this node's settings may have left the key reserved
-     */
-    void changed(
-            SingletonMachine.Action.Changed change,
-            OptionalLong token,
-            Optional<Duration> wait,
-            boolean mayBeReserved) {
+    @Override
+    public void changed(Action.Changed change, OptionalLong token) {
+        Optional<Duration> wait = change.to() == State.SETTLING ? view.settling() : view.standingAside();
+        boolean mayBeReserved = view.mayBeReserved();
         Transition transition = new Transition(
                 key,
                 spec.id(),
@@ -162,86 +156,16 @@ final class SingletonReporter {
                 token,
                 locks.time().instant(),
                 Optional.ofNullable(change.cause()));
-        if (change.cause() != null && FAILURES.contains(change.reason())) {
-            lastFailure = transition;
-        }
-        boolean hasEnded = change.reason() == Reason.COMPLETED || FAILURES.contains(change.reason());
-        if (hasEnded && change.from() != State.STOPPING) { // the end of a stop repeats its reason
-            loopsUntil = lastEnd.plus(RECENT);
-            lastEnd = transition.at();
-        }
-        readyBy = change.to() == State.STARTING ? transition.at().plus(MAX_START) : Instant.MAX;
+        failures.add(transition);
         events.execute(() -> publishTransition(transition, wait, mayBeReserved));
     }
 
     /** Makes the log name the cause of a step-down that nobody has asked for. */
-    Runnable because(String why, Runnable stepDown) {
+    public Runnable because(String why, Runnable stepDown) {
         return () -> {
             whyStepDown = why;
             stepDown.run();
         };
-    }
-
-    /** Goes on with the reports of a wrapped singleton that its supervisor has restarted. A normal end is no trouble there. */
-    void inheritFailures(SingletonReporter previous) {
-        Transition failure = previous.lastFailure;
-        if (failure != null) {
-            lastFailure = failure;
-            lastEnd = failure.at();
-            loopsUntil = previous.lastEnd.isAfter(failure.at()) ? Instant.MIN : previous.loopsUntil;
-        }
-    }
-
-    Optional<String> recentFailure() {
-        return lastFailure()
-                .filter(last -> last.at().plus(RECENT).isAfter(locks.time().instant()))
-                .flatMap(Transition::cause)
-                .map(cause -> "it has failed in the last " + RECENT.toMinutes() + " minutes: " + describe(cause));
-    }
-
-    /** Ends a sentence with a failure. It leaves out the message of the application's exceptions, which may hold secrets. */
-    static String describe(Throwable cause) {
-        if (cause instanceof CommandFailedException command) {
-            return "exit status " + command.status() + ".";
-        }
-        return cause instanceof DeadComponentException
-                ? String.valueOf(cause.getMessage())
-                : cause.getClass().getName() + ".";
-    }
-
-    /** Whether the child has ended by itself twice within the {@link #RECENT} time. */
-    boolean keepsEnding() {
-        return locks.time().instant().isBefore(loopsUntil);
-    }
-
-    boolean isNeverReady() {
-        return locks.time().instant().isAfter(readyBy);
-    }
-
-    Optional<Transition> lastFailure() {
-        return Optional.ofNullable(lastFailure);
-    }
-
-    /** Warns if {@code child}, which is the singleton's own or one inside it, asks in vain for an outage grace. {@code limit} is the time of what is around it, if that is fixed. */
-    void checkOutageGrace(ChildSpec child, @Nullable Duration limit) {
-        Duration wanted = child.outageGrace().orElse(Duration.ZERO);
-        if (limit != null && wanted.compareTo(limit) > 0) {
-            runtime.warnOfOutageGrace(
-                    child.id(),
-                    "It is inside a tree or another singleton, which has less time. Raise it there, or remove it from a tree.");
-        } else if (!wanted.isZero() && wanted.toSeconds() == 0) {
-            runtime.warnOfOutageGrace(child.id(), "It is only " + wanted.toMillis() + " ms. Check its unit.");
-        } else if (!wanted.isZero() && child.start() instanceof Command) {
-            runtime.warnOfOutageGrace(
-                    child.id(), "It is a command, which is killed in time instead. Remove the setting.");
-        }
-    }
-
-    /** Warns once if other nodes take this process's death as the end of a tree, whose child at {@code path} starts a command. */
-    void startsCommand(String path) {
-        if (spec.start() instanceof TreeRecipe tree && tree.diesWithProcess() && !hasWarnedOfCommand.getAndSet(true)) {
-            events.execute(() -> write(log, Level.WARNING, LogLines.unseenCommand(path), null));
-        }
     }
 
     /** Call this once the node has connected, because {@code listen=auto} opens its port only then. */
@@ -252,24 +176,49 @@ final class SingletonReporter {
         hasCheckedFastTakeover = true;
     }
 
-    void stuck(String text) {
+    @Override
+    public void childStarts() {
+        nodeLog.checkOutageGrace(spec, null);
+    }
+
+    /** Warns if the child opens {@code inner} as a singleton that needs more time to stop than the child has. */
+    public void checkNested(ChildSpec inner) {
+        if (view.jobs().isEmpty()) {
+            nodeLog.checkOutageGrace(inner, view.outageGrace());
+        }
+    }
+
+    @Override
+    public String describeHalt(StuckReport report) {
+        return LogLines.halting(key, report);
+    }
+
+    @Override
+    public void stuck(StuckReport report) {
+        String text = LogLines.stuck(spec.id(), report);
         events.execute(() -> TypedLog.log(log, Level.ERROR, new TypedLog.IgnoredKill(key + ": " + text), null));
     }
 
     /** Says why a shared key stays or goes. */
-    void placement(String text) {
+    public void placement(String text) {
         events.execute(() -> write(REQUESTS, Level.INFO, text, null));
     }
 
-    void killingCommands() {
+    public void windsDown(WindDown.Plan before, WindDown.Plan plan) {
+        LogLines.windDown(before, plan).ifPresent(this::placement);
+    }
+
+    @Override
+    public void killingCommands() {
         error(
                 "killing all commands of this JVM, which is about to halt because the task " + spec.id()
                         + " has not ended.",
                 null);
     }
 
-    /** See {@link LogLines#reservation}. */
-    void reservation(ReservationStatus status, Duration wait, boolean isForStop) {
+    @Override
+    public void reservationChanged(ReservationStatus status, Duration wait) {
+        boolean isForStop = view.reservesForStop();
         events.execute(() -> {
             boolean isRepeated = status.lacksReservation() && status.detail().equals(unreserved);
             if (status.lacksReservation() || status.kind() == ReservationStatus.Kind.RESERVED) {
@@ -282,13 +231,15 @@ final class SingletonReporter {
         });
     }
 
-    void broken(SingletonMachine.Action action, Throwable cause) {
+    @Override
+    public void broken(Action action, Throwable cause) {
         error(
                 "could not carry out " + action + ". Highlander skips this step and continues; please report this.",
                 cause);
     }
 
-    void locksClosed(IllegalStateException why) {
+    @Override
+    public void locksClosed(IllegalStateException why) {
         error(
                 "closed on this node, because the key can't be claimed: " + why.getMessage()
                         + " Close singletons before their locks.",
@@ -296,7 +247,7 @@ final class SingletonReporter {
     }
 
     /** {@code problem} is null if the problem is over. */
-    void labelProblem(@Nullable Problem problem) {
+    public void labelProblem(@Nullable Problem problem) {
         if (problem == null) {
             events.execute(() -> logInfo("the label of this pod is correct again."));
         } else {
@@ -313,7 +264,7 @@ final class SingletonReporter {
      */
     private void publishTransition(Transition transition, Optional<Duration> wait, boolean mayBeReserved) {
         changes++;
-        unloggedSettle = null;
+        nodeLog.forgetSettle(view);
         try {
             log.log(
                     Level.DEBUG,
@@ -328,8 +279,8 @@ final class SingletonReporter {
             if (transition.to() == State.SETTLING) {
                 checkFastTakeover();
                 wait.ifPresent(length -> later(BRIEF_NANOS, () -> {
-                    unloggedSettle = new Settle(key, length, mayBeReserved);
-                    later(BRIEF_NANOS, this::logSettles);
+                    nodeLog.settles(view, length, mayBeReserved);
+                    later(BRIEF_NANOS, () -> nodeLog.logSettlesWith(view));
                 }));
             } else if (transition.to() == State.STANDBY) {
                 whyStepDown = ASKED;
@@ -343,34 +294,18 @@ final class SingletonReporter {
         }
     }
 
-    /** Logs one line for all keys of this node that began to settle at about the same time, with the shortest of their waits. */
-    private void logSettles() {
-        List<Settle> all = new ArrayList<>();
-        for (SingletonRunner runner : unloggedSettle == null ? List.<SingletonRunner>of() : runtime.open()) {
-            Optional.ofNullable(runner.reporter().unloggedSettle).ifPresent(all::add);
-            runner.reporter().unloggedSettle = null;
-        }
-        all.stream().min(Comparator.comparing(Settle::length)).ifPresent(shortest -> {
-            String keys =
-                    Sentences.list(all.stream().map(each -> each.key.toString()).toList());
-            log.log(
-                    Level.INFO,
-                    keys + ": " + LogLines.settling(shortest.length, shortest.mayBeLonger || all.size() > 1));
-        });
-    }
-
     /**
      * Waits until the log and the listeners have seen the change to CLOSED. Returns at once on the listener thread,
      * which would deadlock.
      */
-    void awaitEndReported() throws InterruptedException {
+    public void awaitEndReported() throws InterruptedException {
         if (!isCurrent()) {
             endReported.await();
         }
     }
 
     /** Waits until the log has the lines of all decisions so far. Returns false if a listener blocks that for 5 s. */
-    boolean flush() {
+    public boolean flush() {
         CompletableFuture<Boolean> logged = new CompletableFuture<>();
         decisions.execute(() -> events.execute(() -> logged.complete(true)));
         return logged.completeOnTimeout(false, 5, TimeUnit.SECONDS).join();
@@ -404,7 +339,7 @@ final class SingletonReporter {
 
     /** {@code again} is true if the previous answer named this node as the holder. */
     private void askForHolder(boolean again) {
-        if (runtime.size() > MAX_STANDBYS_TOLD) {
+        if (!nodeLog.logsStandbys()) {
             return;
         }
         if (locks.condition().phase() != Phase.READY) {
