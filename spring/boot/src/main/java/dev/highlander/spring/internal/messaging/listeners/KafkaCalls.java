@@ -1,6 +1,6 @@
 package dev.highlander.spring.internal.messaging.listeners;
 
-import dev.highlander.internal.singleton.FailureWatch;
+import dev.highlander.internal.singleton.report.FailureWatch;
 import java.lang.reflect.Modifier;
 import java.util.Map;
 import java.util.stream.Stream;
