@@ -27,11 +27,9 @@ public record ProgramCall(String program, List<String> arguments) {
                 wrapper = wrapper.equals("flock") ? "" : wrapper;
             } else if (before.equals("-c")) { // as in flock FILE -c SCRIPT
                 return inScript(word);
-            } else if (OPTION_NUMBER_OR_ASSIGNMENT.matcher(word).matches()) {
-                continue;
             } else if (WRAPPER.matcher(name).matches()) {
                 wrapper = name;
-            } else {
+            } else if (!OPTION_NUMBER_OR_ASSIGNMENT.matcher(word).matches()) {
                 return SHELL.matcher(name).matches()
                         ? inScript(scriptAmong(rest))
                         : List.of(new ProgramCall(name, rest));
