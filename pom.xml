@@ -93,6 +93,7 @@
     <hikaricp.version>7.1.0</hikaricp.version>
     <shedlock.version>7.10.1</shedlock.version>
     <tomcat-jdbc.version>11.0.29</tomcat-jdbc.version>
+    <tomcat-dbcp.version>11.0.18</tomcat-dbcp.version>
     <commons-dbcp2.version>2.14.0</commons-dbcp2.version>
     <c3p0.version>0.11.2</c3p0.version>
     <agroal.version>3.2.1</agroal.version>

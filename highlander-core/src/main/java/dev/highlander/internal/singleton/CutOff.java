@@ -2,8 +2,8 @@ package dev.highlander.internal.singleton;
 
 import dev.highlander.Term;
 import dev.highlander.time.Time;
-import java.util.List;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;

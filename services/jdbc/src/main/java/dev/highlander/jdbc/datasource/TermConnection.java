@@ -71,12 +71,13 @@ final class TermConnection {
     /** How long a killed loop may keep a connection on which it can wait unseen, as in {@code LISTEN}. It is stuck after a second. */
     private static final long UNSEEN_CALL_MILLIS = 500;
 
+    /** Its thread has no context class loader, because Tomcat would take it for a leak of the application while it is idle. */
     private static final ScheduledThreadPoolExecutor WATCH =
-            new ScheduledThreadPoolExecutor(1, work -> Daemons.shared("highlander-connections", work));
+            new ScheduledThreadPoolExecutor(1, work -> Daemons.thread("highlander-connections", null, work));
 
     static {
         WATCH.setRemoveOnCancelPolicy(true);
-        WATCH.setKeepAliveTime(60_000, MILLISECONDS);
+        WATCH.setKeepAliveTime(DetachedCall.IDLE_MILLIS, MILLISECONDS);
         WATCH.allowCoreThreadTimeOut(true);
     }
 

@@ -3,8 +3,10 @@ package dev.highlander.jdbc.datasource;
 import dev.highlander.Term;
 import dev.highlander.internal.thread.ConnectionHook;
 import dev.highlander.jdbc.internal.connection.Abort;
+import dev.highlander.jdbc.internal.connection.Borrower;
 import dev.highlander.jdbc.internal.connection.DetachedCall;
 import dev.highlander.jdbc.internal.connection.DetachedCall.Work;
+import dev.highlander.jdbc.internal.connection.Detaching;
 import dev.highlander.jdbc.internal.connection.PoolSettings;
 import dev.highlander.lock.Subscription;
 import dev.highlander.supervisor.StopReason;
@@ -36,8 +38,8 @@ import javax.sql.DataSource;
  * <p>A job's run can {@linkplain dev.highlander.Highlander#outlast outlast} a failover. If the locks have the same URL, a call that still
  * waits when the node has reconnected is aborted too. That run may take a new connection.
  *
- * <p>The wrapper affects only connections that the {@linkplain Term#current() child's own threads} take. No connection needs a
- * {@code socketTimeout}.
+ * <p>The wrapper affects only connections that the {@linkplain Term#current() child's own threads} take, and those of listeners and
+ * pollers in Spring Boot. No connection needs a {@code socketTimeout}.
  */
 public final class TermDataSource implements DataSource {
     /** Agroal is left out, because under JTA it binds a connection to the transaction of a thread. */
@@ -45,6 +47,7 @@ public final class TermDataSource implements DataSource {
             "com.zaxxer.hikari.HikariDataSource",
             "org.apache.tomcat.jdbc.pool.DataSource",
             "org.apache.commons.dbcp2.BasicDataSource",
+            "org.apache.tomcat.dbcp.dbcp2.BasicDataSource",
             "com.mchange.v2.c3p0.ComboPooledDataSource",
             "org.postgresql.ds.PGSimpleDataSource");
 
@@ -78,8 +81,9 @@ public final class TermDataSource implements DataSource {
     }
 
     /**
-     * Whether {@link #of} treats a data source of this class as {@link #ofPool} does. True for HikariCP, Tomcat's pool, DBCP,
-     * c3p0 and {@code PGSimpleDataSource}. False for their subclasses, which may choose a connection by the current thread.
+     * Whether {@link #of} treats a data source of this class as {@link #ofPool} does. True for HikariCP, Tomcat's pool, DBCP and
+     * Tomcat's copy of it, c3p0 and {@code PGSimpleDataSource}. False for their subclasses, which may choose a connection by the current
+     * thread.
      */
     public static boolean isKnownPool(Class<?> type) {
         return KNOWN.contains(type.getName());
@@ -133,7 +137,8 @@ public final class TermDataSource implements DataSource {
     private Connection take(Work<Connection> request) throws SQLException {
         Term term = Term.current().orElse(null);
         if (term == null) {
-            return request.run();
+            Borrower handler = Borrower.OF_THREAD.get();
+            return handler == null ? request.run() : handler.borrow(source, request);
         }
         if (!term.isHeld()) {
             throw over(term);
@@ -174,7 +179,10 @@ public final class TermDataSource implements DataSource {
 
     @Override
     public boolean isWrapperFor(Class<?> type) throws SQLException {
-        return type.isInstance(this) || type.isInstance(source) || source.isWrapperFor(type);
+        return (isPool && type == Detaching.class)
+                || type.isInstance(this)
+                || type.isInstance(source)
+                || source.isWrapperFor(type);
     }
 
     @Override

@@ -64,7 +64,8 @@ public final class Abort {
         }
     }
 
-    private static Connection driverOf(Connection handle) {
+    /** Returns {@code handle} itself if it does not tell what it wraps. */
+    public static Connection driverOf(Connection handle) {
         try {
             return Objects.requireNonNullElse(handle.unwrap(Connection.class), handle);
         } catch (SQLException | RuntimeException e) { // it is closed, or does not unwrap

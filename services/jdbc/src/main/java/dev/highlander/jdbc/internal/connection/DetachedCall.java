@@ -5,7 +5,8 @@ import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -24,7 +25,16 @@ public final class DetachedCall<T> implements Runnable {
 
     private static final String IDLE = "highlander-jdbc-call";
 
-    public static final ExecutorService THREADS = Executors.newCachedThreadPool(work -> Daemons.shared(IDLE, work));
+    /** How long an idle thread lives. It is short, because that thread keeps an undeployed web application in memory. */
+    public static final long IDLE_MILLIS = 1_000;
+
+    public static final ExecutorService THREADS = new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE,
+            IDLE_MILLIS,
+            TimeUnit.MILLISECONDS,
+            new SynchronousQueue<>(),
+            work -> Daemons.shared(IDLE, work));
 
     public interface Work<T> {
         T run() throws SQLException;

@@ -31,6 +31,7 @@ public record PoolSettings(
             HIKARI,
             TOMCAT,
             "org.apache.commons.dbcp2.BasicDataSource",
+            "org.apache.tomcat.dbcp.dbcp2.BasicDataSource",
             "com.mchange.v2.c3p0.ComboPooledDataSource",
             "io.agroal.api.AgroalDataSource");
 

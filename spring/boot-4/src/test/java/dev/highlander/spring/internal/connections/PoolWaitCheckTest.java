@@ -11,6 +11,8 @@ import dev.highlander.lock.Lease;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.Fakes;
 import dev.highlander.spring.Log;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +28,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.integration.config.EnableIntegration;
 import org.springframework.integration.dsl.IntegrationFlow;
 import org.springframework.integration.dsl.Pollers;
+import org.springframework.jdbc.datasource.AbstractDataSource;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 /** The starter warns of a data source on which a singleton can wait for longer than it has to stop in. */
@@ -84,6 +87,27 @@ class PoolWaitCheckTest {
         assertThat(warnings(TermDataSource.of(fixed))).isEmpty();
         assertThat(warnings(new DelegatingDataSource(TermDataSource.of(quick(URL)))))
                 .isEmpty();
+    }
+
+    @Test
+    void a_pool_that_is_hidden_in_a_wrapper_gets_one_warning() {
+        HikariDataSource pool = slow();
+
+        assertThat(warnings(application(new Traced(pool)).withBean("copy", DataSource.class, () -> new Traced(pool))))
+                .singleElement()
+                .asString()
+                .contains("\"books\"", "TermDataSource.of(pool)");
+        assertThat(warnings(TermDataSource.of(new DelegatingDataSource(pool)))).hasSize(1);
+    }
+
+    @Test
+    void nothing_is_said_of_a_wrapper_whose_waits_end_in_time() {
+        assertThat(warnings(new Traced(TermDataSource.of(slow())))).isEmpty();
+        assertThat(warnings(TermDataSource.ofPool(new Traced(slow())))).isEmpty();
+        assertThat(warnings(new Traced(quick(URL)))).isEmpty();
+        assertThat(warnings(application(slow()).withBean(Traced.class))).isEmpty();
+        assertThat(warnings(Fakes.granted().withBean(Traced.class, slow()).withUserConfiguration(Polling.class)))
+                .noneMatch(line -> line.contains("data source"));
     }
 
     @Test
@@ -179,6 +203,12 @@ class PoolWaitCheckTest {
         return new Guarantee(neverTwo, neverTwo, lease, new Bounds(Map.of(), Optional.empty()));
     }
 
+    private static HikariDataSource slow() {
+        HikariDataSource pool = new HikariDataSource();
+        pool.setJdbcUrl(URL);
+        return pool;
+    }
+
     private static HikariDataSource quick(String url) {
         HikariDataSource pool = new HikariDataSource();
         pool.setConnectionTimeout(2000);
@@ -200,6 +230,35 @@ class PoolWaitCheckTest {
 
     private static ApplicationContextRunner application(DataSource source) {
         return Fakes.granted().withBean("books", DataSource.class, () -> source).withBean(Idle.class);
+    }
+
+    /** Shows its pool only to {@code unwrap}, as OpenTelemetry's wrapper does. */
+    static class Traced extends AbstractDataSource {
+        private final DataSource pool;
+
+        Traced(DataSource pool) {
+            this.pool = pool;
+        }
+
+        @Override
+        public Connection getConnection() throws SQLException {
+            return pool.getConnection();
+        }
+
+        @Override
+        public Connection getConnection(String user, String password) throws SQLException {
+            return pool.getConnection(user, password);
+        }
+
+        @Override
+        public boolean isWrapperFor(Class<?> type) throws SQLException {
+            return pool.isWrapperFor(type);
+        }
+
+        @Override
+        public <T> T unwrap(Class<T> type) throws SQLException {
+            return pool.unwrap(type);
+        }
     }
 
     static class ByTenant extends HikariDataSource {}

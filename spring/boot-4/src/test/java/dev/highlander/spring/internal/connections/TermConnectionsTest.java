@@ -101,6 +101,19 @@ class TermConnectionsTest {
     }
 
     @Test
+    void the_thread_that_watches_connections_does_not_look_like_a_leak_of_the_application() {
+        Fakes.on(locks).withBean(Frozen.class).withUserConfiguration(Loop.class).run(context -> {
+            assertThat(next(context.getBean(Frozen.class).seen())).isEqualTo("asked");
+
+            assertThat(Thread.getAllStackTraces().keySet())
+                    .filteredOn(thread -> thread.getName().equals("highlander-connections"))
+                    .extracting(Thread::getContextClassLoader)
+                    .containsOnlyNulls();
+            locks.giveToOther(KEY, "other");
+        });
+    }
+
+    @Test
     void a_singleton_gets_no_connection_once_its_key_is_lost() {
         application().withBean(Relay.class).run(context -> {
             BlockingQueue<Object> seen = context.getBean(Relay.class).seen;

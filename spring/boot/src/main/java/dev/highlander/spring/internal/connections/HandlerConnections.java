@@ -20,7 +20,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 
-/** The connections that one consumer thread or poll has borrowed. They are not wrapped, so a healthy application sees no change. */
+/** The connections that one consumer thread or poll has borrowed. HikariCP's are not wrapped, so a healthy application sees no change. */
 final class HandlerConnections {
     private final Thread thread = Thread.currentThread();
     private final Term term;
@@ -44,15 +44,12 @@ final class HandlerConnections {
     }
 
     /** Runs {@code request}, which calls {@code source}. */
-    @Nullable
     Connection borrow(DataSource source, DetachedCall.Work<Connection> request) throws SQLException {
         begin(source);
         Connection taken = null;
         boolean isAllowed;
         try {
-            taken = detaches(ClassUtils.getUserClass(source))
-                    ? DetachedCall.run(request, () -> isRefusing.getAsBoolean() ? refusal() : null, Abort::closeQuietly)
-                    : request.run();
+            taken = take(ClassUtils.getUserClass(source), request);
         } finally {
             isAllowed = end(taken);
         }
@@ -65,8 +62,13 @@ final class HandlerConnections {
     }
 
     /** Only HikariCP limits its check of a connection by default. In another pool, a wait from before the loss could last for ever. */
-    private boolean detaches(Class<?> pool) {
-        return mayBeCut && TermDataSource.isKnownPool(pool) && !(PoolWait.isHikari(pool) && term.isHeld());
+    private Connection take(Class<?> type, DetachedCall.Work<Connection> request) throws SQLException {
+        boolean isHikari = PoolWait.isHikari(type);
+        if (!mayBeCut || !TermDataSource.isKnownPool(type) || (isHikari && term.isHeld())) {
+            return request.run();
+        }
+        Connection taken = DetachedCall.run(request, this::refusalIfDue, Abort::closeQuietly);
+        return PoolWait.isPool(type) && !isHikari ? DetachedHandle.of(taken, this) : taken;
     }
 
     private synchronized void begin(DataSource source) throws SQLException {
@@ -117,7 +119,7 @@ final class HandlerConnections {
         }
     }
 
-    private void abort(Connection connection) {
+    void abort(Connection connection) {
         try {
             if (!connection.isClosed() && !Abort.killsBySessionNumber(connection)) {
                 Abort.inDriver(connection);
@@ -126,6 +128,11 @@ final class HandlerConnections {
             HandlerCutOff.LOG.log(
                     Level.WARNING, "A connection of the singleton " + term.key() + " can't be aborted.", e);
         }
+    }
+
+    @Nullable
+    SQLException refusalIfDue() {
+        return isRefusing.getAsBoolean() ? refusal() : null;
     }
 
     private SQLException refusal() {

@@ -5,6 +5,7 @@ import dev.highlander.internal.node.OpenSingletons;
 import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.singleton.CutOff;
 import dev.highlander.internal.singleton.report.HangWatch;
+import dev.highlander.jdbc.internal.connection.Borrower;
 import dev.highlander.lock.Subscription;
 import java.lang.System.Logger.Level;
 import java.util.List;
@@ -18,6 +19,7 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
 
 /**
  * Takes the database away from the handlers of one start of a listener or poller, shortly before they would halt the JVM. Core decides
@@ -29,6 +31,9 @@ public final class HandlerCutOff {
     public static final HandlerCutOff NEVER = new HandlerCutOff(null, null, false);
 
     static final System.Logger LOG = System.getLogger("dev.highlander.spring");
+
+    private static final boolean HAS_JDBC =
+            ClassUtils.isPresent("dev.highlander.jdbc.JdbcLocks", HandlerCutOff.class.getClassLoader());
 
     private static final ThreadLocal<@Nullable HandlerConnections> OF_THREAD = new ThreadLocal<>();
 
@@ -114,20 +119,30 @@ public final class HandlerCutOff {
         }
         HandlerConnections connections =
                 new HandlerConnections(term, isPossible(), () -> refusesConnections, keepsInterrupt);
-        OF_THREAD.set(connections);
+        bind(connections);
         threads.add(connections);
         return () -> {
             threads.remove(connections);
             connections.loans().forEach(Loan::end);
             OF_THREAD.remove();
+            if (HAS_JDBC) {
+                Borrower.OF_THREAD.remove();
+            }
         };
     }
 
     /** Refuses the current thread all connections after {@code nanos}, for the rest of its life. */
     public void limitConnections(long nanos) {
         long end = System.nanoTime() + nanos;
-        OF_THREAD.set(
-                new HandlerConnections(Objects.requireNonNull(term), true, () -> System.nanoTime() - end > 0, true));
+        bind(new HandlerConnections(Objects.requireNonNull(term), true, () -> System.nanoTime() - end > 0, true));
+    }
+
+    /** A {@code TermDataSource} asks the borrower, because its class is final and so gets no proxy. */
+    private static void bind(HandlerConnections connections) {
+        OF_THREAD.set(connections);
+        if (HAS_JDBC) {
+            Borrower.OF_THREAD.set(connections::borrow);
+        }
     }
 
     static @Nullable HandlerConnections ofCurrentThread() {

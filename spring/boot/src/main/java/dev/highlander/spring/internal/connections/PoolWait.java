@@ -2,6 +2,9 @@ package dev.highlander.spring.internal.connections;
 
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.HikariPoolMXBean;
+import dev.highlander.jdbc.datasource.TermDataSource;
+import dev.highlander.jdbc.internal.connection.Detaching;
+import dev.highlander.jdbc.internal.connection.PoolSettings;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
@@ -27,6 +30,27 @@ final class PoolWait {
 
     static boolean isHikari(Class<?> type) {
         return type.getName().equals(HIKARI_CLASS);
+    }
+
+    /** Whether {@code type} is known and keeps connections, which the driver's own data source does not. */
+    static boolean isPool(Class<?> type) {
+        return TermDataSource.isKnownPool(type) && !type.getName().startsWith("org.postgresql.");
+    }
+
+    /** Returns the known pool inside {@code source}, unless a singleton's wait for it ends with the term. */
+    static Optional<DataSource> hiddenIn(DataSource source) {
+        try {
+            PoolSettings layer = PoolSettings.of(source).orElse(null);
+            while (layer != null && !layer.source().isWrapperFor(Detaching.class)) {
+                if (isPool(layer.source().getClass())) {
+                    return Optional.of(layer.source());
+                }
+                layer = layer.inner();
+            }
+            return Optional.empty();
+        } catch (SQLException | RuntimeException e) {
+            return Optional.empty(); // the wrapper does not tell what it wraps
+        }
     }
 
     /** Lets a thread that waits for {@code source} notice its interrupt after the check of the present connection. */

@@ -16,7 +16,9 @@ import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +26,8 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
 /**
  * Warns of data sources that can block a singleton for longer than it has to stop. When a key is lost, {@link TermConnections}
- * aborts the singleton's connections, and ends its wait for a known pool. It can't do so for subclasses of HikariCP, or for
- * data sources without a proxy.
+ * aborts the singleton's connections, and ends its wait for a known pool. It can't do so for subclasses of HikariCP, for a pool inside a
+ * wrapper, or for data sources without a proxy.
  *
  * @param lease the lease of the locks. A singleton has 0.3 of it to stop
  * @param halts whether the JVM is halted if a singleton does not stop. Otherwise the singleton runs beside its successor
@@ -40,8 +42,14 @@ public record PoolWaitCheck(Lease lease, boolean halts) {
         return guarantee.lease().map(lease -> new PoolWaitCheck(lease, halts));
     }
 
-    /** Checks the data sources that exist, and creates none. {@code hasHandlers} is true if a singleton is a listener or poller. */
-    public void warn(ConfigurableListableBeanFactory beans, boolean hasHandlers) {
+    /**
+     * Checks the data sources that exist, and creates none.
+     *
+     * @param hasHandlers whether a singleton is a listener or poller
+     * @param outageGraces those of all loops and jobs
+     */
+    public void warn(ConfigurableListableBeanFactory beans, boolean hasHandlers, List<Duration> outageGraces) {
+        Map<DataSource, String> hiddenPools = new LinkedHashMap<>();
         List<String> onMariaDb = new ArrayList<>();
         boolean aborts = beans.containsBean(TermConnections.BEAN);
         for (String name : beans.getBeanNamesForType(DataSource.class, false, false)) {
@@ -54,6 +62,10 @@ public record PoolWaitCheck(Lease lease, boolean halts) {
                             .ifPresent(problem -> LOG.log(Level.WARNING, problem));
                     if (aborts && !tied) {
                         LOG.log(Level.WARNING, untied(name));
+                    } else if (tied) {
+                        PoolWait.hiddenIn(source)
+                                .filter(pool -> mayBlockTooLong(pool, hasHandlers, outageGraces))
+                                .ifPresent(pool -> hiddenPools.putIfAbsent(pool, name));
                     }
                     if (hasHandlers && isMariaDbWithoutTimeout(source)) {
                         onMariaDb.add(name);
@@ -61,6 +73,7 @@ public record PoolWaitCheck(Lease lease, boolean halts) {
                 }
             }
         }
+        hiddenPools.values().forEach(name -> LOG.log(Level.WARNING, hidden(name)));
         if (!onMariaDb.isEmpty()) {
             LOG.log(
                     Level.WARNING,
@@ -69,6 +82,14 @@ public record PoolWaitCheck(Lease lease, boolean halts) {
                             + " of a listener or poller if the server falls silent. " + consequence()
                             + " Give handlers a pool with socketTimeout=20000, which limits each statement to 20 s, or use MySQL's driver.");
         }
+    }
+
+    /** HikariCP gives up within a handler's default outage grace, while another pool may wait for ever. */
+    private boolean mayBlockTooLong(DataSource pool, boolean hasHandlers, List<Duration> outageGraces) {
+        return PoolWait.of(pool, false)
+                .map(wait -> outageGraces.stream()
+                        .anyMatch(grace -> wait.compareTo(grace.plusNanos(lease.stopBudget())) > 0))
+                .orElse(hasHandlers || !outageGraces.isEmpty());
     }
 
     private static boolean isMariaDbWithoutTimeout(DataSource source) {
@@ -120,7 +141,14 @@ public record PoolWaitCheck(Lease lease, boolean halts) {
         return "Highlander can't abort the connections of the data source \"" + name
                 + "\" when a key is lost, because it can't"
                 + " extend its class, or because the bean is created too early. " + consequence()
-                + " Let singletons use TermDataSource.of(dataSource).";
+                + " Let the bean's method return TermDataSource.of(dataSource), or put that inside the wrapper that it returns.";
+    }
+
+    private String hidden(String name) {
+        return "The data source \"" + name
+                + "\" hides its pool inside a wrapper, so Highlander can't end a singleton's wait for a"
+                + " connection when its key is lost. " + consequence()
+                + " Give the wrapper TermDataSource.of(pool), or make the pool a bean of its own.";
     }
 
     private String consequence() {

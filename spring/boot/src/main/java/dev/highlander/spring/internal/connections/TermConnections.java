@@ -4,6 +4,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.pool.ProxyConnection;
 import dev.highlander.Term;
 import dev.highlander.jdbc.datasource.TermDataSource;
+import dev.highlander.jdbc.internal.connection.Detaching;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -168,6 +169,9 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
             }
             // Not !takesConnection: Spring has replaced a bridge method by the one with the narrower type.
             if (isOfWrapper(call.getMethod())) {
+                if (call.getArguments()[0] == Detaching.class && isOfKnownPool(call)) {
+                    return true;
+                }
                 return call.getArguments()[0] instanceof Class<?> type && NAMES.contains(type.getName())
                         ? itself(call, type)
                         : call.proceed();
@@ -199,10 +203,12 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
         }
 
         private static DataSource tied(MethodInvocation call) {
+            return isOfKnownPool(call) ? TermDataSource.ofPool(rest(call)) : TermDataSource.of(rest(call));
+        }
+
+        private static boolean isOfKnownPool(MethodInvocation call) {
             Object source = call.getThis();
-            return source != null && TermDataSource.isKnownPool(ClassUtils.getUserClass(source))
-                    ? TermDataSource.ofPool(rest(call))
-                    : TermDataSource.of(rest(call));
+            return source != null && TermDataSource.isKnownPool(ClassUtils.getUserClass(source));
         }
 
         /** Returns a data source that proceeds with {@code call}. */

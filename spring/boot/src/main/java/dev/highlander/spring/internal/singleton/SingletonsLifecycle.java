@@ -160,8 +160,12 @@ public final class SingletonsLifecycle
         }
         found.stream().filter(each -> each.scheduled() == null).forEach(this::warnOfLongStop);
         if (!found.isEmpty()) {
+            List<Duration> outageGraces = found.stream()
+                    .filter(each -> each.watch() == null)
+                    .map(each -> each.child().outageGrace().orElse(Duration.ZERO))
+                    .toList();
             waits.ifPresent(
-                    each -> each.warn(beans, beans.getBean(Receivers.class).hasAny()));
+                    each -> each.warn(beans, beans.getBean(Receivers.class).hasAny(), outageGraces));
             advice.ifPresent(text -> LOG.log(Level.INFO, text));
         }
         synchronized (this) {

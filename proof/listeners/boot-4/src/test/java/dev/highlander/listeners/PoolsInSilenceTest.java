@@ -1,0 +1,197 @@
+package dev.highlander.listeners;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
+
+import com.mchange.v2.c3p0.ComboPooledDataSource;
+import com.zaxxer.hikari.HikariDataSource;
+import dev.highlander.jdbc.datasource.TermDataSource;
+import dev.highlander.listeners.ListenerContract.Instance;
+import dev.highlander.spring.ClusterSingleton;
+import dev.highlander.testkit.FakeLocks;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import javax.sql.DataSource;
+import org.apache.commons.dbcp2.BasicDataSource;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+import org.postgresql.PGConnection;
+import org.postgresql.ds.PGSimpleDataSource;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.jdbc.DataSourceBuilder;
+import org.springframework.context.annotation.Bean;
+import org.springframework.integration.dsl.IntegrationFlow;
+import org.springframework.integration.dsl.Pollers;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+
+/** On each known pool, each kind of work ends after a lost key, wherever the silence of Postgres has caught it. */
+@Tag("thorough")
+class PoolsInSilenceTest {
+    private static final List<Class<? extends DataSource>> POOLS = List.of(
+            HikariDataSource.class,
+            org.apache.tomcat.jdbc.pool.DataSource.class,
+            BasicDataSource.class,
+            org.apache.tomcat.dbcp.dbcp2.BasicDataSource.class,
+            ComboPooledDataSource.class,
+            PGSimpleDataSource.class);
+
+    private static final List<Class<?>> KINDS = List.of(Loop.class, Job.class, Poller.class);
+
+    enum Moment {
+        BETWEEN_STATEMENTS,
+        IN_STATEMENT,
+        IN_COMMIT
+    }
+
+    @TestFactory
+    List<DynamicTest> each_pair_of_pool_work_and_moment() {
+        return combinations(true);
+    }
+
+    @TestFactory
+    @Tag("drills")
+    List<DynamicTest> all_other_combinations() {
+        return combinations(false);
+    }
+
+    private static List<DynamicTest> combinations(boolean ofPairs) {
+        List<DynamicTest> tests = new ArrayList<>();
+        for (Class<?> pool : POOLS) {
+            for (Class<?> kind : KINDS) {
+                for (Moment moment : Moment.values()) {
+                    if (((POOLS.indexOf(pool) + KINDS.indexOf(kind) + moment.ordinal()) % 3 == 2) == ofPairs) {
+                        String name = pool.getName() + ", " + kind.getSimpleName() + ", " + moment;
+                        tests.add(dynamicTest(name, () -> assertWorkEnds(pool, kind, moment)));
+                    }
+                }
+            }
+        }
+        return tests;
+    }
+
+    private static void assertWorkEnds(Class<?> pool, Class<?> kind, Moment moment) {
+        Instance instance = new Instance();
+        try (SilentDatabase database = new SilentDatabase();
+                var context = new SpringApplicationBuilder(
+                                ListenerContract.Application.class, Pool.class, Work.class, kind)
+                        .properties(database.properties(
+                                "pool=" + pool.getName(), "moment=" + moment, "spring.main.banner-mode=off"))
+                        .initializers(starting -> {
+                            starting.getBeanFactory().registerSingleton("locks", instance.locks);
+                            starting.getBeanFactory().registerSingleton("database", database);
+                        })
+                        .run()) {
+            instance.context = context;
+            Work work = context.getBean(Work.class);
+            FakeLocks.FakeHold hold = instance.grant();
+            Handler.pass(work.isInSilence);
+            try {
+                SilentDatabase.loseKeyUntilReleased(instance, hold);
+                assertThat(work.hasFailed).isTrue();
+            } finally {
+                database.wire.heal();
+            }
+        }
+    }
+
+    static class Pool implements DisposableBean {
+        private DataSource pool;
+
+        @Override
+        public void destroy() {
+            if (pool instanceof ComboPooledDataSource c3p0) {
+                c3p0.close();
+            }
+        }
+
+        /** Without TLS, the driver has no timeout that would end a log-in within the test. */
+        @Bean
+        DataSource dataSource(@Value("${pool}") Class<? extends DataSource> type, SilentDatabase database) {
+            pool = DataSourceBuilder.create()
+                    .type(type)
+                    .url(database.url + "&sslmode=disable")
+                    .build();
+            if (pool instanceof org.apache.tomcat.jdbc.pool.DataSource tomcat) {
+                tomcat.setTestOnBorrow(true); // as Boot does
+                tomcat.setValidationInterval(0);
+            }
+            // A final class can't have a proxy, so the starter advises this form.
+            return pool instanceof ComboPooledDataSource ? TermDataSource.of(pool) : pool;
+        }
+    }
+
+    static class Work {
+        final CountDownLatch isInSilence = new CountDownLatch(1);
+        volatile boolean hasFailed;
+        private final DataSource pool;
+        private final SilentDatabase database;
+        private final Moment silentFrom;
+
+        Work(DataSource pool, SilentDatabase database, @Value("${moment}") Moment silentFrom) {
+            this.pool = pool;
+            this.database = database;
+            this.silentFrom = silentFrom;
+        }
+
+        void run() {
+            try {
+                pool.getConnection().close();
+                reach(Moment.BETWEEN_STATEMENTS);
+                try (Connection connection = pool.getConnection();
+                        Statement statement = connection.createStatement()) {
+                    connection.setAutoCommit(false);
+                    assertThat(connection.unwrap(PGConnection.class)).isNotNull();
+                    reach(Moment.IN_STATEMENT);
+                    statement.execute("select 1");
+                    reach(Moment.IN_COMMIT);
+                    connection.commit();
+                }
+            } catch (SQLException e) {
+                hasFailed = true;
+            }
+        }
+
+        private void reach(Moment moment) {
+            if (moment == silentFrom) {
+                database.wire.silence(true, true);
+                isInSilence.countDown();
+            }
+        }
+    }
+
+    record Loop(Work work) {
+        @ClusterSingleton("orders")
+        void run() {
+            work.run();
+        }
+    }
+
+    @EnableScheduling
+    record Job(Work work) {
+        @Scheduled(fixedDelay = 100)
+        @ClusterSingleton("orders")
+        void run() {
+            work.run();
+        }
+    }
+
+    static class Poller {
+        @Bean
+        @ClusterSingleton("orders")
+        IntegrationFlow orders(Work work) {
+            return IntegrationFlow.fromSupplier(
+                            () -> "order", adapter -> adapter.poller(Pollers.fixedDelay(Duration.ofHours(1))))
+                    .handle(order -> work.run())
+                    .get();
+        }
+    }
+}
