@@ -101,7 +101,7 @@ public final class HangWatch {
     }
 
     private void check(Agenda agenda, boolean hasWarned) {
-        for (Suspect each : suspects) { // removeIf would hold the list's lock while a pool blocks
+        for (Suspect each : List.copyOf(suspects)) { // removeIf would lock the list while a pool blocks
             if (!term.isHeld() || !each.isInUse.getAsBoolean()) {
                 suspects.remove(each);
             }
