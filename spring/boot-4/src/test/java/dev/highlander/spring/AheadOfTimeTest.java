@@ -3,7 +3,6 @@ package dev.highlander.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.Highlander;
-import dev.highlander.Singleton;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
 import org.junit.jupiter.api.Tag;
