@@ -30,6 +30,13 @@ public final class FailureWatch {
         term = present.orElse(null);
     }
 
+    /** Returns a watch for the present term whose series does not end when this one does. */
+    public FailureWatch newSibling() {
+        FailureWatch sibling = new FailureWatch(workOfTerm);
+        sibling.term = term;
+        return sibling;
+    }
+
     /** Takes no lock unless there are failures, because each message comes here. */
     public void messageHandled() {
         if (series.count() > 0) {
@@ -68,7 +75,7 @@ public final class FailureWatch {
         return heldTerm().flatMap(any -> series.trouble(now));
     }
 
-    private Optional<Term> heldTerm() {
+    Optional<Term> heldTerm() {
         return Optional.ofNullable(term).filter(Term::isHeld);
     }
 }

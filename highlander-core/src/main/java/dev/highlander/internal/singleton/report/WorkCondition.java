@@ -33,7 +33,7 @@ public final class WorkCondition {
     private static final Comparator<Trouble> GRAVE_FIRST =
             Comparator.comparing(it -> !it.kind().isGrave());
 
-    /** The pollers and listeners that have failed at any time. A flow or a tree may have several. */
+    /** The pollers and listeners that have failed in this term. A flow or a tree may have several. */
     final Set<FailureWatch> failureWatches = ConcurrentHashMap.newKeySet();
 
     final Set<HangWatch> hangWatches = ConcurrentHashMap.newKeySet();
@@ -57,6 +57,7 @@ public final class WorkCondition {
 
     /** Forgets the checks, because they say nothing about the next state. */
     public void stateChanges() {
+        failureWatches.removeIf(each -> each.heldTerm().isEmpty());
         hangWatches.removeIf(HangWatch::closeIfOver);
         stopOfWork = Optional.empty();
         if (checkedAt != WorkProbe.NOW) {

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.State;
 import dev.highlander.drills.fault.SilentProxy;
+import dev.highlander.internal.health.NodeHealth;
 import dev.highlander.internal.request.Trouble;
 import dev.highlander.lock.Loss;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,6 +26,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.errors.RecordDeserializationException;
 import org.apache.kafka.common.errors.SerializationException;
+import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -180,6 +183,23 @@ class KafkaListenerTest extends ListenerContract {
             assertThat(awaitFailure(instance).text()).contains(SerializationException.class.getName());
             instance.context.close();
         }
+    }
+
+    @Test
+    void the_messages_of_other_consumers_do_not_hide_one_that_is_blocked() throws Exception {
+        queue = broker.backlog(9, 3);
+        Instance instance = start(
+                List.of(Three.class, Pausing.class),
+                "spring.kafka.consumer.value-deserializer=" + AllButZero.class.getName());
+        instance.handler.holds = 1;
+        instance.grant();
+        awaitFailure(instance);
+
+        instance.handler.mayGoOn.countDown();
+        soon().until(() -> instance.handler.handled.size() == 6);
+
+        assertThat(NodeHealth.troubleOf(instance.singleton()).map(Trouble::kind))
+                .contains(Trouble.Kind.WORK_FAILED);
     }
 
     @Test
@@ -446,6 +466,26 @@ class KafkaListenerTest extends ListenerContract {
             if (commitsPosition) {
                 consumer.commitSync();
             }
+        }
+    }
+
+    public static class AllButZero implements Deserializer<String> {
+        @Override
+        public String deserialize(String topic, byte[] data) {
+            String text = new String(data, StandardCharsets.UTF_8);
+            if (text.equals("0")) {
+                throw new SerializationException("on purpose");
+            }
+            return text;
+        }
+    }
+
+    /** Keeps a blocked consumer from failing again, which would begin a new series. */
+    static class Pausing extends DefaultErrorHandler {
+        @Override
+        public void handleOtherException(
+                Exception failure, Consumer<?, ?> consumer, MessageListenerContainer container, boolean isBatch) {
+            consumer.pause(consumer.assignment());
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.errors.WakeupException;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +17,10 @@ import org.springframework.kafka.core.ConsumerFactory;
 /**
  * Sees the failed calls of one consumer, which reach no interceptor, and refuses its late commits. An error handler would see a failed poll
  * too, but a container with transactions usually has none, and would roll back differently if it got one.
+ *
+ * @param polls belongs to this consumer alone, because the messages of the other consumers do not unblock it
  */
-record KafkaCalls(FailureWatch outcomes, CommitWindow window) {
+record KafkaCalls(FailureWatch polls, CommitWindow window) {
     private static final ThreadLocal<@Nullable KafkaCalls> OF_THREAD = new ThreadLocal<>();
 
     /** Other listeners share the factory, and their consumers stay as they are. */
@@ -53,11 +56,15 @@ record KafkaCalls(FailureWatch outcomes, CommitWindow window) {
             throw new WakeupException(); // after any other exception, Spring would not close the consumer
         }
         try {
-            return call.proceed();
+            Object result = call.proceed();
+            if (result instanceof ConsumerRecords<?, ?> records && !records.isEmpty()) {
+                polls.messageHandled();
+            }
+            return result;
         } catch (RuntimeException e) {
             KafkaPositions positions = KafkaPositions.OF_THREAD.get();
             if (method.equals("poll") && !(e instanceof WakeupException)) {
-                outcomes.messageFailed(e);
+                polls.messageFailed(e);
             } else if (positions != null && method.equals("commitSync") && !namesOffsets(call)) {
                 positions.onUnansweredCommit();
             }

@@ -226,7 +226,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
     @Override
     void runConsumer(Runnable run) {
         try {
-            new KafkaCalls(outcomes, window).watchDuring(run);
+            new KafkaCalls(outcomes.newSibling(), window).watchDuring(run);
         } catch (VetoedCommitException lastCommit) {
             // Spring has skipped its own close, and an open consumer would keep its partitions from the next holder.
             Objects.requireNonNull(consumers.get(Thread.currentThread())).close();

@@ -102,8 +102,7 @@ public final class KafkaPositions {
             consumer.commitSync(Map.of()); // only waits for asynchronous commits
         }
         // A commit that is sent into a network cut arrives when the cut ends. So the broker must first answer a
-        // question, which holds back
-        // Spring's last commit too.
+        // question, which holds back Spring's last commit too.
         if (window.isLimited() || isCutOff || hasUnansweredCommit) {
             askBroker(consumer, isCutOff || hasUnansweredCommit);
         }
