@@ -33,6 +33,7 @@ import dev.highlander.supervisor.Backoff;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.Restart;
+import dev.highlander.supervisor.Supervisor;
 import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;
 import java.util.Collection;
@@ -40,10 +41,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.ResourceBundle;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -55,8 +57,14 @@ import org.jspecify.annotations.Nullable;
  * the end of its lease.
  */
 final class JvmWarmUp implements Locks, ReservationShelf.Source, SingletonListener {
-    private static final AtomicBoolean DONE = new AtomicBoolean();
-    private static final AtomicBoolean DONE_WITH_COMPONENT = new AtomicBoolean();
+    /** The kind of child in a rehearsal. */
+    enum Work {
+        TASK,
+        COMPONENT,
+        TREE
+    }
+
+    private static final Set<Work> DONE = ConcurrentHashMap.newKeySet();
     private static final String NAME = "rehearsal";
     private static final long LONG_NANOS = 60_000_000_000L;
 
@@ -69,8 +77,10 @@ final class JvmWarmUp implements Locks, ReservationShelf.Source, SingletonListen
     private volatile @Nullable Rehearsed hold;
     private int terms;
 
-    JvmWarmUp(Time time, boolean hasComponent) {
+    JvmWarmUp(Time time, Work work) {
         this.time = time;
+        // A tree skips the two losses, because its supervisor could report the kill in the real log.
+        this.terms = work == Work.TREE ? 2 : 0;
         this.control = new NodeRuntime(this, new Silent(), IllegalStateException::new);
         Policy policy = new Policy(
                 LONG_NANOS,
@@ -80,9 +90,12 @@ final class JvmWarmUp implements Locks, ReservationShelf.Source, SingletonListen
                 RestartPolicy.started(
                         Restart.ALWAYS, new Intensity(3, LONG_NANOS, false, LONG_NANOS), Backoff.DEFAULT, () -> 0));
         TermTask body = term -> new CountDownLatch(1).await();
-        ChildSpec child = hasComponent
-                ? ChildSpec.component(NAME, () -> {}, () -> {})
-                : ChildSpec.of(NAME, new StartWithTerm(NAME, SpecFromTerm.task(NAME, body)));
+        ChildSpec component = ChildSpec.component(NAME, () -> {}, () -> {});
+        ChildSpec child = switch (work) {
+            case TASK -> ChildSpec.of(NAME, new StartWithTerm(NAME, SpecFromTerm.task(NAME, body)));
+            case COMPONENT -> component;
+            case TREE -> ChildSpec.tree(NAME, Supervisor.oneForOne(component));
+        };
         SingletonView view = new SingletonView(
                 Key.of(NAME),
                 child,
@@ -94,12 +107,12 @@ final class JvmWarmUp implements Locks, ReservationShelf.Source, SingletonListen
                 threads -> new OpenSingleton(view, settings, SingletonHints.Settings.NONE, control, threads));
     }
 
-    /** Starts the rehearsal with a task or a component, unless this JVM has had it. Does nothing on a test's clock. */
-    static void once(Time time, boolean hasComponent) {
-        if (time == Time.system() && !(hasComponent ? DONE_WITH_COMPONENT : DONE).getAndSet(true)) {
+    /** Starts the rehearsal with that kind of child, unless this JVM has had it. Does nothing on a test's clock. */
+    static void once(Time time, Work work) {
+        if (time == Time.system() && DONE.add(work)) {
             var unused = time.fork("highlander-rehearsal", () -> {
                 try {
-                    var unusedToo = new JvmWarmUp(time, hasComponent).run();
+                    var unusedToo = new JvmWarmUp(time, work).run();
                 } catch (OutOfMemoryError | LinkageError e) {
                     // No thread is left, or the application has ended meanwhile. Nothing depends on the rehearsal.
                 }

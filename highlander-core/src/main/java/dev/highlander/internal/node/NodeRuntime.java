@@ -143,7 +143,7 @@ public final class NodeRuntime {
             steps = time.steps();
             locks.guarantee().lease().ifPresent(lease -> {
                 watchForSuspend(decisions, lease);
-                JvmWarmUp.once(time, false);
+                JvmWarmUp.once(time, JvmWarmUp.Work.TASK);
             });
         }
         OpenSingleton singleton = make.apply(shared);

@@ -102,9 +102,11 @@ public record SingletonOpener(
             singleton.reporter().inheritFailures(previous.reporter());
             previous.hints().stopReporting();
         }
-        if (child.start() instanceof ComponentRecipe
-                && locks.guarantee().lease().isPresent()) {
-            JvmWarmUp.once(locks.time(), true);
+        boolean hasLease = locks.guarantee().lease().isPresent();
+        if (hasLease && child.start() instanceof ComponentRecipe) {
+            JvmWarmUp.once(locks.time(), JvmWarmUp.Work.COMPONENT);
+        } else if (hasLease && child.start() instanceof TreeRecipe) {
+            JvmWarmUp.once(locks.time(), JvmWarmUp.Work.TREE);
         }
         for (OpenJob job : view.jobs()) {
             Runnable stepDown = () -> singleton.stepDown(Duration.ZERO);

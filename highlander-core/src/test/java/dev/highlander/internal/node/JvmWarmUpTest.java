@@ -15,7 +15,7 @@ import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("slow")
 class JvmWarmUpTest {
@@ -40,22 +40,22 @@ class JvmWarmUpTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void it_loses_the_key_twice_then_gives_it_up_and_closes(boolean hasComponent) {
-        JvmWarmUp rehearsal = new JvmWarmUp(Time.system(), hasComponent);
+    @EnumSource
+    void it_goes_through_its_last_term_and_closes(JvmWarmUp.Work work) {
+        JvmWarmUp rehearsal = new JvmWarmUp(Time.system(), work);
 
         assertThat(rehearsal.run().join()).isEqualTo(Exit.stopped());
         assertThat(rehearsal.terms()).isEqualTo(4);
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void nobody_finds_it_or_reads_of_it(boolean hasComponent) {
+    @EnumSource
+    void nobody_finds_it_or_reads_of_it(JvmWarmUp.Work work) {
         Handler handler = new Lines();
         LOG.addHandler(handler);
         LOG.setLevel(Level.ALL);
         try {
-            CompletableFuture<Exit> closed = new JvmWarmUp(Time.system(), hasComponent).run();
+            CompletableFuture<Exit> closed = new JvmWarmUp(Time.system(), work).run();
             assertThat(Highlander.find("rehearsal")).isEmpty();
             assertThat(closed.join()).isEqualTo(Exit.stopped());
             LOG.info("A line about a rehearsal is heard.");
