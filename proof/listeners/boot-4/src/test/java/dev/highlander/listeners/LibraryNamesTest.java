@@ -72,8 +72,7 @@ class LibraryNamesTest {
     @Test
     void this_version_of_boot_has_all_names_that_it_needs() {
         assertThat(LibraryName.resolve("this test fails", LibraryName.values())).isTrue();
-        assertThat(complaintsAtStart())
-                .noneMatch(line -> line.startsWith(REFUSED) || line.contains("Use Spring Boot"));
+        assertThat(complaintsAtStart()).noneMatch(line -> line.startsWith(REFUSED) || line.contains("Use Spring Boot"));
     }
 
     @Test
