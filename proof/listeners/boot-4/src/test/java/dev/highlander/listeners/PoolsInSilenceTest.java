@@ -30,8 +30,11 @@ import org.springframework.boot.jdbc.DataSourceBuilder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.integration.dsl.IntegrationFlow;
 import org.springframework.integration.dsl.Pollers;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** On each known pool, each kind of work ends after a lost key, wherever the silence of Postgres has caught it. */
 @Tag("thorough")
@@ -144,7 +147,7 @@ class PoolsInSilenceTest {
 
         void run() {
             try {
-                pool.getConnection().close();
+                streamInTransaction();
                 reach(Moment.BETWEEN_STATEMENTS);
                 try (Connection connection = pool.getConnection();
                         Statement statement = connection.createStatement()) {
@@ -158,6 +161,15 @@ class PoolsInSilenceTest {
             } catch (SQLException e) {
                 hasFailed = true;
             }
+        }
+
+        /** The close of a stream releases its statement's connection, which must stay open for the commit. */
+        private void streamInTransaction() {
+            JdbcTemplate jdbc = new JdbcTemplate(pool);
+            TransactionTemplate transaction = new TransactionTemplate(new DataSourceTransactionManager(pool));
+            transaction.executeWithoutResult(status -> {
+                jdbc.queryForStream("select 1", (row, number) -> number).close();
+            });
         }
 
         private void reach(Moment moment) {

@@ -45,7 +45,8 @@ final class DetachedHandle implements InvocationHandler {
     @Override
     public @Nullable Object invoke(Object self, Method method, @Nullable Object[] arguments) throws SQLException {
         if (method.getName().equals("equals")) {
-            return self == arguments[0];
+            // Spring closes the connection that a statement names, unless it equals that of the transaction.
+            return self == arguments[0] || handle.equals(arguments[0]);
         }
         if (method.getName().equals("close")) {
             mayAbort.set(false);
