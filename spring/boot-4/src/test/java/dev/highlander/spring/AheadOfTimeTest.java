@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.Highlander;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -28,6 +29,17 @@ class AheadOfTimeTest {
             assertThat(context.getBean(Highlander.class).singletons()).isEmpty();
             assertThat(context.getBean(LocksHealth.class).report().up()).isTrue();
         });
+    }
+
+    @Test
+    void it_publishes_no_metrics() {
+        SimpleMeterRegistry registry = new SimpleMeterRegistry();
+        deployedWith("highlander.enabled=false")
+                .withBean(SimpleMeterRegistry.class, () -> registry)
+                .run(context -> {
+                    assertThat(context).hasNotFailed();
+                    assertThat(registry.find("highlander.ready").meters()).isEmpty();
+                });
     }
 
     @Test

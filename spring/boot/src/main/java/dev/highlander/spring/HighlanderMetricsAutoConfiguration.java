@@ -2,7 +2,9 @@ package dev.highlander.spring;
 
 import dev.highlander.lock.Locks;
 import dev.highlander.micrometer.HighlanderMetrics;
+import dev.highlander.spring.internal.locks.SwitchedOffLocks;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -22,9 +24,10 @@ public class HighlanderMetricsAutoConfiguration {
     /** Called by Spring. */
     public HighlanderMetricsAutoConfiguration() {}
 
+    /** A build ahead of time has this bean even if Highlander is switched off. Its metrics would then raise the alert for a node that is not ready. */
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean
     HighlanderMetrics highlanderMetrics(MeterRegistry registry, Locks locks) {
-        return HighlanderMetrics.of(registry, locks);
+        return HighlanderMetrics.of(locks instanceof SwitchedOffLocks ? new CompositeMeterRegistry() : registry, locks);
     }
 }
