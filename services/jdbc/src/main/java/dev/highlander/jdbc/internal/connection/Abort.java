@@ -29,9 +29,18 @@ public final class Abort {
                 driver.abort(Runnable::run);
             }
         } finally {
-            if (!handle.isClosed()) {
+            if (isStillOpen(handle)) {
                 handle.abort(Runnable::run);
             }
+        }
+    }
+
+    /** When asked, DBCP discards an aborted connection and opens another, so it throws if the server is away. */
+    private static boolean isStillOpen(Connection handle) {
+        try {
+            return !handle.isClosed();
+        } catch (SQLException discarded) {
+            return false;
         }
     }
 
