@@ -8,9 +8,9 @@ import picocli.CommandLine.Command;
         customSynopsis = "highlander acknowledge KEY [--job NAME] [--locks URL] [OPTIONS]%n",
         header = "Stops reporting the last failure of a job as a problem.",
         description = {
-            "The failure stays visible in status and on the page, but raises no alert. This also works for a lost run or a missed run. The next failure, an overdue run and a run that hangs are still problems.",
+            "The failure stays visible in status and on the dashboard, but raises no alert. This also works for a lost run or a missed run. The next failure, an overdue run and a run that hangs are still problems.",
             "",
-            "You need the right to write the records of jobs, even for a job that anybody may start.%n",
+            "You need the permission to write the records of jobs, even for a job that anybody may start.%n",
         },
         exitCodeList = {
             "0:the failure is acknowledged",

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
         customSynopsis = "highlander forget (KEY [--job NAME] | --node NAME) [--locks URL] [OPTIONS]%n",
         header = "Removes a dead key, a dead node, or a renamed or removed job from the status.",
         description = {
-            "A key is missing if its last holder died and nobody took over. Without --job, status and the page stop reporting the key"
+            "A key is missing if its last holder died and nobody took over. Without --job, status and the dashboard stop reporting the key"
                     + " and its dead agents. Kubernetes, Redis and MongoDB also delete the entry of a free key. A node may claim the key again at any time.",
             "",
             "A job's history and output are lost, and it counts as new if it comes back. The command never removes a job that a running node still has, and a reserved key stays reserved.",
@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
             "With --node, a dead node is no longer reported as a lost standby or holder, and its drain ends."
                     + " Its locks, its reservations and the records of its jobs stay.",
             "",
-            "You need the right to write the records of jobs.%n",
+            "You need the permission to write the records of jobs.%n",
         },
         exitCodeList = {
             "0:the key, node or job is removed from the status",

@@ -24,15 +24,15 @@ import picocli.CommandLine.Option;
 @Command(
         name = "page",
         customSynopsis = "highlander page [--locks URL] [--http [HOST:]PORT] [OPTIONS]%n",
-        header = "Serves a page that shows what runs where, and whether jobs have run.",
+        header = "Serves a dashboard that shows what runs where, and whether jobs have run.",
         description = {
-            "The page shows problems, all keys, jobs and nodes, and a timeline. This command claims no key, and runs"
-                    + " until it is interrupted. An agent serves the same page at its --http.",
+            "The dashboard shows problems, all keys, jobs and nodes, and a timeline. This command claims no key, and runs"
+                    + " until it is interrupted. An agent serves the same dashboard at its --http.",
             "",
-            "Anybody who can reach the port can see the page. It shows the output of jobs only with --token-file, and buttons only with --control too.%n",
+            "Anybody who can reach the port can see the dashboard. It shows the output of jobs only with --token-file, and buttons only with --control too.%n",
         },
         exitCodeList = {
-            "0:a signal has stopped the page",
+            "0:a signal has stopped the dashboard",
             "64:the command line, a variable or the configuration file is wrong",
             "69:the lock service is unreachable at the start",
             "70:a bug in highlander",
@@ -50,7 +50,7 @@ final class PageCommand extends LockServiceCommand {
             paramLabel = "[HOST:]PORT",
             order = 50,
             converter = HttpOptions.OfAddress.class,
-            description = "Serve the page at this address. Without HOST, only this machine can connect. Default: "
+            description = "Serve the dashboard at this address. Without HOST, only this machine can connect. Default: "
                     + PORT + ".")
     private @Nullable InetSocketAddress address;
 

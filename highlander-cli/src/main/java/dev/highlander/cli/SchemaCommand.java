@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "schema",
         customSynopsis = "highlander schema [--database NAME] [--namespace NAME] [--schema SCHEMA] [OPTIONS]%n",
-        header = "Prints the tables that highlander needs, or its rights in Kubernetes or Redis.",
+        header = "Prints the tables that highlander needs, or its permissions in Kubernetes or Redis.",
         description = {
             "Give the statements to your database administrator, or to Flyway or Liquibase. This command"
                     + " does not connect.",
@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
                     + " existing data, and only raise the longest lease. With --database the statements create the SQL tables that hold the locks. Execute those once.",
             "",
             "With --database kubernetes the output is a Role and its RoleBindings, for kubectl apply in the"
-                    + " namespace of the pods. With --database redis it is a command that gives an ACL user the least rights.%n",
+                    + " namespace of the pods. With --database redis it is a command that gives an ACL user the fewest permissions.%n",
         },
         exitCodeList = {
             "0:the statements are on standard output",
@@ -76,7 +76,7 @@ final class SchemaCommand extends Settings.Aware implements Callable<Integer> {
             order = 4,
             split = ",",
             description =
-                    "The roles of nodes that do not own the tables. Each gets only the rights that it needs. For Kubernetes, name service accounts (default: default). For Redis, name ACL users (default: highlander).")
+                    "The roles of nodes that do not own the tables. Each gets only the permissions that it needs. For Kubernetes, name service accounts (default: default). For Redis, name ACL users (default: highlander).")
     private List<String> roles = List.of();
 
     @Option(
@@ -89,8 +89,9 @@ final class SchemaCommand extends Settings.Aware implements Callable<Integer> {
     @Option(
             names = "--job-output",
             order = 4,
-            description = "Print only the table for the output of an agent's jobs, or with --database redis the rights"
-                    + " for it. Other nodes don't need it. Can't be set by a variable or a file.")
+            description =
+                    "Print only the table for the output of an agent's jobs, or with --database redis the permissions"
+                            + " for it. Other nodes don't need it. Can't be set by a variable or a file.")
     private boolean jobOutput;
 
     @Option(

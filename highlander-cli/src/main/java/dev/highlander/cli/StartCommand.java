@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
         description = {
             "The job is a scheduled job of an agent or an application. The extra run never overlaps another run, and does not change the schedule. This command does not wait for its end; 'highlander history' shows the outcome.",
             "",
-            "You need the right to write the records of jobs. If the nodes store no records, the job needs the setting started-by-anybody.%n",
+            "You need the permission to write the records of jobs. If the nodes store no records, the job needs the setting started-by-anybody.%n",
         },
         exitCodeList = {
             "0:the run begins, or waits for the present run",

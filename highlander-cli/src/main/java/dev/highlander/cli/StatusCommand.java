@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
             "Any key may be paused, failing (it waits for its restart) or missing (its last holder has died). A job of an agent"
                     + " may be idle (between its runs), ended (no agent restarts it) or unfit (no machine can run it).",
             "",
-            "Below the table are the problems, warnings and notes, in the same words as on the page. A line there also says if"
+            "Below the table are the problems, warnings and notes, in the same words as on the dashboard. A line there also says if"
                     + " the status is incomplete, and why. A second table shows the last and next runs of jobs.",
             "",
             "With --watch, the table is redrawn in a terminal. In a pipe, each change prints a line, or with --json each refresh. The watch goes on through an outage.%n",

@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
             "Java code is interrupted, and all processes of a command get TERM, and KILL"
                     + " after the grace or at a second stop. The stopped run is not retried, and the schedule goes on.",
             "",
-            "You need the right to write the records of jobs, even for a job that anybody may start.%n",
+            "You need the permission to write the records of jobs, even for a job that anybody may start.%n",
         },
         exitCodeList = {
             "0:the run has ended",

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
             "A node that is only cut off looks dead too, and its run would go on beside the next one, on two nodes at once. So first make sure that the"
                     + " node and its commands have ended.",
             "",
-            "For jobs with same-machine, it frees the key that they share. You need the right to write the records of jobs.%n",
+            "For jobs with same-machine, it frees the key that they share. You need the permission to write the records of jobs.%n",
         },
         exitCodeList = {
             "0:the key is freed",

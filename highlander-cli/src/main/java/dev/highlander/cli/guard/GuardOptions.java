@@ -31,7 +31,7 @@ public final class GuardOptions extends Settings.Aware {
             converter = OfGuard.class,
             completionCandidates = OfGuard.class,
             description = "How the guard finds the command's processes. cgroup needs a writable control group; only a"
-                    + " process with the right to change groups can escape. namespace uses a process id namespace,"
+                    + " process with the permission to change groups can escape. namespace uses a process id namespace,"
                     + " which no process can escape. The command then sees only its own processes, under other ids,"
                     + " and an ordinary user also gets a user namespace. portable finds processes by their"
                     + " environment, their parents and a marker in their ulimits. Without prlimit it misses a process"

@@ -31,7 +31,7 @@ public final class PageOptions extends Settings.Aware {
             paramLabel = "FILE",
             order = 52,
             description = "A file with a secret of " + MIN_TOKEN_LENGTH
-                    + " characters or more. The page shows the output of jobs to" + " those who enter it.")
+                    + " characters or more. The dashboard shows the output of jobs to" + " those who enter it.")
     private @Nullable Path tokenFile;
 
     @Option(
@@ -39,7 +39,7 @@ public final class PageOptions extends Settings.Aware {
             order = 53,
             description =
                     "Let users who have the password start and stop runs, acknowledge failures, pause, resume and move keys, and drain and undrain nodes"
-                            + " on the page. Default: the page is read-only.")
+                            + " on the dashboard. Default: the dashboard is read-only.")
     private boolean control;
 
     @Option(
@@ -47,7 +47,7 @@ public final class PageOptions extends Settings.Aware {
             paramLabel = "NAMES",
             order = 54,
             description =
-                    "Further names under which browsers reach the page, such as that of a proxy, with commas between them."
+                    "Further names under which browsers reach the dashboard, such as that of a proxy, with commas between them."
                             + " IP addresses, localhost and the name of this machine always work.")
     private String allowed = "";
 

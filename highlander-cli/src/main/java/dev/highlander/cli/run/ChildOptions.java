@@ -84,7 +84,7 @@ public final class ChildOptions extends Settings.Aware {
             paramLabel = "NAME=VALUE",
             order = 37,
             description = "Label this Kubernetes pod while the command runs here and is ready, so that a Service can"
-                    + " select it. Needs the rights to list and patch pods.")
+                    + " select it. Needs the permissions to list and patch pods.")
     private @Nullable String podLabel;
 
     @Option(

@@ -50,7 +50,7 @@ public record AddedProperties(
      * Settings of advisory locks on Postgres.
      *
      * @param jobRecords Overrides whether the records of jobs are stored in the table highlander_jobs. If this is not set, they are
-     *     stored unless a missing right, a connection limit or a publication is in the way. Setting false stores none.
+     *     stored unless a missing permission, a connection limit or a publication is in the way. Setting false stores none.
      * @param quietHeartbeats Whether to send no notification with each heartbeat. A takeover after a freeze or a cut then takes about
      *     a lease longer.
      * @param synchronousHeartbeats Whether each heartbeat waits for the server's synchronous standbys, so that a primary that is cut
@@ -90,7 +90,7 @@ public record AddedProperties(
     /**
      * Settings of the page.
      *
-     * @param showOutput Whether the page shows the exceptions of jobs and the output of agents' commands. Both may hold secrets.
+     * @param showOutput Whether the dashboard shows the exceptions of jobs and the output of agents' commands. Both may hold secrets.
      */
     public record Page(boolean showOutput) {}
 }
