@@ -1,9 +1,9 @@
 package dev.highlander.bench;
 
-import dev.highlander.drills.KubernetesSite;
-import dev.highlander.drills.RedisSite;
-import dev.highlander.drills.Servers;
-import dev.highlander.drills.Site;
+import dev.highlander.drills.site.KubernetesSite;
+import dev.highlander.drills.site.RedisSite;
+import dev.highlander.drills.site.Servers;
+import dev.highlander.drills.site.Site;
 import dev.highlander.embedded.KubernetesServer;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.embedded.RedisServer;

@@ -2,10 +2,10 @@ package dev.highlander.failover;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.highlander.drills.Servers;
 import dev.highlander.drills.fault.Fault;
 import dev.highlander.drills.fault.SilentProxy;
 import dev.highlander.drills.judge.MachineClock;
+import dev.highlander.drills.site.Servers;
 import dev.highlander.embedded.LocalServer;
 import dev.highlander.embedded.MongoReplicaSet;
 import dev.highlander.embedded.MongoServer;

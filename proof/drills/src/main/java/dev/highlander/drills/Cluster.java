@@ -8,6 +8,8 @@ import dev.highlander.drills.judge.MachineClock;
 import dev.highlander.drills.judge.Marker;
 import dev.highlander.drills.judge.Marker.What;
 import dev.highlander.drills.judge.Verdict;
+import dev.highlander.drills.site.Servers;
+import dev.highlander.drills.site.Site;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.lock.Lease;
 import java.io.IOException;

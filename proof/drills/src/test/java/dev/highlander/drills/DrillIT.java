@@ -21,6 +21,7 @@ import dev.highlander.drills.fault.Fault;
 import dev.highlander.drills.judge.BoundsKept;
 import dev.highlander.drills.judge.Report;
 import dev.highlander.drills.judge.Verdict;
+import dev.highlander.drills.site.Servers;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.lock.Bounds.Mishap;
 import dev.highlander.lock.Lease;

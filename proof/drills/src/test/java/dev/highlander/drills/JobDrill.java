@@ -11,6 +11,7 @@ import dev.highlander.drills.fault.SilentProxy;
 import dev.highlander.drills.judge.MachineClock;
 import dev.highlander.drills.judge.Marker;
 import dev.highlander.drills.judge.Marker.What;
+import dev.highlander.drills.site.Site;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;

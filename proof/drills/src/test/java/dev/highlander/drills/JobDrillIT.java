@@ -9,6 +9,7 @@ import dev.highlander.drills.JobDrillNode.Service;
 import dev.highlander.drills.JobStory.Work;
 import dev.highlander.drills.fault.Fault;
 import dev.highlander.drills.judge.Marker;
+import dev.highlander.drills.site.Site;
 import dev.highlander.embedded.MongoServer;
 import dev.highlander.embedded.MySqlServer;
 import dev.highlander.embedded.MySqlServer.Make;

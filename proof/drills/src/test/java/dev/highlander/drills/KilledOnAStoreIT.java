@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.Highlander;
+import dev.highlander.drills.site.KubernetesSite;
+import dev.highlander.drills.site.RedisSite;
+import dev.highlander.drills.site.Site;
 import dev.highlander.embedded.KubernetesServer;
 import dev.highlander.embedded.RedisServer;
 import dev.highlander.lock.Holder;

@@ -6,6 +6,7 @@ import dev.highlander.drills.NodeArguments.Mode;
 import dev.highlander.drills.fault.Fault;
 import dev.highlander.drills.judge.Report;
 import dev.highlander.drills.judge.Verdict;
+import dev.highlander.drills.site.Servers;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -13,6 +13,7 @@ import dev.highlander.drills.OutageDrill.Mishap;
 import dev.highlander.drills.OutageDrill.Result;
 import dev.highlander.drills.fault.Fault;
 import dev.highlander.drills.judge.Verdict;
+import dev.highlander.drills.site.Site;
 import dev.highlander.lock.Lease;
 import java.io.File;
 import java.nio.file.Path;

@@ -18,6 +18,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.drills.fault.Fault;
 import dev.highlander.drills.fault.SilentProxy;
+import dev.highlander.drills.site.KubernetesSite;
+import dev.highlander.drills.site.RedisSite;
+import dev.highlander.drills.site.SentinelSite;
+import dev.highlander.drills.site.Servers;
+import dev.highlander.drills.site.Site;
 import dev.highlander.embedded.KubernetesServer;
 import dev.highlander.embedded.LocalServer;
 import dev.highlander.embedded.MySqlServer;

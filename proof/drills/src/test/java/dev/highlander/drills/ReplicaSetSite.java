@@ -2,6 +2,7 @@ package dev.highlander.drills;
 
 import dev.highlander.drills.fault.Fault;
 import dev.highlander.drills.fault.SilentProxy;
+import dev.highlander.drills.site.Site;
 import dev.highlander.embedded.MongoReplicaSet;
 import dev.highlander.embedded.MongoServer;
 import java.util.EnumMap;

@@ -2,6 +2,8 @@ package dev.highlander.drills;
 
 import dev.highlander.drills.fault.Fault;
 import dev.highlander.drills.fault.SilentProxy;
+import dev.highlander.drills.site.Servers;
+import dev.highlander.drills.site.Site;
 import dev.highlander.embedded.LocalServer;
 import dev.highlander.embedded.MySqlServer;
 import java.sql.Connection;

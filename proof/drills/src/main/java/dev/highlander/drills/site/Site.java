@@ -1,10 +1,10 @@
-package dev.highlander.drills;
+package dev.highlander.drills.site;
 
 import dev.highlander.drills.fault.Fault;
 import dev.highlander.drills.fault.SilentProxy;
 import java.util.List;
 
-/** The servers of one lock service, and the faults that a {@link Drill} can cause in them. Used by one thread. */
+/** The servers of one lock service, and the faults that a drill can cause in them. Used by one thread. */
 public interface Site extends AutoCloseable {
     /** The ports of the servers. */
     List<Integer> ports();

@@ -1,5 +1,6 @@
-package dev.highlander.drills;
+package dev.highlander.drills.site;
 
+import dev.highlander.drills.DrillException;
 import dev.highlander.drills.fault.Fault;
 import dev.highlander.drills.fault.SilentProxy;
 import dev.highlander.embedded.PostgresServer;

@@ -1,4 +1,4 @@
-package dev.highlander.drills;
+package dev.highlander.drills.site;
 
 import dev.highlander.drills.fault.Fault;
 import dev.highlander.drills.fault.SilentProxy;
