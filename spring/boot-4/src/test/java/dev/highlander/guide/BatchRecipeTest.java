@@ -80,7 +80,7 @@ class BatchRecipeTest {
                 .withUserConfiguration(Batch.class, DailyImport.class)
                 .run(context -> {
                     awaitClaim(locks);
-                    locks.grant(KEY);
+                    grantForLong(locks);
                     assertThat(context.getBean(Batch.class).inSecondChunk.await(2, TimeUnit.MINUTES))
                             .isTrue();
 
@@ -95,7 +95,7 @@ class BatchRecipeTest {
                     assertThatThrownBy(() -> context.getBean(JobOperator.class).start(context.getBean(Job.class), same))
                             .isInstanceOf(JobExecutionAlreadyRunningException.class);
 
-                    locks.grant(KEY);
+                    grantForLong(locks);
 
                     await().atMost(Duration.ofMinutes(2)).until(statuses, all -> all.contains("COMPLETED"));
                     assertThat(statuses.call()).startsWith("FAILED", "COMPLETED");
@@ -132,6 +132,11 @@ class BatchRecipeTest {
                             .build())
                     .build();
         }
+    }
+
+    /** Nothing renews a fake lease, and a busy machine may need more than one to launch the job. */
+    private static void grantForLong(FakeLocks locks) {
+        locks.grant(KEY).deadBy(Time.system().nanos() + TimeUnit.HOURS.toNanos(1));
     }
 
     private static void awaitClaim(FakeLocks locks) {

@@ -3,6 +3,7 @@ package dev.highlander.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.Highlander;
+import dev.highlander.Singleton;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -47,10 +48,11 @@ class AheadOfTimeTest {
         deployedWith("highlander.enabled=false")
                 .withBean(FakeLocks.class, () -> locks)
                 .withBean(HighlanderCustomizer.class, () -> highlander -> highlander.candidate(true))
-                .run(context -> assertThat(context.getBean(Highlander.class)
-                                .run("relay", term -> {})
-                                .isCandidate())
-                        .isFalse());
+                .run(context -> {
+                    try (Singleton relay = context.getBean(Highlander.class).run("relay", term -> {})) {
+                        assertThat(relay.isCandidate()).isFalse();
+                    }
+                });
     }
 
     @Test
