@@ -25,6 +25,9 @@ import org.springframework.web.context.request.ServletRequestAttributes;
 public final class HighlanderWebExtension {
     private static final int CONFLICT = 409;
 
+    /** The value of {@code HandlerMapping.BEST_MATCHING_PATH_PATTERN_ATTRIBUTE}, which Spring MVC has since 7.1. */
+    private static final String PATH_PATTERN = "org.springframework.web.servlet.HandlerMapping.bestMatchingPathPattern";
+
     private final HighlanderEndpoint endpoint;
     private final EndpointPage page;
     private final boolean isReactive;
@@ -113,10 +116,16 @@ public final class HighlanderWebExtension {
     }
 
     private String joined(String key, String[] rest) {
-        // On WebFlux, Boot includes the key in the remaining segments.
-        if (isReactive && rest.length > 0 && rest[0].equals(key)) {
+        if (repeatsKey() && rest.length > 0 && rest[0].equals(key)) {
             return String.join("/", rest);
         }
         return Stream.concat(Stream.of(key), Stream.of(rest)).collect(Collectors.joining("/"));
+    }
+
+    /** Boot includes the key in the remaining segments if it finds them by a path pattern: on WebFlux, and on Spring MVC since Boot 4.2. */
+    private boolean repeatsKey() {
+        return isReactive
+                || (RequestContextHolder.getRequestAttributes() instanceof ServletRequestAttributes current
+                        && current.getRequest().getAttribute(PATH_PATTERN) != null);
     }
 }
