@@ -32,17 +32,17 @@ import java.util.logging.Logger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** With {@code listen=auto}, the death of a real process frees its task, and leaves its tree and its run alone. */
+/** With {@code listen=auto}, the death of a real process frees its task and its tree of tasks, but not a tree that may have a command. */
 class KilledOnAStoreIT {
     private static final Lease LEASE = Lease.of(Duration.ofSeconds(12));
     private static final long TIMEOUT_SECONDS = 90;
 
-    /** Runs a task and a tree, and prints their names when they start. */
+    /** Runs a task, a tree, and a tree that is built from its term, and prints their names when they start. */
     static final class HolderNode {
         private HolderNode() {}
 
         public static void main(String[] args) throws InterruptedException {
-            claimBoth(connect("holder", args[0]), System.out::println);
+            claimAll(connect("holder", args[0]), System.out::println);
             Orders.obey(order -> {});
             new CountDownLatch(1).await();
         }
@@ -54,10 +54,12 @@ class KilledOnAStoreIT {
                 .withoutShutdownHook();
     }
 
-    private static void claimBoth(Highlander node, Consumer<String> started) {
+    private static void claimAll(Highlander node, Consumer<String> started) {
         var unusedTask = node.run("task", term -> work("task", started));
         ChildSpec leaf = ChildSpec.task("leaf", () -> work("tree", started));
         var unusedTree = node.start(ChildSpec.tree("tree", Supervisor.oneForOne(leaf)));
+        ChildSpec unknown = ChildSpec.task("leaf", () -> work("term-tree", started));
+        var unusedTermTree = node.start(node.tree("term-tree", term -> Supervisor.oneForOne(unknown)));
     }
 
     private static void work(String name, Consumer<String> started) throws InterruptedException {
@@ -117,19 +119,22 @@ class KilledOnAStoreIT {
                 .start();
         try (Highlander standby = connect("standby", url)) {
             var firstLines = CompletableFuture.supplyAsync(
-                    () -> holder.inputReader().lines().limit(2).toList());
-            assertThat(firstLines.get(TIMEOUT_SECONDS, TimeUnit.SECONDS)).containsExactlyInAnyOrder("task", "tree");
+                    () -> holder.inputReader().lines().limit(3).toList());
+            assertThat(firstLines.get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
+                    .containsExactlyInAnyOrder("task", "tree", "term-tree");
             BlockingQueue<String> started = new LinkedBlockingQueue<>();
-            awaitAnswer(() -> claimBoth(standby, started::add));
+            awaitAnswer(() -> claimAll(standby, started::add));
 
             holder.destroyForcibly();
 
-            assertThat(started.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isEqualTo("task");
+            String first = started.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            String second = started.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            assertThat(new String[] {first, second}).containsExactlyInAnyOrder("task", "tree");
             assertThat(standby.locks()
-                            .holder(Key.of("tree"))
+                            .holder(Key.of("term-tree"))
                             .toCompletableFuture()
                             .get())
-                    .as("the holder of the tree, whose run is not over yet")
+                    .as("the holder of the tree with unknown children, whose run is not over yet")
                     .map(Holder::node)
                     .contains("holder");
         } finally {
