@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.State;
 import dev.highlander.internal.singleton.SingletonMachine.Event;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -171,7 +170,7 @@ class SingletonMachineCellsTest {
     void every_event_is_answered_in_every_state() {
         List<String> all = new ArrayList<>();
         for (State state : State.values()) {
-            for (Class<?> event : Event.class.getPermittedSubclasses()) {
+            for (Class<?> event : kindsOf(Event.class)) {
                 all.add(state + " on " + event.getSimpleName());
             }
         }
@@ -187,6 +186,14 @@ class SingletonMachineCellsTest {
                     assertThat(bench.on(event(cell.event))).isEqualTo(cell.commands);
                     assertThat(bench.state()).isEqualTo(cell.next);
                 }));
+    }
+
+    private static List<Class<?>> kindsOf(Class<?> type) {
+        return type.isSealed()
+                ? Stream.of(type.getPermittedSubclasses())
+                        .flatMap(each -> kindsOf(each).stream())
+                        .toList()
+                : List.of(type);
     }
 
     private static Event event(String name) {
@@ -210,7 +217,7 @@ class SingletonMachineCellsTest {
             case "Deferral" -> new Event.Deferral(Long.MAX_VALUE);
             default -> throw new AssertionError(name);
         };
-        assertThat(Arrays.asList(Event.class.getPermittedSubclasses())).contains(event.getClass());
+        assertThat(kindsOf(Event.class)).contains(event.getClass());
         return event;
     }
 }
