@@ -12,7 +12,7 @@ public record Trouble(Kind kind, String text) {
     /** A listener is paused or waits for its broker. Like {@link #STOPPED}, it has no text, because that may be normal. */
     public static final Trouble NOT_RECEIVING = new Trouble(Kind.NOT_RECEIVING, "");
 
-    /** What to do about {@link Kind#WORK_HANGS}, for the log and the status. */
+    /** The advice for {@link Kind#WORK_HANGS}, in the log and the status. */
     public static final String HANG_ADVICE =
             "If the database shows no session for it, the connection is dead: restart that process."
                     + " If it is in a long transaction, wait for its end.";

@@ -34,7 +34,7 @@ public record UnresolvedVariable(String message, boolean isGuessableSecret) {
         LOGIN(true, "so the login may fail. " + CORRECT),
         OTHER(false, "so the setting does not have the intended value. " + CORRECT);
 
-        /** What looks like a variable may be a part of a real password. */
+        /** A real password may contain text that looks like a variable. */
         private final boolean hidesVariable;
 
         private final String consequence;

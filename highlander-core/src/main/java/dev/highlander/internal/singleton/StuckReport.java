@@ -19,7 +19,7 @@ public record StuckReport(
         boolean wasFrozen,
         String advice,
         LeaseDisturbances disturbances) {
-    /** What follows if the child does not end. */
+    /** The consequence if the child does not end. */
     public enum Fate {
         KEY_IS_KEPT,
         /** The key is lost, but other nodes still wait for the outage grace. */
