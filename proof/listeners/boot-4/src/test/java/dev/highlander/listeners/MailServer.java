@@ -5,6 +5,7 @@ import com.icegreen.greenmail.util.GreenMail;
 import com.icegreen.greenmail.util.GreenMailUtil;
 import com.icegreen.greenmail.util.ServerSetup;
 import jakarta.mail.URLName;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 
@@ -17,6 +18,8 @@ final class MailServer implements AutoCloseable {
         address.setServerStartupTimeout(120_000);
         server = new GreenMail(address);
         server.start();
+        // GreenMail would drop an idle client after 30 s, while its handler holds a mail. RFC 3501 demands 30 minutes.
+        server.getImap().setClientSocketTimeout((int) Duration.ofMinutes(30).toMillis());
     }
 
     /** Returns the URL of a new mailbox. Each text is the subject and the body of one mail. */
