@@ -351,7 +351,7 @@ abstract class ListenerContract {
             "spring.rabbitmq.listener.simple.auto-startup=false"
         };
         start(List.of(singleton(), ordinary()), "other=" + queue).context.close();
-        assertThat(log.getAll()).doesNotContain("has no effect");
+        assertThat(log.getAll()).doesNotContain("highlander.candidate", "Request.pause");
 
         Instance instance = start(List.of(singleton()), off);
         instance.context.getBeansOfType(Lifecycle.class).forEach((name, bean) -> {
