@@ -45,8 +45,8 @@ abstract class ExclusionContract extends MessagesContract {
 
         oneRoundOf(a, b, c);
 
-        assertThat(second.heard()).isEmpty();
-        assertThat(third.heard()).isEmpty();
+        assertThat(second.heard()).as("the holder heard %s", first.heard()).isEmpty();
+        assertThat(third.heard()).as("the holder heard %s", first.heard()).isEmpty();
     }
 
     @Test
