@@ -57,7 +57,7 @@ public final class Main {
 
             first: how long the first handover in the life of two JVMs takes, on each lock service, with
             highlander run, and with a plain pg_advisory_lock. N times, 10 unless given, which takes
-            15 minutes. With words, only the rows whose title contains one of them.
+            about 25 minutes. With words, only the rows whose title contains one of them.
 
             keys: what 1, 10, 100, 1000 and 10000 keys (or those numbers of them) cost three nodes, and how long it takes
             until all of them run elsewhere. Some eight minutes. More than 20000 need Java 21.
