@@ -25,7 +25,8 @@ import picocli.CommandLine.Option;
         header = "Shows which node holds which key, and any problems.",
         description = {
             "STATE is running, idle, held, silent, wanted, paused, failing, missing, ended or unfit."
-                    + " Held: the holder waits to start; lock files and SQL tables also show a running copy as held."
+                    + " Held: the holder waits to start. Lock files, SQL tables, Kubernetes, Redis and MongoDB also show"
+                    + " a running copy as held."
                     + " Silent: the holder has not answered within some seconds, so it is frozen, cut off or very busy."
                     + " Wanted: no node holds the key. TOKEN is the holder's fencing token. A - stands for an unknown value.",
             "",
