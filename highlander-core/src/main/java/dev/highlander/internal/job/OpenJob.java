@@ -549,7 +549,10 @@ public final class OpenJob {
         isEchoed = false;
     }
 
-    /** Whether the latest record that this node has told has come back to it. */
+    /**
+     * Whether the locks can close without losing the latest record that this node has broadcast. A node receives its own
+     * broadcasts, so this is true once that record or a newer one has arrived here.
+     */
     boolean isEchoed() {
         return isEchoed;
     }

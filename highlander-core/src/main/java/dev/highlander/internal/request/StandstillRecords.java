@@ -117,7 +117,10 @@ class StandstillRecords {
         }
     }
 
-    /** Returns the record that has ended {@code what}, if this node knows both. */
+    /**
+     * Finds the record to send to a node that still reports the pause or drain {@code what}, because it has missed the end. The
+     * result is empty unless this node has seen both the beginning and the end.
+     */
     Optional<SharedRecord> endOf(Standstill what) {
         String id = Subject.of(what).id();
         return seen.contains(new Begin(what)) && !kept.byId().containsKey(id)

@@ -21,8 +21,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The present state of one singleton, which any thread may read. Only its runner writes the fields, on the decisions thread. So code in
- * other packages can't affect the key or the child through this class.
+ * The present state of one singleton, which any thread may read. Only its runner writes the fields, on the decisions thread. Code in
+ * other packages must only read, also from the objects that it gets here, such as {@link #locks} and {@link #jobs}.
  */
 public final class SingletonView {
     private final Key key;

@@ -23,8 +23,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the jobs of one {@code same-machine} together. Each job is a singleton with a key of its own. One more singleton claims
- * the shared key, with this recipe and a grace without a limit.
+ * Keeps an agent's jobs with the same {@code same-machine} on one machine, because one job may leave a file for the next.
+ *
+ * <p>Each job is a singleton with a key of its own. One more singleton claims the <em>shared key</em>, which that setting names, and so
+ * chooses the machine. This class starts that singleton's child, which does no work and has a grace without a limit.
  *
  * <ul>
  *   <li>The jobs claim their keys only while the shared key's child runs here. Elsewhere they stand still, but stay open, so that

@@ -229,7 +229,10 @@ public class PreviousTokens {
                 : term;
     }
 
-    /** Returns {@code actions} with the messages of this class, and with the previous token of each term that starts. */
+    /**
+     * Lets a new holder learn which term came before its own. Returns the node's {@code actions}, with the previous token added
+     * to each term that starts, and with extra messages that pass such tokens between the coordinator and the members.
+     */
     List<Action> amend(List<Action> actions) {
         List<Action> amended = new ArrayList<>();
         for (Action action : actions) {

@@ -33,7 +33,11 @@ public final class LocksWatch extends NodeHealth {
         ofRefresh = problems;
     }
 
-    /** Sets whether the bean of {@code singleton} has stopped although it has the key, and the bean's problem. */
+    /**
+     * Lets the health show a bean that other code has stopped or started, or that has failed. Each periodic check of the bean
+     * calls this. {@code hasStopped} means that the bean does not run although this instance has its key. {@code problem}
+     * describes a bean that runs without the key, and null clears it.
+     */
     public void beanChecked(Singleton singleton, boolean hasStopped, @Nullable String problem) {
         if (hasStopped) {
             stopped.add(singleton);
