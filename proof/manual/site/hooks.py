@@ -12,7 +12,7 @@ JAVADOC = HERE.parents[2] / "target/javadoc"
 
 def on_config(config):
     """Takes the navigation from the headings of docs/README.md, and from the links that begin its list items."""
-    config.nav = [{"Contents": "README.md"}]
+    config.nav = [{"Home": "README.md"}]
     for line in Path(config.docs_dir, "README.md").read_text(encoding="utf-8").splitlines():
         if line.startswith("## "):
             pages = part = []
