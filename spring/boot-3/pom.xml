@@ -317,6 +317,7 @@
                 <include>CoroutinesTest</include>
                 <include>DriverOfAnotherClassLoaderTest</include>
                 <include>MongoTest</include>
+                <include>PromisedBeanTypesTest</include>
                 <include>**/scheduled/*Test</include>
                 <include>!LeavingShedLockTest</include>
                 <include>!TickConnectionTest</include>

@@ -74,6 +74,14 @@ class AheadOfTimeTest {
     }
 
     @Test
+    void the_build_keeps_the_customizer_that_a_later_address_needs() {
+        Fakes.complete()
+                .withPropertyValues("spring.aot.processing=true")
+                .withBean(FakeLocks.class, () -> locks)
+                .run(context -> assertThat(context).hasBean("highlanderRestTemplateCustomizer"));
+    }
+
+    @Test
     void a_switch_that_can_no_longer_take_effect_gets_a_warning() {
         assertWarning("highlander.enabled", true);
         assertWarning("highlander.abort-connections", true);

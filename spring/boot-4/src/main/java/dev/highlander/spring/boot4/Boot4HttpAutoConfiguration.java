@@ -1,6 +1,7 @@
 package dev.highlander.spring.boot4;
 
 import dev.highlander.spring.HighlanderHttpAutoConfiguration;
+import dev.highlander.spring.internal.http.OnAddressCondition;
 import dev.highlander.spring.internal.http.ReactiveSingletonRequestsInstaller;
 import dev.highlander.spring.internal.http.SingletonRequestsInstaller;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -8,6 +9,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.restclient.RestTemplateCustomizer;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.client.support.RestClientHttpServiceGroupConfigurer;
@@ -17,6 +19,7 @@ import org.springframework.web.reactive.function.client.support.WebClientHttpSer
 @AutoConfiguration(after = HighlanderHttpAutoConfiguration.class)
 @ConditionalOnClass(RestTemplate.class)
 @ConditionalOnBean(SingletonRequestsInstaller.class)
+@Conditional(OnAddressCondition.class)
 @SuppressWarnings("removal") // applications still use RestTemplate
 public class Boot4HttpAutoConfiguration {
     /** Called by Spring. */
