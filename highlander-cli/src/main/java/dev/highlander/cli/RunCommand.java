@@ -135,8 +135,8 @@ final class RunCommand extends LockServiceCommand {
                 logging.format(),
                 Map.of("key", wanted.toString(), "node", node.name()),
                 own.quiet);
-        askForInit(narrator);
-        if (!own.quiet) { // or cron would mail this warning after each run
+        if (!own.quiet) { // or cron would mail these warnings after each run
+            askForInit(narrator);
             RemoteClient.calledBy(words).forEach(remote -> narrator.warn(remote.warning("the command")));
         }
         StatusServer server = http.open(narrator);

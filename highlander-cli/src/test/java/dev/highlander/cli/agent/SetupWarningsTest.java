@@ -54,12 +54,14 @@ class SetupWarningsTest extends Agents {
     }
 
     @Test
-    void process_1_asks_for_an_init() throws Exception {
+    void process_1_asks_for_an_init_unless_cron_would_mail_that_each_time() throws Exception {
         assumeTrue(startBy(AS_PROCESS_1, "--version").await() == 0, "This user can't have a PID namespace.");
         write("backup: {shell: 'true', schedule: '0 0 29 2 *'}");
 
         assertThat(linesWith("--init", startBy(AS_PROCESS_1, "run", "--key=a", "true")))
                 .hasSize(1);
+        assertThat(linesWith("highlander", startBy(AS_PROCESS_1, "run", "--key=b", "--quiet", "true")))
+                .isEmpty();
         agentBy(AS_PROCESS_1, "a").awaitErr("--init");
     }
 
