@@ -29,7 +29,9 @@ class LateStartTest {
     private final AtomicInteger withdrawn = new AtomicInteger();
     private final JvmHalt halts = new JvmHalt() {
         @Override
-        public void prepare(String why, Predicate<Thread> isStuck) {}
+        public Runnable prepare(String why, Predicate<Thread> isStuck) {
+            return () -> {};
+        }
 
         @Override
         public void now() {

@@ -273,8 +273,8 @@ class SingletonRunnerTest {
         Singleton singleton = Highlander.with(locks)
                 .halt(new JvmHalt() {
                     @Override
-                    public void prepare(String why, Predicate<Thread> isStuck) {
-                        prepared.countDown();
+                    public Runnable prepare(String why, Predicate<Thread> isStuck) {
+                        return prepared::countDown;
                     }
 
                     @Override

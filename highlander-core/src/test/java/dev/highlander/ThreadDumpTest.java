@@ -1,10 +1,12 @@
 package dev.highlander;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.ScriptedLocks.ScriptedHold;
 import dev.highlander.internal.singleton.JvmHalt;
+import dev.highlander.internal.thread.ThreadDump;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Claimant;
@@ -13,6 +15,8 @@ import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Supervisor;
 import dev.highlander.time.Time;
 import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -20,6 +24,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.function.Predicate;
 import java.util.logging.LogManager;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -75,8 +80,8 @@ class ThreadDumpTest {
         }
 
         @Override
-        public void prepare(String why, Predicate<Thread> isStuck) {
-            JvmHalt.real().prepare(why, isStuck);
+        public Runnable prepare(String why, Predicate<Thread> isStuck) {
+            return JvmHalt.real().prepare(why, isStuck);
         }
 
         @Override
@@ -108,5 +113,23 @@ class ThreadDumpTest {
         } finally {
             jvm.destroyForcibly();
         }
+    }
+
+    @Test
+    void a_collected_stack_is_printed_before_any_thread_is_examined_again() {
+        Thread stuck = Thread.currentThread();
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        List<String> printedAtEachLook = new ArrayList<>();
+        ThreadDump dump = new ThreadDump(thread -> {
+            printedAtEachLook.add(out.toString(UTF_8));
+            return thread.equals(stuck);
+        });
+        dump.collect();
+        printedAtEachLook.clear();
+
+        dump.print(new PrintStream(out, false, UTF_8));
+
+        assertThat(printedAtEachLook.get(0)).contains("(stuck)", "ThreadDump.collect");
+        assertThat(out.toString(UTF_8)).as("the thread has moved on").contains("ThreadDump.print");
     }
 }

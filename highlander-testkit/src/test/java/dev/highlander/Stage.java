@@ -208,8 +208,8 @@ final class Stage {
         }
 
         @Override
-        public void prepare(String why, Predicate<Thread> isStuck) {
-            prepared.add(why);
+        public Runnable prepare(String why, Predicate<Thread> isStuck) {
+            return () -> prepared.add(why);
         }
 
         @Override

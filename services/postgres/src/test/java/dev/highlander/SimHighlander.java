@@ -14,7 +14,9 @@ public final class SimHighlander {
     public static Highlander with(Locks locks, DoubleSupplier random, Runnable halt) {
         return Highlander.with(locks).withoutShutdownHook().random(random).halt(new JvmHalt() {
             @Override
-            public void prepare(String why, Predicate<Thread> isStuck) {}
+            public Runnable prepare(String why, Predicate<Thread> isStuck) {
+                return () -> {};
+            }
 
             @Override
             public void now() {

@@ -11,8 +11,8 @@ public interface JvmHalt {
     /** How long a halt waits for the search for descendants. With the last signals, it is at most 500 ms late. */
     long SEARCH_MILLIS = 400;
 
-    /** Writes a thread dump that begins with the stuck threads. Returns at once. */
-    void prepare(String why, Predicate<Thread> isStuck);
+    /** Begins to collect the stacks of the stuck threads. The result announces the halt with a thread dump. Neither call blocks. */
+    Runnable prepare(String why, Predicate<Thread> isStuck);
 
     /** Begins to halt; returns at once, since a halt can take long and other children still have to be stopped. */
     void now();
@@ -29,9 +29,11 @@ public interface JvmHalt {
     static JvmHalt real() {
         return new JvmHalt() {
             @Override
-            public void prepare(String why, Predicate<Thread> isStuck) {
-                Daemons.shared("highlander-thread-dump", () -> printThreads(why, isStuck))
-                        .start();
+            public Runnable prepare(String why, Predicate<Thread> isStuck) {
+                ThreadDump dump = new ThreadDump(isStuck);
+                startIfPossible("highlander-stuck-stacks", dump::collect);
+                Runnable print = () -> printThreads(why, dump);
+                return () -> startIfPossible("highlander-thread-dump", print);
             }
 
             @Override
@@ -55,6 +57,14 @@ public interface JvmHalt {
         };
     }
 
+    private static void startIfPossible(String name, Runnable work) {
+        try {
+            Daemons.shared(name, work).start();
+        } catch (OutOfMemoryError e) {
+            // No thread is available. The stuck child has been reported, and the halt must follow without a dump.
+        }
+    }
+
     private static void killAndHalt() {
         try {
             killInTime();
@@ -75,8 +85,8 @@ public interface JvmHalt {
         }
     }
 
-    private static void printThreads(String why, Predicate<Thread> isStuck) {
+    private static void printThreads(String why, ThreadDump dump) {
         System.err.println("Highlander is about to halt this JVM: " + why);
-        ThreadDump.print(isStuck);
+        dump.print(System.err);
     }
 }

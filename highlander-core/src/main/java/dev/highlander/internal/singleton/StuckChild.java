@@ -102,7 +102,7 @@ final class StuckChild {
         listener.stuck(report);
         if (fate == Fate.JVM_HALTS) {
             String why = listener.describeHalt(report);
-            announcement = () -> halt.prepare(why, thread -> present != null && present.owns(thread));
+            announcement = halt.prepare(why, thread -> present != null && present.owns(thread));
             announceShortlyBeforeHalt(present);
         }
     }

@@ -1,9 +1,12 @@
 package dev.highlander.internal.thread;
 
+import java.io.PrintStream;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
@@ -16,8 +19,14 @@ public final class ThreadDump {
     private static final Set<Thread> INCLUDED = ConcurrentHashMap.newKeySet();
 
     private static final AtomicBoolean PRINTS_OTHERS = new AtomicBoolean();
+    private static final String STUCK = " (stuck)";
 
-    private ThreadDump() {}
+    private final Predicate<Thread> isStuck;
+    private final List<String> collected = new CopyOnWriteArrayList<>();
+
+    public ThreadDump(Predicate<Thread> isStuck) {
+        this.isStuck = isStuck;
+    }
 
     /** Makes dumps show {@code thread} even if it is virtual, until {@link #forget}. Returns false if they show it already. */
     public static boolean include(Thread thread) {
@@ -38,12 +47,31 @@ public final class ThreadDump {
         return false;
     }
 
-    /** Prints the stuck threads to standard error, and then all others, unless another dump is just printing those. */
-    public static void print(Predicate<Thread> isStuck) {
+    /** Takes the stacks of the stuck threads ahead of time, because a busy machine may be too slow for that just before the halt. */
+    public void collect() {
+        for (Thread thread : all()) {
+            if (isStuck.test(thread)) {
+                collected.add(stackOf(thread, STUCK));
+            }
+        }
+    }
+
+    /**
+     * Prints the stacks collected so far, and those of stuck threads that are missing or have moved on. All other threads follow, unless
+     * another dump is just printing those.
+     */
+    public void print(PrintStream out) {
+        List<String> early = List.copyOf(collected);
+        for (String stack : early) {
+            write(stack, out);
+        }
         Set<Thread> others = new LinkedHashSet<>();
         for (Thread thread : all()) {
             if (isStuck.test(thread)) {
-                print(thread, " (stuck)");
+                String stack = stackOf(thread, STUCK);
+                if (!early.contains(stack)) {
+                    write(stack, out);
+                }
             } else {
                 others.add(thread);
             }
@@ -51,7 +79,7 @@ public final class ThreadDump {
         if (!PRINTS_OTHERS.getAndSet(true)) {
             try {
                 for (Thread thread : others) {
-                    print(thread, "");
+                    write(stackOf(thread, ""), out);
                 }
             } finally {
                 PRINTS_OTHERS.set(false);
@@ -59,13 +87,17 @@ public final class ThreadDump {
         }
     }
 
-    private static void print(Thread thread, String remark) {
+    private static String stackOf(Thread thread, String remark) {
         StringBuilder text = new StringBuilder("\"" + thread.getName() + "\" " + thread.getState() + remark + "\n");
         for (StackTraceElement frame : thread.getStackTrace()) {
             text.append("    at ").append(frame).append('\n');
         }
-        System.err.print(text);
-        System.err.flush();
+        return text.toString();
+    }
+
+    private static void write(String stack, PrintStream out) {
+        out.print(stack);
+        out.flush();
     }
 
     /** Avoids {@link Thread#getAllStackTraces}, which stops the JVM, and so its halt, until it has every stack. */

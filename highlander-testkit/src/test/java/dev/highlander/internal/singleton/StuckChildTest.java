@@ -60,12 +60,12 @@ class StuckChildTest {
         stuck.report(Fate.JVM_HALTS, calm);
         stuck.watchCommands();
         time.advance(ofSeconds(1));
-        assertThat(steps).containsExactly("JVM_HALTS");
+        assertThat(steps).containsExactly("JVM_HALTS", "collect");
 
         time.advance(ofSeconds(1));
         stuck.halt(null, calm);
 
-        assertThat(steps).containsExactly("JVM_HALTS", "kill commands", "log the kill", "dump", "halt");
+        assertThat(steps).containsExactly("JVM_HALTS", "collect", "kill commands", "log the kill", "dump", "halt");
     }
 
     @Test
@@ -86,7 +86,7 @@ class StuckChildTest {
 
         time.advance(ofSeconds(1));
 
-        assertThat(steps).containsExactly("JVM_HALTS", "dump", "halt");
+        assertThat(steps).containsExactly("JVM_HALTS", "collect", "dump", "halt");
     }
 
     @Test
@@ -129,8 +129,9 @@ class StuckChildTest {
         }
 
         @Override
-        public void prepare(String why, Predicate<Thread> isStuck) {
-            steps.add(why);
+        public Runnable prepare(String why, Predicate<Thread> isStuck) {
+            steps.add("collect");
+            return () -> steps.add(why);
         }
 
         @Override
