@@ -87,6 +87,7 @@ module dev.highlander.core {
     exports dev.highlander.internal.settings to
             dev.highlander.spring;
     exports dev.highlander.internal.shared to
+            dev.highlander.cluster,
             dev.highlander.jdbc,
             dev.highlander.kubernetes,
             dev.highlander.mongodb,
@@ -95,6 +96,7 @@ module dev.highlander.core {
             dev.highlander.spring,
             dev.highlander.store;
     exports dev.highlander.internal.singleton to
+            dev.highlander.jdbc,
             dev.highlander.spring;
     exports dev.highlander.internal.singleton.hints to
             dev.highlander.spring;

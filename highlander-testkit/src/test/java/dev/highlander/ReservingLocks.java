@@ -1,6 +1,8 @@
 package dev.highlander;
 
+import dev.highlander.internal.shared.LockScope;
 import dev.highlander.internal.shared.ReservationShelf;
+import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
@@ -9,6 +11,7 @@ import java.lang.reflect.Proxy;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -27,12 +30,21 @@ final class ReservingLocks implements ReservationShelf {
     volatile boolean hasOtherTables;
     volatile boolean stopsOnOutage;
     volatile boolean isVolatile;
+    volatile boolean promisesOneCopy;
+    volatile Optional<LockScope> scope = Optional.empty();
 
     Locks around(FakeLocks fake) {
         return (Locks) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {Locks.class, Source.class}, (proxy, method, arguments) -> {
                     if (method.getName().equals("jobRecords")) {
                         usesOfRecords.incrementAndGet();
+                    }
+                    if (method.getName().equals("guarantee") && promisesOneCopy) {
+                        return new Guarantee(
+                                true,
+                                true,
+                                fake.guarantee().lease(),
+                                fake.guarantee().bounds());
                     }
                     return method.getDeclaringClass() == Source.class ? this : method.invoke(fake, arguments);
                 });
@@ -97,5 +109,10 @@ final class ReservingLocks implements ReservationShelf {
     @Override
     public void reconnectUrgently(boolean urgent) {
         isUrgent = urgent;
+    }
+
+    @Override
+    public Optional<LockScope> scope() {
+        return scope;
     }
 }

@@ -37,8 +37,8 @@ import javax.annotation.concurrent.GuardedBy;
  *   <li>{@code highlander.held}: 1 from the grant of the key to its release, except while it waits for a reserved run
  *   <li>{@code highlander.state}, tagged {@code state}: 1 for the present state, 0 for the others
  *   <li>{@code highlander.trouble}, tagged {@code code}: 1 while the work of a running singleton is {@code STOPPED},
- *       {@code STOPPED_BY_ERROR}, {@code NOT_RECEIVING}, {@code WORK_FAILED}, {@code WORK_KEEPS_FAILING} or {@code WORK_HANGS}, or while
- *       its tree reports {@code NEVER_READY}, {@code CHILD_STUCK} or {@code CHILD_KEEPS_FAILING}
+ *       {@code STOPPED_BY_ERROR}, {@code NOT_RECEIVING}, {@code WORK_FAILED}, {@code WORK_KEEPS_FAILING}, {@code WORK_HANGS} or
+ *       {@code WORK_BLOCKED}, or while its tree reports {@code NEVER_READY}, {@code CHILD_STUCK} or {@code CHILD_KEEPS_FAILING}
  *   <li>{@code highlander.interrupted}: 1 while the child goes on during an outage of the lock service
  *   <li>{@code highlander.reservation}, tagged {@code state}: 1 while a run is {@code reserved} or goes on {@code without_lock}, while its
  *       reservation is {@code prevented} or has {@code failed}, or while a start {@code waits} or the record is {@code unknown}

@@ -32,6 +32,7 @@ final class KeyMeters {
             Trouble.Kind.WORK_FAILED,
             Trouble.Kind.WORK_KEEPS_FAILING,
             Trouble.Kind.WORK_HANGS,
+            Trouble.Kind.WORK_BLOCKED,
             Trouble.Kind.NEVER_READY,
             Trouble.Kind.CHILD_STUCK,
             Trouble.Kind.CHILD_KEEPS_FAILING);

@@ -27,6 +27,7 @@ public record Trouble(Kind kind, String text) {
         STOPPED_BY_ERROR,
         WORK_KEEPS_FAILING,
         WORK_HANGS,
+        WORK_BLOCKED,
         STOPPED,
         NOT_RECEIVING,
         FAILED_RECENTLY,

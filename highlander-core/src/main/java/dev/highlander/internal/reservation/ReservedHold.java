@@ -3,6 +3,7 @@ package dev.highlander.internal.reservation;
 import dev.highlander.internal.reservation.ReservationAction.Answers;
 import dev.highlander.internal.reservation.ReservationMachine.Deadline;
 import dev.highlander.internal.reservation.ReservationMachine.Reserving;
+import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.internal.thread.WrongThread;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
@@ -48,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  *       read only volatile fields.
  * </ul>
  */
-public final class ReservedHold implements Hold, Reserver {
+public final class ReservedHold implements Hold, Reserver, ReservationShelf.Source {
 
     private final Hold lock;
     private final String id;
@@ -155,6 +156,11 @@ public final class ReservedHold implements Hold, Reserver {
     public void release(String ending) {
         lock.release(ending);
         post(this::end);
+    }
+
+    @Override
+    public ReservationShelf reservations() {
+        return node.shelf;
     }
 
     public ReservationStatus status() {

@@ -15,7 +15,7 @@ import java.util.Optional;
  * {@link dev.highlander.lock.LocksUnavailableException} with a remedy if the answer is unknown. Several threads may call them at once. They
  * work on a node without the records of jobs, create no table, and never cost a running child its key. All other methods return at once.
  */
-public interface ReservationShelf {
+public interface ReservationShelf extends LockScope.Source {
     /**
      * The {@link Locks} of a service with reservations, or their job records if the class of the locks is public. {@link ShelfOffer} makes
      * each of their holds a source too.

@@ -4,4 +4,7 @@ package dev.highlander.internal.shared;
 public interface ReservingStore {
     /** Whether the server is known to keep its records through a restart, and when its memory is full. Returns at once. */
     boolean keepsRecords();
+
+    /** See {@link LockScope#place}. */
+    String place();
 }

@@ -32,6 +32,10 @@ public final class HeldTerm implements InterruptibleTerm, Reserver.Source {
     private static final int MANY_HOOKS = 1000;
 
     final CutOff cutOff;
+
+    /** Set before the child starts. */
+    volatile @Nullable TermFence fence;
+
     private final Hold hold;
     private final String node;
     private final Time time;

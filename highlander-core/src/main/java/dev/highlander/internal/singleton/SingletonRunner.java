@@ -327,6 +327,7 @@ public final class SingletonRunner implements Child, HintEvents {
 
     private void beginRelease(Action release) {
         endTerm(); // code that still has the term must not trust it
+        endFence();
         List<CleanUp> steps = StopRules.stepsBeforeRelease(
                 view.isClosing && NestedStops.isAwaited(nesting), hints.hasLabel(), hasOutrunItsGrace);
         hasOutrunItsGrace = false;
@@ -416,6 +417,14 @@ public final class SingletonRunner implements Child, HintEvents {
         }
     }
 
+    private void endFence() {
+        TermFence present = view.fence;
+        view.fence = null;
+        if (present != null) {
+            present.end();
+        }
+    }
+
     private void startChild() {
         boolean isNewTerm = !currentClaim.isUsed;
         currentClaim.isUsed = true;
@@ -429,6 +438,10 @@ public final class SingletonRunner implements Child, HintEvents {
                             view.locks().node().name(),
                             time,
                             node.notHeld());
+            if (view.fence == null) {
+                view.fence = new TermFence(Objects.requireNonNull(view.hold), view.locks());
+            }
+            term.fence = view.fence;
             term.whenPublished(hints::locationChanged);
             term.cutOff.setPossible(machine.mayCutOff());
             TreeScope.Owner owner = new TreeScope.Owner(reports.tree(), view.stuckChildren, this::reserveKeyFor);
@@ -631,8 +644,11 @@ public final class SingletonRunner implements Child, HintEvents {
         private void postIfCurrent(Hold about, Event event) {
             decisions.execute(() -> {
                 if (currentClaim == this && view.hold == about) {
-                    if (event instanceof Event.Lost) {
+                    if (event instanceof Event.Lost lost) {
                         endTerm(); // even if an orderly stop is under way
+                        if (lost.why() == Loss.CONFLICT) {
+                            endFence();
+                        }
                     }
                     handle(event);
                 }

@@ -36,6 +36,7 @@ public final class SingletonView {
     volatile long asideUntil = Long.MIN_VALUE;
     volatile @Nullable Hold hold;
     volatile @Nullable ChildUnderTerm child;
+    volatile @Nullable TermFence fence;
 
     /** {@code outageGraces} returns the outage grace of {@code spec} or of a child in its tree, if that needs a reservation. */
     public SingletonView(
@@ -106,6 +107,11 @@ public final class SingletonView {
     public Optional<HeldTerm> term() {
         ChildUnderTerm present = child;
         return present == null ? Optional.empty() : Optional.of(present.term());
+    }
+
+    /** Present from the first start under a hold until its release. */
+    public Optional<TermFence> fence() {
+        return Optional.ofNullable(fence);
     }
 
     boolean childOwns(Thread thread) {

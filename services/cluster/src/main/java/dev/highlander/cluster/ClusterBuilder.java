@@ -260,6 +260,7 @@ public final class ClusterBuilder {
             String below = "the channel of " + base.getClusterName();
             return new ClusterLocks(
                     named,
+                    base.getClusterName() + "/" + cluster,
                     namespace,
                     bounds,
                     resolver,
@@ -280,6 +281,7 @@ public final class ClusterBuilder {
         String channelName = MemberNames.ofChannel(named.name(), namespace);
         return new ClusterLocks(
                 named,
+                cluster,
                 namespace,
                 bounds,
                 resolver,

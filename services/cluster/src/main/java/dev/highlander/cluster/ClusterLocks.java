@@ -46,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterLocks implements Locks {
     private final Node node;
+    private final String cluster;
     private final Namespace namespace;
     private final ClusterBounds bounds;
     private final Time time;
@@ -57,6 +58,7 @@ public final class ClusterLocks implements Locks {
 
     ClusterLocks(
             Node node,
+            String cluster,
             Namespace namespace,
             ClusterBounds bounds,
             ConflictResolver resolver,
@@ -68,6 +70,7 @@ public final class ClusterLocks implements Locks {
             @Nullable KeyDirectory directory,
             ClusterSession.Links links) {
         this.node = node;
+        this.cluster = cluster;
         this.namespace = namespace;
         this.bounds = bounds;
         this.time = time;
@@ -166,7 +169,7 @@ public final class ClusterLocks implements Locks {
     /** Returns no store. Members tell each other what has run, so records last while one member runs. */
     @Override
     public JobRecords jobRecords() {
-        return JobRecords.none(Problems.jobsNotStored());
+        return new ScopedRecords(JobRecords.none(Problems.jobsNotStored()), cluster, namespace);
     }
 
     /** Returns nothing on a {@linkplain ClusterBuilder#on channel of your own}. */

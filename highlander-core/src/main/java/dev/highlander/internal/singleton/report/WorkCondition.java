@@ -9,6 +9,7 @@ import dev.highlander.internal.reservation.ReservationReport;
 import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.internal.singleton.HeldTerm;
 import dev.highlander.internal.singleton.SingletonView;
+import dev.highlander.internal.singleton.TermFence;
 import dev.highlander.internal.supervisor.WorkProbe;
 import dev.highlander.lock.Condition.Problem;
 import java.net.URI;
@@ -99,6 +100,11 @@ public final class WorkCondition {
                     Kind.STUCK,
                     "it does not stop although it was told to. "
                             + view.whyStuck().orElse("Restart that node."));
+        }
+        // This comes before the failures, because it names their cause if statements time out.
+        Optional<String> blockage = view.fence().flatMap(TermFence::whyBlocked);
+        if (blockage.isPresent()) {
+            return troubleOf(Kind.WORK_BLOCKED, blockage.get());
         }
         Optional<Trouble> ofTree = tree.trouble();
         if (ofTree.isPresent() && ofTree.get().kind().isGrave()) {

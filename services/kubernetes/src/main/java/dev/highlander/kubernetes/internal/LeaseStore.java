@@ -222,6 +222,11 @@ final class LeaseStore implements Store, ReservingStore {
     }
 
     @Override
+    public String place() {
+        return "kubernetes " + config.namespace();
+    }
+
+    @Override
     public void close() {
         if (ownsClient) {
             api.close();

@@ -50,6 +50,7 @@ final class MongoStore implements Store, ReservingStore, ComparingStore {
     private static final Duration MAX_IDLE_INTERVAL = Duration.ofMillis(670);
 
     private final Deployment deployment;
+    private final String database;
     private final boolean isVisitor;
     private final PollingView view;
 
@@ -59,6 +60,7 @@ final class MongoStore implements Store, ReservingStore, ComparingStore {
 
     MongoStore(MongoUrl url, Duration limit, Duration pollInterval, boolean isVisitor) {
         this.deployment = new Deployment(url, limit);
+        this.database = url.database;
         this.isVisitor = isVisitor;
         Duration idle = Collections.min(List.of(limit.dividedBy(4), MAX_IDLE_INTERVAL));
         this.view = new PollingView(pollInterval, Collections.max(List.of(pollInterval, idle)));
@@ -260,6 +262,11 @@ final class MongoStore implements Store, ReservingStore, ComparingStore {
     @Override
     public boolean keepsRecords() {
         return true;
+    }
+
+    @Override
+    public String place() {
+        return "mongodb " + database;
     }
 
     @Override

@@ -29,11 +29,13 @@ final class RedisStore implements Store, ReservingStore, ComparingStore {
     private static final int BATCH_SIZE = 250;
 
     private final Primary primary;
+    private final int database;
     private final Time time;
     final Set<String> ownLives = new CopyOnWriteArraySet<>(); // the oldest first
 
     RedisStore(RedisUrl url, Duration limit, Time time) {
         this.primary = new Primary(url, limit, time);
+        this.database = url.database;
         this.time = time;
     }
 
@@ -185,6 +187,11 @@ final class RedisStore implements Store, ReservingStore, ComparingStore {
     @Override
     public boolean keepsRecords() {
         return primary.keepsRecords();
+    }
+
+    @Override
+    public String place() {
+        return "redis " + database;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.highlander.jdbc.internal.session;
 
+import dev.highlander.internal.shared.LockScope;
 import dev.highlander.internal.thread.WrongThread;
 import dev.highlander.jdbc.internal.connection.Connector;
 import dev.highlander.jdbc.internal.connection.LogIns;
@@ -213,6 +214,13 @@ public final class JdbcSession {
     private void connectedTo(String url) {
         jdbcUrl = Optional.of(PublicUrl.of(url));
         lifelines.connected(url);
+    }
+
+    /** Has the schema in which the tables were found. Its quotes are left out, because on MySQL they depend on the session. */
+    Optional<LockScope> scope() {
+        return Optional.ofNullable(location)
+                .map(found -> found.prefix().replace("\"", "").replace("`", ""))
+                .map(prefix -> new LockScope("tables " + prefix, identity.namespace()));
     }
 
     Optional<String> jdbcUrl() {

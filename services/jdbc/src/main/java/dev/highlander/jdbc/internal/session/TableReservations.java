@@ -1,5 +1,6 @@
 package dev.highlander.jdbc.internal.session;
 
+import dev.highlander.internal.shared.LockScope;
 import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.jdbc.internal.connection.Connector;
 import dev.highlander.jdbc.internal.protocol.Event;
@@ -83,5 +84,10 @@ record TableReservations(JdbcSession session, TableRules rules, Connector connec
             Thread.currentThread().interrupt();
             throw new LocksUnavailableException("Interrupted while waiting for the reservations.", e);
         }
+    }
+
+    @Override
+    public Optional<LockScope> scope() {
+        return session.scope();
     }
 }

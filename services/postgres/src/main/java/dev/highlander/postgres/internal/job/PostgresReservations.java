@@ -1,11 +1,13 @@
 package dev.highlander.postgres.internal.job;
 
+import dev.highlander.internal.shared.LockScope;
 import dev.highlander.internal.shared.PostgresSessionQuery;
 import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.internal.protocol.LockId;
 import dev.highlander.postgres.internal.session.PostgresSession;
 import dev.highlander.postgres.internal.session.Query;
@@ -30,6 +32,7 @@ public final class PostgresReservations implements ReservationShelf {
     private static final long SECOND_LOOK_MILLIS = 50;
 
     private final PostgresSession session;
+    private final Namespace namespace;
     private final boolean stopsOnOutage;
     private final @Nullable Writer writer;
 
@@ -45,6 +48,7 @@ public final class PostgresReservations implements ReservationShelf {
     /** {@code records} is null for a node that stores none. */
     PostgresReservations(PostgresSession session, SessionSettings settings, @Nullable JobConnection records) {
         this.session = session;
+        this.namespace = settings.namespace();
         this.stopsOnOutage = settings.stopsOnOutage();
         this.writer = records == null
                 ? null
@@ -164,5 +168,11 @@ public final class PostgresReservations implements ReservationShelf {
     @Override
     public Optional<String> jdbcUrl() {
         return session.jdbcUrl();
+    }
+
+    /** The schema of a ledger is left out, because advisory locks exclude each other across schemas. */
+    @Override
+    public Optional<LockScope> scope() {
+        return Optional.of(new LockScope("postgres", namespace));
     }
 }

@@ -1,5 +1,6 @@
 package dev.highlander.store.internal.session;
 
+import dev.highlander.internal.shared.LockScope;
 import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.internal.shared.ReservingStore;
 import dev.highlander.lock.Condition;
@@ -21,6 +22,7 @@ final class StoreReservations implements ReservationShelf {
     private final StoreSession session;
     private final StoreRules rules;
     private final Function<Key, Optional<String>> sharedNames;
+    private final Namespace namespace;
     private final Shelf records;
 
     StoreReservations(
@@ -34,6 +36,7 @@ final class StoreReservations implements ReservationShelf {
         this.session = session;
         this.rules = rules;
         this.sharedNames = sharedNames;
+        this.namespace = namespace;
         this.records = Shelf.keys(this::store, namespace, time);
     }
 
@@ -81,4 +84,9 @@ final class StoreReservations implements ReservationShelf {
     /** A node with an unreleased hold never backs off: it tries again within a second, even if the store asks for a pause. */
     @Override
     public void reconnectUrgently(boolean isUrgent) {}
+
+    @Override
+    public Optional<LockScope> scope() {
+        return Optional.of(new LockScope(server.place(), namespace));
+    }
 }

@@ -1,0 +1,41 @@
+package dev.highlander.internal.shared;
+
+import dev.highlander.internal.crypto.Sha256;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Namespace;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Names the nodes that exclude each other, for the marks of {@code proof/spec/fence.md}. Nodes of different versions must compute the same
+ * mark for a key, so neither a place nor the hash may change.
+ *
+ * @param place the kind of lock service, and the part of its server that has the locks, such as {@code kubernetes staging}. It has no
+ *     address, because nodes may reach one server under different names
+ */
+public record LockScope(String place, Namespace namespace) {
+    /** A {@link ReservationShelf}, or the job records of a lock service without one. */
+    public interface Source {
+        /** Returns at once. It may be empty until the node has been granted a key. */
+        default Optional<LockScope> scope() {
+            return Optional.empty();
+        }
+    }
+
+    public long keyMark(Key key) {
+        return hash(key, "");
+    }
+
+    /** The id of the process keeps two terms apart even if a restored lock service repeats a token. */
+    public long termMark(Key key, long token, UUID process) {
+        return hash(key, token + " " + process);
+    }
+
+    /** The text that is hashed for the lock of a key has only one zero byte, so it differs from each of these. */
+    private long hash(Key key, String term) {
+        String text =
+                String.join("\0", "fence", place, namespace.name(), key.normal().toString(), term);
+        return HexFormat.fromHexDigitsToLong(Sha256.of(text), 0, 2 * Long.BYTES);
+    }
+}
